@@ -23,12 +23,12 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.nio.TransportPoller;
 
 /**
- * The configuration keys that this version of Aeron knows, with the defaults that it publishes. Taken from Aeron's own
- * constants, so that the list cannot fall behind.
+ * The configuration keys that this version of Aeron supports, with their published defaults. They are read by reflection from
+ * Aeron's own constants, so the list cannot become outdated.
  */
 public final class AeronKeys
 {
-    /** Aeron reads these when the class that holds them is first used: all drivers of a process have the same. */
+    /** Keys that Aeron reads only once, during class initialization. All drivers in a process share their values. */
     static final Set<String> READ_ONCE = Set.of(
         CommonContext.DRIVER_TIMEOUT_PROP_NAME,
         Configuration.UNICAST_FLOW_CONTROL_STRATEGY_PROP_NAME,
@@ -53,11 +53,11 @@ public final class AeronKeys
         "org.agrona.hints.disable.onSpinWait",
         TransportPoller.ITERATION_THRESHOLD_PROP_NAME);
     private static final String NAME_SUFFIX = "_PROP_NAME";
-    /** These belong to parts of Aeron that do not run in the driver, and are none of its business. */
+    /** Prefixes of Aeron components that do not run in the driver. The driver ignores such keys. */
     private static final List<String> FOREIGN_PREFIXES = List.of(
         "aeron.archive.", "aeron.cluster.", "aeron.event.", "aeron.sample.");
 
-    /** What is there once Aeron's classes are. */
+    /** Holder class, whose lazy initialization also initializes Aeron's configuration classes. */
     private static final class Table
     {
         private static final SortedMap<String, String> DEFAULT_BY_KEY = new TreeMap<>();
@@ -75,9 +75,9 @@ public final class AeronKeys
     }
 
     /**
-     * Lets Aeron read what it reads only once in a process. To be called before anything else here.
+     * Makes Aeron read the keys that it reads only once per process. Call this before any other method of this class.
      *
-     * @param settings to show it, when it has not read them yet.
+     * @param settings the values that Aeron sees as system properties; no effect if it has already read those keys.
      */
     public static void readWith(final Map<String, String> settings)
     {
@@ -85,28 +85,27 @@ public final class AeronKeys
     }
 
     /**
-     * @return every key of Aeron in alphabetical order.
+     * Returns all of Aeron's keys in alphabetical order.
      */
     public static Collection<String> all()
     {
         return Collections.unmodifiableSet(Table.DEFAULT_BY_KEY.keySet());
     }
 
-    /** The published default of a key; empty when Aeron publishes none. */
+    /** Returns the default of a key, or an empty string if Aeron publishes none. */
     public static String defaultOf(final String key)
     {
         return Table.DEFAULT_BY_KEY.getOrDefault(key, "");
     }
 
-    /** Whether Aeron has read another value of a key already, and will not read it again. */
+    /** Returns whether Aeron has already read a different value for the key and will not read it again. */
     static boolean isTooLate(final String key, final String value)
     {
         return READ_ONCE.contains(key) && !value.equals(Table.ONCE.get(key));
     }
 
     /**
-     * @param key to look for.
-     * @return whether it is Agrona's, or one that Aeron would look at, in its driver or elsewhere.
+     * Returns whether Agrona or any component of Aeron, not only the driver, reads the key.
      */
     public static boolean isKnown(final String key)
     {
@@ -115,8 +114,7 @@ public final class AeronKeys
     }
 
     /**
-     * @param key that is not known.
-     * @return the known one that is written most like it, or null when none is.
+     * Returns the known key whose spelling is closest to an unknown key, or null if none is close.
      */
     public static String nearest(final String key)
     {
@@ -125,7 +123,7 @@ public final class AeronKeys
         return null == nearest ? Spelling.nearest(key, OF_AGRONA) : nearest;
     }
 
-    @SuppressWarnings("deprecation") // Aeron still reads the key of a flow control that it advises against.
+    @SuppressWarnings("deprecation") // Aeron still reads the key of a deprecated flow control strategy.
     private static void collectAll()
     {
         collect(CommonContext.class);
@@ -161,7 +159,7 @@ public final class AeronKeys
             }
             catch (final NoSuchFieldException ex)
             {
-                published = ""; // Aeron does not name all its defaults alike, and some it does not publish.
+                published = ""; // Aeron names its defaults inconsistently, and does not publish all of them.
             }
             catch (final IllegalAccessException ex)
             {

@@ -19,17 +19,26 @@ import io.belay.transport.SteadyEpochClock;
 import org.agrona.CloseHelper;
 
 /**
- * A running media driver, embedded in this process or the whole purpose of it. Closing it removes its directory;
- * clients must be closed before.
+ * A running Aeron media driver, either embedded in an application or as the main task of its process. Close its clients before
+ * the driver, because closing the driver deletes its directory.
+ * <pre>{@code
+ * try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded());
+ *     Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())))
+ * {
+ *     // Use the Aeron client here.
+ * }
+ * }</pre>
  * <p>
- * Only this user may enter the directory. Aeron makes it as the process's umask has it, so in a process whose umask
- * lets others in it is open to them for the few milliseconds of the launch.
+ * The directory is accessible only to the current user, and to the user's group if the umask is 0007. Aeron creates it with the
+ * process's umask, so under a permissive umask other users can access it for a few milliseconds during the launch.
+ * <p>
+ * The static methods and the accessors are thread-safe. Launches within one process run one at a time.
  */
 public final class BelayDriver implements AutoCloseable
 {
-    /** File locks do not hold between threads. */
+    /** Serializes launches within this process, because file locks do not exclude other threads. */
     private static final Object LAUNCHING = new Object();
-    /** Each thread sets its own: an embedded driver cannot know which thread started it. */
+    /** Each driver thread sets its own timer slack, because an embedded driver cannot rely on the thread that launched it. */
     private static final long TIMER_SLACK_NS = 1;
 
     private final DriverConfig config;
@@ -42,15 +51,15 @@ public final class BelayDriver implements AutoCloseable
     private final DirectoryWatch directoryWatch;
     private volatile Throwable failure;
 
-    /** Who the driver is for. */
+    /** How the driver is used. */
     private enum Use
     {
         ALL,
-        /** A program that may end without closing it. */
+        /** Embedded in a program that may exit without closing the driver. */
         FORGETFUL_PROGRAM,
-        /** A thread that runs it. */
+        /** Run in invoker mode by a thread of the caller. */
         BORROWER,
-        /** The same, as a {@link PrivateDriver}. */
+        /** Run in invoker mode as a {@link PrivateDriver}. */
         PRIVATE
     }
 
@@ -75,9 +84,12 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /**
-     * Check the machine, replace what a dead driver left in the directory, and start.
+     * Checks the configuration against this machine, deletes the files of a dead driver from the directory, and starts a driver.
+     * Blocks until the driver accepts clients.
      *
-     * @throws DriverRefusedException if it cannot start here as asked; nothing was touched.
+     * @param config the driver's settings and directory.
+     * @return the running driver, which the caller must close.
+     * @throws DriverRefusedException if the configuration is invalid, a preflight check fails, or the directory is in use.
      */
     public static BelayDriver launch(final DriverConfig config)
     {
@@ -85,10 +97,15 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /**
-     * As {@link #launch(DriverConfig)}, with what to do when a client ends this driver through its directory.
+     * Starts a driver as {@link #launch(DriverConfig)} does, with a callback for its termination.
      *
-     * @param machine       to check the configuration against.
-     * @param onTermination called on the driver's own thread: it may signal, but not close.
+     * @param config        the driver's settings and directory.
+     * @param machine       the resources to check the configuration against.
+     * @param onTermination called when a client requests termination through the driver's directory, or after the driver has
+     *                      stopped with a {@link #failure()}. It runs on a thread of the driver, so it may signal another thread
+     *                      but must not close the driver.
+     * @return the running driver, which the caller must close.
+     * @throws DriverRefusedException if the configuration is invalid, a preflight check fails, or the directory is in use.
      */
     public static BelayDriver launch(final DriverConfig config, final Machine machine, final Runnable onTermination)
     {
@@ -123,7 +140,12 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /**
-     * As {@link #launch(DriverConfig)}, for a thread that is to run the driver between its own work: see {@link #lent()}.
+     * Starts a driver as {@link #launch(DriverConfig)} does, but in invoker mode if the configuration allows it, so that a thread
+     * of the caller can run the driver as part of its own duty cycle. See {@link #lent()}.
+     *
+     * @param config the driver's settings and directory.
+     * @return the running driver, which the caller must close.
+     * @throws DriverRefusedException if the configuration is invalid, a preflight check fails, or the directory is in use.
      */
     public static BelayDriver launchToLend(final DriverConfig config)
     {
@@ -136,13 +158,15 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /**
-     * Start one for a program that talks to other machines alone, unless it names a driver or one runs where programs look first.
-     * The program may end without closing it.
+     * Starts an embedded driver for a program that communicates only with other machines, unless the program names a driver
+     * directory or a driver is running in Aeron's default directory. The embedded driver has daemon threads, so the program may
+     * exit without closing it.
      *
-     * @param directoryName that the program names, or null.
-     * @param link          that the program names; null for what its process is told, as by {@code BELAY_LINK_SECRET_FILE}.
-     * @return the driver, which the program closes last; null where it is to use the one that is there.
-     * @throws DriverRefusedException if it cannot start here, or the one that is there does not seal as the program asks.
+     * @param directoryName the driver directory that the program is configured with, or null.
+     * @param link          the program's encryption settings, or null to read them from system properties and from environment
+     *                      variables such as {@code BELAY_LINK_SECRET_FILE}.
+     * @return the new driver, which the program closes after its clients; or null if the program should use the existing driver.
+     * @throws DriverRefusedException if the driver cannot start, or if the existing driver does not encrypt as requested.
      */
     public static BelayDriver launchWhereNoneRuns(final String directoryName, final LinkConfig link)
     {
@@ -164,17 +188,27 @@ public final class BelayDriver implements AutoCloseable
     }
 
     /**
-     * Return if a driver lives in a directory, one of Belay or another one. That a driver was killed is seen at once, long
-     * before its heartbeat is old.
+     * Returns whether a media driver, Belay's or any other, is running in a directory. A Belay driver that was killed is detected
+     * immediately, without waiting for its heartbeat to expire. In ambiguous cases this method watches the heartbeat, and blocks
+     * for up to 3 seconds.
      *
-     * @throws DriverRefusedException if that cannot be seen.
+     * @param directory the driver's directory, which need not exist.
+     * @return true if a driver is running there.
+     * @throws DriverRefusedException if the directory cannot be inspected, for example for lack of permission.
      */
     public static boolean isAliveIn(final String directory)
     {
         return new DriverDirectory(Path.of(directory)).livePid() >= 0;
     }
 
-    /** Hold a configuration against a machine without starting anything. */
+    /**
+     * Checks a configuration against a machine without starting anything.
+     *
+     * @param config  the settings to check.
+     * @param machine the resources to check them against.
+     * @return the results of the checks.
+     * @throws DriverRefusedException if the configuration cannot be parsed.
+     */
     public static Preflight preflight(final DriverConfig config, final Machine machine)
     {
         synchronized (LAUNCHING)
@@ -186,37 +220,42 @@ public final class BelayDriver implements AutoCloseable
         }
     }
 
-    /** What clients pass to {@code Aeron.Context#aeronDirectoryName}. */
+    /** Returns the driver's directory, which clients pass to {@code Aeron.Context.aeronDirectoryName}. */
     public String aeronDirectoryName()
     {
         return mediaDriver.aeronDirectoryName();
     }
 
-    /** The configuration that it runs with, lowered where the machine allowed less. */
+    /** Returns the effective configuration, including any values that were reduced to fit the machine's limits. */
     public DriverConfig config()
     {
         return config;
     }
 
-    /** What does not suit this machine but did not keep the driver from starting. */
+    /** Returns an immutable list of the problems that were found at launch but did not prevent the driver from starting. */
     public List<Finding> warnings()
     {
         return warnings;
     }
 
-    /** What a thread borrows; null unless it was launched to be lent, and is one whose single thread would sleep. */
+    /**
+     * Returns the handle through which a thread runs this driver in invoker mode.
+     *
+     * @return the handle, or null unless the driver was started by {@link #launchToLend} with the threading mode {@code SHARED}
+     *         and the idle strategy {@link WokenThread}, as in the profile {@code frugal}.
+     */
     public LentDriver lent()
     {
         return lent;
     }
 
-    /** Its secrets; null where it has no secret file. */
+    /** Returns the driver's secrets, or null if it has no secret file. The driver closes the returned object. */
     public Link link()
     {
         return link;
     }
 
-    /** Why it has ended by itself, null if it has not. */
+    /** Returns the failure that stopped the driver, or null if there has been none. */
     public Throwable failure()
     {
         return failure;
@@ -227,7 +266,7 @@ public final class BelayDriver implements AutoCloseable
         failure = cause;
         try
         {
-            close(); // Its clients see that at once.
+            close(); // Closing lets the clients detect the failure immediately.
         }
         finally
         {
@@ -235,12 +274,13 @@ public final class BelayDriver implements AutoCloseable
         }
     }
 
+    /** Stops the driver, waits for its threads to exit, and deletes its directory. */
     @Override
     public void close()
     {
         if (!directoryWatch.isThere())
         {
-            mediaDriver.context().dirDeleteOnShutdown(false); // What is there now belongs to the next driver.
+            mediaDriver.context().dirDeleteOnShutdown(false); // The directory at this path may belong to a newer driver.
         }
 
         Interrupts.runCleared(() -> CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, lifeLock));
@@ -298,7 +338,8 @@ public final class BelayDriver implements AutoCloseable
             directory.makePrivate();
             if (null != wokenThread)
             {
-                wokenThread.open(); // A program that ends at once would not see, and so not delete, what comes later.
+                // Create its files now, so that the cleanup at process exit sees them even if the program exits immediately.
+                wokenThread.open();
             }
 
             if (null != lent)
@@ -348,14 +389,14 @@ public final class BelayDriver implements AutoCloseable
     {
         final MediaDriver.Context context = new MediaDriver.Context()
             .aeronDirectoryName(directory.path().toString())
-            .dirDeleteOnStart(true) // It was found to be free, and no other launch can have come in between.
+            .dirDeleteOnStart(true) // The directory was found unused, and the launch lock excludes other launches.
             .dirDeleteOnShutdown(true)
             .warnIfDirectoryExists(false)
             .terminationHook(onTermination)
             .epochClock(new SteadyEpochClock());
 
-        // Aeron asks the file system what is free and fails where Java cannot tell which one it is. The preflight has
-        // asked in a way that works there too.
+        // Aeron's free space check fails if Java cannot identify the file system. The preflight has already checked the free
+        // space in a way that does not depend on that.
         return machine.isFileSystemKnown() ? context : context.performStorageChecks(false);
     }
 

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * One thing of a machine, held against what a configuration wants of it.
+ * The result of comparing one property of a machine with what a configuration requires.
  *
- * @param name     of the check, by which scripts know it.
- * @param subject  the node that it is about; empty for the machine.
- * @param is       what was found, in a few words.
- * @param wanted   what would pass, in as few.
- * @param result   of the two.
- * @param why      it has not passed, with both figures; empty when it has.
- * @param mend     what a person does about it; may be empty.
- * @param commands that do so without a person, each as its words, which no shell has seen.
+ * @param name     the name of the check, which scripts rely on.
+ * @param subject  the node that the check applies to; empty if it applies to the machine.
+ * @param is       a short description of what was found.
+ * @param wanted   a short description of what would pass.
+ * @param result   the result of the comparison.
+ * @param why      the reason that the check did not pass, with the actual and the required value; empty if it passed.
+ * @param mend     how an operator can fix the problem; may be empty.
+ * @param commands commands that fix the problem unattended, each as a list of arguments without shell quoting.
  */
 public record Check(
     String name, String subject, String is, String wanted, Result result, String why, String mend, List<List<String>> commands)
@@ -22,16 +22,16 @@ public record Check(
     private static final long MIB = 1 << 20;
     private static final long GIB = 1 << 30;
 
-    /** How a check ends. */
+    /** The result of a check. */
     public enum Result
     {
-        /** It is as wanted. */
+        /** The requirement is met. */
         OK,
-        /** It cannot be seen from here. */
+        /** The property cannot be determined by this process. */
         UNKNOWN,
-        /** It works, and costs speed or margin. */
+        /** The system works, but with reduced performance or safety margin. */
         WARNING,
-        /** Something does not start, or does not keep its promise. */
+        /** A component will not start, or cannot meet its guarantees. */
         FAILURE;
 
         @Override
@@ -41,62 +41,62 @@ public record Check(
         }
     }
 
-    /** One that has passed. */
+    /** Returns a check that has passed. */
     public static Check of(final String name, final String is, final String wanted)
     {
         return new Check(name, "", is, wanted, Result.OK, "", "", List.of());
     }
 
-    /** One of something that cannot be seen, for this reason. */
+    /** Returns a check whose result is unknown for the given reason. */
     public static Check unknown(final String name, final String wanted, final String why)
     {
         return of(name, "-", wanted).ending(Result.UNKNOWN, why, "");
     }
 
-    /** The same as a warning. */
+    /** Returns a copy with the result {@link Result#WARNING}. */
     public Check warning(final String why, final String mend)
     {
         return ending(Result.WARNING, why, mend);
     }
 
-    /** The same as a failure. */
+    /** Returns a copy with the result {@link Result#FAILURE}. */
     public Check failure(final String why, final String mend)
     {
         return ending(Result.FAILURE, why, mend);
     }
 
-    /** The same with another result. */
+    /** Returns a copy with the given result. */
     public Check ending(final Result result, final String why, final String mend)
     {
         return new Check(name, subject, is, wanted, result, why, mend, commands);
     }
 
-    /** The same about a node. */
+    /** Returns a copy that applies to the given node. */
     public Check about(final String subject)
     {
         return new Check(name, subject, is, wanted, result, why, mend, commands);
     }
 
-    /** The same with one more command. */
+    /** Returns a copy with an additional command that fixes the problem. */
     public Check mendedBy(final String... words)
     {
         return new Check(
             name, subject, is, wanted, result, why, mend, Stream.concat(commands.stream(), Stream.of(List.of(words))).toList());
     }
 
-    /** Name and subject, for people. */
+    /** Returns the name and the subject for display. */
     public String title()
     {
         return subject.isEmpty() ? name : name + " " + subject;
     }
 
-    /** Whether it is a warning or a failure. */
+    /** Returns whether the result is a warning or a failure. */
     public boolean isTrouble()
     {
         return Result.WARNING == result || Result.FAILURE == result;
     }
 
-    /** So many bytes in a few letters, rounded up. */
+    /** Formats a byte count in KiB, MiB or GiB, rounded up. */
     public static String size(final long bytes)
     {
         return bytes > 10 * GIB ? (bytes - 1) / GIB + 1 + " GiB" : bytes >= MIB ? (bytes - 1) / MIB + 1 + " MiB" :

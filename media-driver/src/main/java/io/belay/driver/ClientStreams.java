@@ -3,14 +3,14 @@ package io.belay.driver;
 import io.belay.driver.seal.Role;
 import io.belay.transport.RemoteNode;
 
-/** The streams that clients may use, by their ids. All other streams are reserved for nodes and coordinators. */
+/** The stream ids that clients may use. All other streams are reserved for nodes and coordinators. */
 final class ClientStreams
 {
     private static final int READ_REQUESTS = 1101;
     private static final int READ_REPLIES = 1102;
     private static final int FILE_REQUESTS = 1201;
     private static final int FILE_REPLIES = 1202;
-    /** Key-value stores use whole ranges, which these bits begin. */
+    /** Key-value stores use whole ranges of stream ids, which are identified by their highest set bit. */
     private static final int STORE_REQUEST_BIT = 0x2000_0000;
     private static final int STORE_REPLY_BIT = 0x4000_0000;
 
@@ -18,7 +18,7 @@ final class ClientStreams
     {
     }
 
-    /** Returns the least role that may send requests on a stream; {@link Role#NODE} if it carries no requests of clients. */
+    /** Returns the lowest role that may send requests on a stream, or {@link Role#NODE} if it is not a client request stream. */
     static Role roleFor(final int streamId)
     {
         return switch (streamId)

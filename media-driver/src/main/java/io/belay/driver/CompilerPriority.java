@@ -10,24 +10,24 @@ import java.util.function.Consumer;
 import com.sun.management.HotSpotDiagnosticMXBean;
 
 /**
- * The scheduling priority of C2, the JVM's optimising compiler. For some seconds after a start or a failover C2 wants a whole
- * CPU, and on a small machine appends wait behind it. C1 keeps its priority, since code is interpreted until C1 has compiled it.
+ * The scheduling priority of C2, the JVM's optimising compiler. For some seconds after a start or a failover, C2 uses a whole
+ * CPU, which delays appends on a small machine. C1 keeps its priority, because code is interpreted until C1 has compiled it.
  * <p>
  * The priority affects the whole JVM, so Belay's libraries change it only on request. A client program opts in, once it has
  * started up, with {@code CompilerPriority.IDLE.apply(System.err::println)}.
  */
 public enum CompilerPriority
 {
-    /** {@code belay node} and {@code belay driver} choose by profile and privileges. Elsewhere it means {@link #NORMAL}. */
+    /** {@code belay node} and {@code belay driver} choose by profile and privileges. Elsewhere equal to {@link #NORMAL}. */
     AUTO,
-    /** C2 runs under Linux's {@code SCHED_IDLE} policy, when a CPU has nothing else to do. It lasts until the JVM exits. */
+    /** C2 runs under Linux's {@code SCHED_IDLE} policy, that is, only on an otherwise idle CPU, until the JVM exits. */
     IDLE,
-    /** The priority is left as it is. */
+    /** The priority is left unchanged. */
     NORMAL;
 
-    /** The setting, for nodes and drivers. */
+    /** The key of the setting for nodes and drivers. */
     public static final String KEY = "belay.compiler.priority";
-    /** The start of the warning that {@link #IDLE} could not be applied. */
+    /** The prefix of the warning that {@link #IDLE} could not be applied. */
     public static final String NOT_APPLIED = "cannot run the JIT compiler at idle priority";
 
     private static final String THREAD_PREFIX = "C2 CompilerThre";
@@ -37,7 +37,7 @@ public enum CompilerPriority
     private static boolean isLowered;
 
     /**
-     * Returns what {@link #AUTO} stands for in Belay's own processes, subject to {@link #applyDefault}.
+     * Returns the priority that {@link #AUTO} resolves to in Belay's own processes, subject to {@link #applyDefault}.
      *
      * @param isBusyWaiting whether a thread of the process never sleeps, and so could starve the compiler.
      */
@@ -48,10 +48,10 @@ public enum CompilerPriority
 
     /**
      * Applies this priority to the running JVM. With four CPUs or more, {@link #IDLE} requires that Java was started with
-     * {@code -XX:-UseDynamicNumberOfCompilerThreads}. The section "Tuning" of OPERATIONS.md describes the risks.
+     * {@code -XX:-UseDynamicNumberOfCompilerThreads}. The manual's guide to tuning describes the risks.
      *
-     * @param onWarning receives the reason if the priority cannot be applied; no exception is thrown for that. It is
-     *                  called later, on another thread, if the compiler starves and cannot be given more time.
+     * @param onWarning receives the reason if the priority cannot be applied, in which case no exception is thrown. It is also
+     *                  called later, on another thread, if the compiler starves and its priority cannot be raised.
      */
     public void apply(final Consumer<String> onWarning)
     {
@@ -72,20 +72,23 @@ public enum CompilerPriority
                 lower(onWarning);
             }
         }
-        catch (final IOException | IllegalArgumentException | LinkageError ex) // The last two: no HotSpot, or no jdk.management.
+        catch (final IOException | IllegalArgumentException | LinkageError ex) // Unchecked: no HotSpot, or no jdk.management.
         {
             onWarning.accept(NOT_APPLIED + ", so latency may be higher after a start or a failover: " +
                 (IOException.class == ex.getClass() ? ex.getMessage() : ex));
         }
     }
 
-    /** As {@link #apply}, for a priority that comes from {@link #KEY}. Warnings are log lines that name that setting. */
+    /** Like {@link #apply}, for a priority configured by {@link #KEY}. Warnings are log lines that name that setting. */
     public void applySetting(final Consumer<String> log)
     {
         apply(settingWarnings(log));
     }
 
-    /** As {@link #applySetting}, for what {@link #AUTO} stands for: lowers the priority only if it can be raised again. */
+    /**
+     * Like {@link #applySetting}, for a priority resolved from {@link #AUTO}. Lowers the priority only if the process is allowed
+     * to raise it again.
+     */
     public void applyDefault(final Consumer<String> log)
     {
         apply(settingWarnings(log), () ->
@@ -114,7 +117,8 @@ public enum CompilerPriority
             return;
         }
 
-        // Compiler threads start each other on demand. A C1 thread would inherit the policy from C2, and a C2 thread miss it.
+        // Compiler threads start each other on demand. A new C1 thread would inherit the idle policy from C2, and a new C2 thread
+        // might not get it.
         if (isOn(DYNAMIC) && Integer.parseInt(option("CICompilerCount")) > (isOn("TieredCompilation") ? 2 : 1))
         {
             throw new IOException("Java was started without -XX:-" + DYNAMIC);

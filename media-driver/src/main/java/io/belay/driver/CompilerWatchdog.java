@@ -11,9 +11,10 @@ import org.agrona.CloseHelper;
 /**
  * Keeps compiler threads at idle priority, except while that starves them.
  * <p>
- * When all CPUs are busy, a thread at idle priority runs about once a second. If it was preempted while holding a lock of the
- * JVM, agents wait that long too, which is enough to cause a failover. So starved threads get normal priority for a while, twice
- * as long each time that it happens again soon. Linux allows that only with {@code CAP_SYS_NICE} or an {@code RLIMIT_NICE} of 20.
+ * When all CPUs are busy, a thread at idle priority runs about once a second. If it was preempted while holding a JVM lock,
+ * agents are blocked for that long too, which is enough to cause a failover. Starved threads therefore get normal priority
+ * temporarily, for twice as long each time that starvation recurs quickly. Linux allows raising the priority only with
+ * {@code CAP_SYS_NICE} or an {@code RLIMIT_NICE} of 20.
  */
 final class CompilerWatchdog
 {
@@ -83,7 +84,7 @@ final class CompilerWatchdog
         }
     }
 
-    /** Returns how long it took until a thread was starved. */
+    /** Blocks until a thread is starved, and returns the time waited in milliseconds. */
     private long awaitStarvationMs() throws IOException, InterruptedException
     {
         long waitedMs = 0;
@@ -107,7 +108,7 @@ final class CompilerWatchdog
         return isStarved;
     }
 
-    /** A failure may be temporary, as when no process can be started. */
+    /** Retries with backoff, because a failure may be temporary, for example when no child process can be started. */
     private void setIdleWithRetries(final boolean isIdle) throws InterruptedException
     {
         for (long retryMs = RETRY_MS_MIN; !trySetIdle(isIdle); retryMs = Math.min(2 * retryMs, RETRY_MS_MAX))

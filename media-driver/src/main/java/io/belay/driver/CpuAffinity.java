@@ -9,11 +9,11 @@ import io.belay.support.thread.UnpinnedThread;
 /**
  * The CPU that an agent's thread is pinned to, and a factory for that thread.
  *
- * @param cpu the number that Linux gives the CPU, or -1 for a thread that is not pinned.
+ * @param cpu the Linux CPU number, or -1 for a thread that is not pinned.
  */
 public record CpuAffinity(int cpu) implements ThreadFactory
 {
-    /** The thread runs on any CPU of its process. */
+    /** No pinning: the thread runs on any CPU available to the process. */
     public static final CpuAffinity NONE = new CpuAffinity(-1);
 
     /**
@@ -31,15 +31,15 @@ public record CpuAffinity(int cpu) implements ThreadFactory
         return text.isEmpty() ? NONE : new CpuAffinity(Integer.parseInt(text));
     }
 
-    /** Returns false for {@link #NONE}. */
+    /** Returns whether a CPU is assigned, which is the case for every value except {@link #NONE}. */
     public boolean isPinned()
     {
         return cpu >= 0;
     }
 
     /**
-     * Checks that this process may use the CPU, by pinning a thread to it. The affinity of the process does not decide that:
-     * it lacks isolated CPUs, which are the best ones to pin to.
+     * Checks that this process may use the CPU, by pinning a thread to it. The affinity mask of the process is not a reliable
+     * test, because it excludes isolated CPUs, which are the best ones to pin to.
      *
      * @throws IllegalArgumentException with a message that continues a sentence about the setting.
      */
@@ -58,7 +58,7 @@ public record CpuAffinity(int cpu) implements ThreadFactory
         }
     }
 
-    /** The kernel returns EINVAL both for a CPU that is not online and for one outside the cpuset. */
+    /** Explains an error of {@code taskset}. The kernel returns EINVAL for both an offline CPU and one outside the cpuset. */
     private String explain(final String error)
     {
         try
@@ -81,7 +81,7 @@ public record CpuAffinity(int cpu) implements ThreadFactory
         }
     }
 
-    /** Returns whether the CPU is known to be none of those that the unpinned threads of this process run on. */
+    /** Returns whether the CPU is known to be outside the set that the unpinned threads of this process run on. */
     boolean isReserved()
     {
         try

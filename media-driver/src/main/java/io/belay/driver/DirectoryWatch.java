@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Looks each second whether a running driver can still be found. Its directory may be deleted under it: systemd does that with
- * all that a user has in {@code /dev/shm} when that logs out. Then the driver and its clients go on, and no new client comes.
+ * Checks once a second that the directory of a running driver still exists. It can be deleted externally: systemd removes all of
+ * a user's files in {@code /dev/shm} when the user logs out. The driver and its existing clients would then keep running, but no
+ * new client could connect.
  */
 final class DirectoryWatch implements AutoCloseable
 {
@@ -26,7 +27,7 @@ final class DirectoryWatch implements AutoCloseable
     private final Object fileKey;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** @param directory of a driver that has just been started. */
+    /** Creates a watch on the directory of a driver that has just been started. */
     DirectoryWatch(final Path directory)
     {
         atEnd = new ShutdownHook("belay-driver-end", () -> deleteAtLast(directory));
@@ -34,7 +35,7 @@ final class DirectoryWatch implements AutoCloseable
         fileKey = fileKey();
     }
 
-    /** Tell once that it is gone, on a thread of this watch. */
+    /** Starts a thread that calls the listener once when the directory has been deleted or replaced. */
     void onGone(final Runnable listener)
     {
         Daemons.create("belay-driver-directory", () -> watch(listener)).start();
@@ -53,32 +54,34 @@ final class DirectoryWatch implements AutoCloseable
         }
     }
 
-    /** Have what a program forgets to close deleted. */
+    /** Arranges for the directory to be deleted at process exit, in case the program does not close the driver. */
     void deleteWhenProcessEnds()
     {
         atEnd.tryRegister();
     }
 
-    /** The program's own hooks may need the driver, and end before files go that are to be deleted on exit. */
+    /**
+     * Uses {@code deleteOnExit}, which takes effect after all shutdown hooks, because the program's hooks may need the driver.
+     */
     private static void deleteAtLast(final Path directory)
     {
         try (Stream<Path> files = Files.walk(directory))
         {
-            files.forEach((file) -> file.toFile().deleteOnExit()); // Folders after what is in them.
+            files.forEach((file) -> file.toFile().deleteOnExit()); // Deleted in reverse order, so directories go last.
         }
         catch (final IOException | UncheckedIOException ignore)
         {
-            // The next such program deletes it.
+            // The next program that launches such a driver deletes the directory.
         }
     }
 
-    /** Return if the directory is still that of this driver: another one may have begun in its place. */
+    /** Returns whether the directory still belongs to this driver. Another driver may have started at the same path. */
     boolean isThere()
     {
         return Objects.equals(fileKey, fileKey());
     }
 
-    /** What tells a file from a later one of the same name; null when there is none. */
+    /** Returns an identity that distinguishes the CnC file from a later file of the same name, or null if it does not exist. */
     private Object fileKey()
     {
         try
@@ -87,7 +90,7 @@ final class DirectoryWatch implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            return fileKey; // It cannot be seen now, which says nothing.
+            return fileKey; // An I/O error is no evidence that the file was deleted.
         }
     }
 

@@ -13,11 +13,17 @@ import io.aeron.CommonContext;
 import io.belay.support.text.PlainText;
 
 /**
- * What a driver is launched with: a profile, what was laid over it, and a directory. Immutable; each {@code with…}
- * gives a new one in which the later value wins.
+ * The configuration of a media driver: a profile, the settings that override it, and a directory. Immutable and thread-safe. Each
+ * {@code with} method returns a new configuration, in which the value that was set last takes precedence.
+ * <pre>{@code
+ * DriverConfig config = DriverConfig.of(DriverProfile.LOW_LATENCY)
+ *     .withDirectory("/dev/shm/belay")
+ *     .with("aeron.mtu.length", "8192", "my application")
+ *     .withLink(LinkConfig.of(Path.of("/etc/belay/secret")));
+ * }</pre>
  * <p>
- * The command lays over the profile first the files in their order, then the system properties ({@code -D}), then its
- * own options. Aeron's own launcher lets files win over {@code -D}; here what is nearest to the hand wins.
+ * {@code belay driver} applies the profile, then the files in order, then system properties ({@code -D}), then its own options.
+ * This differs from Aeron's own launcher, in which files override system properties.
  */
 public final class DriverConfig
 {
@@ -35,7 +41,12 @@ public final class DriverConfig
         this.forced = forced;
     }
 
-    /** The profile's settings alone, in Aeron's default directory of this user. */
+    /**
+     * Creates a configuration with only the settings of a profile, in the current user's default Aeron directory.
+     *
+     * @param profile the profile to start from.
+     * @return the configuration.
+     */
     public static DriverConfig of(final DriverProfile profile)
     {
         Objects.requireNonNull(profile, "profile");
@@ -44,13 +55,24 @@ public final class DriverConfig
             .withAll(profile.properties(), "profile " + profile.profileName());
     }
 
-    /** The profile that suits this machine, in a directory with a random name: for a driver embedded in one process. */
+    /**
+     * Creates a configuration for a driver that is embedded in one process.
+     *
+     * @return a configuration with {@link DriverProfile#ofMachine()} and a directory with a random name.
+     */
     public static DriverConfig embedded()
     {
         return of(DriverProfile.ofMachine()).withDirectory(CommonContext.generateRandomDirName());
     }
 
-    /** An empty value stands for Aeron's default. */
+    /**
+     * Sets one key.
+     *
+     * @param key    an {@code aeron.*} key, or one of Belay's keys for encryption or scheduling.
+     * @param value  the value; an empty string restores Aeron's default.
+     * @param origin where the value came from, as shown in messages and listings.
+     * @return a copy with the setting.
+     */
     public DriverConfig with(final String key, final String value, final String origin)
     {
         final SortedMap<String, DriverSetting> next = new TreeMap<>(settings);
@@ -68,10 +90,12 @@ public final class DriverConfig
     }
 
     /**
-     * Lay a properties file over what is here. A node's keys may stand in it too: those of links and scheduling count here.
+     * Applies a properties file. The file may be shared with a node: of the {@code belay.*} keys, only those for encryption and
+     * scheduling are used.
      *
-     * @param name a path, or the name of a bundled file ({@code low-latency.properties}, or one of Aeron's own).
-     * @throws DriverRefusedException if it cannot be read.
+     * @param name a path, or the name of a bundled file, such as {@code low-latency.properties} or one of Aeron's own.
+     * @return a copy with the file's settings.
+     * @throws DriverRefusedException if the file cannot be read or parsed.
      */
     public DriverConfig withFile(final String name)
     {
@@ -81,7 +105,12 @@ public final class DriverConfig
         return withAll(properties, "file " + name);
     }
 
-    /** Lay those of the given system properties over what is here that are Aeron's, or of links or scheduling. */
+    /**
+     * Applies the {@code aeron.*} keys, and Belay's keys for encryption and scheduling, from a set of system properties.
+     *
+     * @param system usually {@link System#getProperties()}; other keys in it are ignored.
+     * @return a copy with those settings.
+     */
     public DriverConfig withSystemProperties(final Properties system)
     {
         final Properties aeron = new Properties();
@@ -96,12 +125,23 @@ public final class DriverConfig
         return withAll(aeron, "-D");
     }
 
+    /**
+     * Sets the driver's directory, {@code aeron.dir}. The driver deletes and recreates it at launch.
+     *
+     * @param directory a path, preferably on a memory file system such as {@code /dev/shm}.
+     * @return a copy with the directory.
+     */
     public DriverConfig withDirectory(final String directory)
     {
         return with(DIRECTORY_KEY, directory, "--dir");
     }
 
-    /** With these links in place of what was said of them before. */
+    /**
+     * Replaces all encryption settings.
+     *
+     * @param link the new settings.
+     * @return a copy with those settings.
+     */
     public DriverConfig withLink(final LinkConfig link)
     {
         final Properties values = new Properties();
@@ -111,9 +151,10 @@ public final class DriverConfig
     }
 
     /**
-     * How its datagrams are protected.
+     * Returns the encryption settings.
      *
-     * @throws DriverRefusedException if a key of that is wrong: a misspelled one must not leave them plain.
+     * @return the values of the {@code belay.link} keys; {@link LinkConfig#PLAIN} if none is set.
+     * @throws DriverRefusedException if such a key or its value is invalid, so that a typo cannot silently disable encryption.
      */
     public LinkConfig link()
     {
@@ -136,26 +177,35 @@ public final class DriverConfig
         }
     }
 
-    /** Start although the checks advise against it. Never takes a directory from a live driver. */
+    /**
+     * Sets whether the driver starts even if preflight checks fail. The default is false. Even a forced launch never takes over
+     * the directory of a running driver.
+     *
+     * @param force true to treat failed checks as warnings.
+     * @return a copy with the flag.
+     */
     public DriverConfig withForce(final boolean force)
     {
         return new DriverConfig(profile, settings, force);
     }
 
+    /** Returns the profile that this configuration is based on. */
     public DriverProfile profile()
     {
         return profile;
     }
 
+    /** Returns whether failed preflight checks are treated as warnings. */
     public boolean isForced()
     {
         return forced;
     }
 
     /**
-     * The directory that the driver and its clients meet in; an absolute path is not required.
+     * Returns the directory that the driver shares with its clients.
      *
-     * @throws DriverRefusedException if the text holds what only a shell replaces.
+     * @return the configured path, which may be relative, or else Aeron's default directory.
+     * @throws DriverRefusedException if the path is invalid, or contains syntax that only a shell would expand.
      */
     public String directory()
     {
@@ -175,19 +225,24 @@ public final class DriverConfig
         }
     }
 
-    /** What is set, by anyone, in the order of keys. */
+    /** Returns an immutable list of all settings, including those of the profile, sorted by key. */
     public List<DriverSetting> settings()
     {
         return List.copyOf(settings.values());
     }
 
-    /** The setting of a key, or null when nobody set it and Aeron's default holds. */
+    /**
+     * Returns the setting of one key.
+     *
+     * @param key the key to look up.
+     * @return the setting, or null if the key is not set and Aeron's default applies.
+     */
     public DriverSetting setting(final String key)
     {
         return settings.get(key);
     }
 
-    /** Those keys that are neither this Aeron's nor Agrona's: it would ignore them silently. */
+    /** Returns the configured keys that neither Aeron, Agrona nor Belay's driver knows. Aeron would ignore them silently. */
     public List<String> unknownKeys()
     {
         AeronKeys.readWith(loan());
@@ -195,7 +250,7 @@ public final class DriverConfig
         return settings.keySet().stream().filter((key) -> !AeronKeys.isKnown(key) && !isBelayKey(key)).toList();
     }
 
-    /** What Aeron is to see as properties while it starts; the directory is handed over by itself. */
+    /** Returns the system properties that Aeron must see while it starts. The directory is passed separately. */
     Map<String, String> loan()
     {
         final Map<String, String> loan = new TreeMap<>();

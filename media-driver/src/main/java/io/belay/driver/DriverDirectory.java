@@ -27,22 +27,22 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * The directory that a driver and its clients meet in. A driver wipes it when it starts, so it is looked at first: is
- * it ours, is it a driver's at all, and does a driver live in it?
+ * The directory that a driver shares with its clients. A driver deletes it at launch, so this class first verifies that it
+ * belongs to the current user, that it is a driver's directory, and that no driver is running in it.
  */
 final class DriverDirectory
 {
-    /** For who runs <code>belay driver</code>, and for who runs a node with a driver inside. */
+    /** Advice that applies both to {@code belay driver} and to a node with an embedded driver. */
     static final String CHOOSE_ANOTHER = "choose another directory (aeron.dir, or --dir of 'belay driver')";
 
     /** Aeron's files, the driver's lock, and the prefix of every other file that Belay creates in the directory. */
     private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|belay-.+");
-    /** Files with that prefix that a user downloads or writes. A mistyped directory name must not delete them. */
+    /** Files with that prefix that users download or write. A mistyped directory name must not cause their deletion. */
     private static final Pattern KEPT_BY_USERS = Pattern.compile("belay-(?!driver\\.properties$)" +
         "(secret.*|.*\\.(jar|deb|tar|gz|zip|properties|service|ya?ml|json|txt|log|sh|key))");
     private static final Set<PosixFilePermission> OPEN_TO_GROUP = PosixFilePermissions.fromString("rwxrwx---");
     private static final long TIMEOUT_MS = 10_000;
-    /** A driver renews its heartbeat each second; three of them mean that nobody is there. */
+    /** How long the heartbeat is watched. A driver updates it every second, so three missed updates mean that it is dead. */
     private static final long WATCH_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long DELETE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long WATCH_STEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -67,9 +67,10 @@ final class DriverDirectory
     }
 
     /**
-     * Return if a driver may wipe this directory and start in it.
+     * Checks that a driver may delete this directory and start in it.
      *
-     * @throws DriverRefusedException if it may not, with the reason and, where a driver lives here, its pid.
+     * @throws DriverRefusedException if it may not. The message gives the reason, and the pid of any driver that is running
+     *         there.
      */
     void requireFree()
     {
@@ -95,7 +96,7 @@ final class DriverDirectory
         }
     }
 
-    /** For a directory that only Belay's drivers use: the lock decides at once, even if the dead process's pid is in use. */
+    /** Checks a directory that only Belay's drivers use. The lock is conclusive there, even if a dead driver's pid was reused. */
     void requireUnlocked()
     {
         try
@@ -111,7 +112,7 @@ final class DriverDirectory
         }
     }
 
-    /** Delete what drivers with random names have left that were killed: nobody else comes there again. */
+    /** Deletes the randomly named directories of embedded drivers that were killed. No later launch would reuse them. */
     static void deleteLeft()
     {
         final Path model = Path.of(CommonContext.AERON_DIR_PROP_DEFAULT);
@@ -123,7 +124,7 @@ final class DriverDirectory
         }
         catch (final IOException | UncheckedIOException ignore)
         {
-            // The next one may see them.
+            // The next launch tries again.
         }
     }
 
@@ -131,7 +132,7 @@ final class DriverDirectory
     {
         try
         {
-            if (DriverLife.Sign.LEFT == DriverLife.in(path)) // Or one is just starting.
+            if (DriverLife.Sign.LEFT == DriverLife.in(path)) // Or a driver is starting; requireFree checks again.
             {
                 LaunchLock.whileHeld(path, () ->
                 {
@@ -144,23 +145,23 @@ final class DriverDirectory
         }
         catch (final IOException | DriverRefusedException ignore)
         {
-            // It lives, or is somebody else's.
+            // The driver is running, or the directory belongs to another user.
         }
     }
 
-    /** Delete it once it is free. Readers that outlive a driver write there at any moment, which a single try may meet. */
+    /** Deletes the directory, which must be free. Retries, because readers that outlive a driver may create files in it. */
     void delete()
     {
         final long startNs = System.nanoTime();
         while (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && System.nanoTime() - startNs < DELETE_NS)
         {
-            IoUtil.delete(path.toFile(), true); // What is left then Aeron refuses, and says why.
+            IoUtil.delete(path.toFile(), true); // If files remain at the timeout, Aeron fails to start and reports why.
         }
     }
 
     /**
-     * Close the directory to other users: whoever reads these files reads every order. Only a umask of 0007, which nobody
-     * has by accident, lets this user's group in.
+     * Denies other users access to the directory, because its files expose every message. The user's group keeps access only
+     * under a umask of 0007, which is unlikely to be set by accident.
      */
     void makePrivate()
     {
@@ -177,7 +178,7 @@ final class DriverDirectory
         }
     }
 
-    /** The pid of the driver that lives here, or -1 when none does. Takes up to 3 s when that is not plain to see. */
+    /** Returns the pid of the driver that is running here, or -1 if there is none. Blocks for up to 3 s in ambiguous cases. */
     long livePid()
     {
         requireAdmission();
@@ -186,7 +187,7 @@ final class DriverDirectory
             final long heartbeatMs = cnc == null ? 0 : cnc.heartbeatMs();
             if (heartbeatMs <= 0)
             {
-                return -1; // It has never lived, or has taken leave.
+                return -1; // The driver never finished starting, or has shut down cleanly.
             }
 
             return isAlive(cnc, heartbeatMs) ? cnc.pid() : -1;
@@ -203,13 +204,13 @@ final class DriverDirectory
         }
     }
 
-    /** Where it may not look, {@link Files#exists} answers that nothing is there. */
+    /** Checks read permission explicitly, because {@link Files#exists} reports an inaccessible file as absent. */
     private void requireAdmission()
     {
         final Path cnc = path.resolve("cnc.dat");
         try
         {
-            cnc.getFileSystem().provider().checkAccess(cnc, AccessMode.READ); // One look: a driver may come between two.
+            cnc.getFileSystem().provider().checkAccess(cnc, AccessMode.READ); // One call, so no race with a starting driver.
         }
         catch (final AccessDeniedException ex)
         {
@@ -218,14 +219,15 @@ final class DriverDirectory
         }
         catch (final IOException ignore)
         {
-            // No driver is there.
+            // There is no driver in the directory.
         }
     }
 
     /**
-     * A driver that was killed leaves a fresh heartbeat behind, one in another container has a pid that means nothing here,
-     * and a living one has an old heartbeat when the wall clock was set. So the lock is asked first. Where there is none,
-     * another program's driver may live, and only a heartbeat that moves is sure, or two signs that agree on life.
+     * Decides whether the driver is running. Heartbeat and pid are unreliable: a killed driver leaves a recent heartbeat behind,
+     * a live driver's heartbeat looks old after a clock step, and a pid from another container is meaningless here. The lock is
+     * therefore checked first. Without a lock file, a driver other than Belay's may be running. It counts as alive if its
+     * heartbeat advances, or if its pid exists and its heartbeat is recent.
      */
     private boolean isAlive(final CncFile cnc, final long heartbeatMs) throws IOException
     {
@@ -278,7 +280,10 @@ final class DriverDirectory
         return MADE_HERE.matcher(fileName).matches() && !KEPT_BY_USERS.matcher(fileName).matches();
     }
 
-    /** A driver that was killed while it removed its files may have left any of them. */
+    /**
+     * Rejects a directory with unrelated files. The CnC file may be missing, because a driver can be killed while it is deleting
+     * its files.
+     */
     private void requireDriverFilesOnly()
     {
         if (Files.exists(path.resolve("cnc.dat")))

@@ -12,7 +12,7 @@ import io.belay.transport.PatientNames;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Starts each media driver of Belay, those of coordinators too. How they reach other machines is set here, alike for all.
+ * Starts every media driver in Belay, including those of coordinators, so that all share the same network setup.
  */
 public final class DriverLaunch
 {
@@ -21,12 +21,12 @@ public final class DriverLaunch
     }
 
     /**
-     * Starts the driver of a coordinator, which accepts no secret of a client.
+     * Starts the driver of a coordinator, which does not accept client secrets.
      *
-     * @param context with all else.
-     * @param link    that seals its datagrams; null for none.
+     * @param context the driver's remaining configuration.
+     * @param link    the secrets that encrypt its datagrams, or null for plaintext.
      * @return the running driver.
-     * @throws DriverRefusedException when something of it cannot be sealed.
+     * @throws DriverRefusedException if the configuration is incompatible with encryption.
      */
     public static MediaDriver of(final MediaDriver.Context context, final Link link)
     {
@@ -34,10 +34,10 @@ public final class DriverLaunch
     }
 
     /**
-     * Starts any other driver.
+     * Starts a driver that serves clients.
      *
-     * @param watch      told of its sockets; null for none.
-     * @param onCounters may make counters, which are there for its first client.
+     * @param watch      notified of socket events; may be null.
+     * @param onCounters called before the first client can connect, so that it can allocate counters.
      */
     static MediaDriver of(
         final MediaDriver.Context context,
@@ -88,7 +88,7 @@ public final class DriverLaunch
         }
     }
 
-    /** A resolver is all that Aeron offers its counters to before a client can look at them. */
+    /** A name resolver that doubles as a hook: it is the only way to allocate counters before a client can connect. */
     private static final class Names implements NameResolverAgent
     {
         private final PatientNames names = new PatientNames();

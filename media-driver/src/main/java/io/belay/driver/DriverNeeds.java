@@ -10,19 +10,19 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
 
 /**
- * What a configuration asks of a machine, with Aeron's defaults where nothing is set.
+ * The resources that a driver configuration requires, with Aeron's defaults for keys that are not set.
  *
- * @param mode            how the driver's agents are laid on threads.
- * @param spinningThreads names of the driver's threads that never let go of their core.
- * @param fixedBytes      of the files that the driver makes when it starts.
- * @param logBytes        of the longest log buffer that a stream takes with the default term lengths.
- * @param sendBytes       of a socket's send buffer; 0 means what the system gives.
- * @param recvBytes       of a socket's receive buffer; 0 means what the system gives.
- * @param windowBytes     that a receiver lets a sender be ahead.
- * @param mtuBytes        of the longest datagram.
- * @param ipcMtuBytes     of the longest piece of a message between processes of this machine.
- * @param messageMaxBytes of the longest message that a network term carries.
- * @param ipcMessageMaxBytes of the longest message that a term between processes carries.
+ * @param mode               the driver's threading mode.
+ * @param spinningThreads    the names of the driver's threads that busy-spin.
+ * @param fixedBytes         the size of the files that the driver creates at launch.
+ * @param logBytes           the size of the largest log buffer of one stream, at the default term lengths.
+ * @param sendBytes          the socket send buffer size; 0 for the system default.
+ * @param recvBytes          the socket receive buffer size; 0 for the system default.
+ * @param windowBytes        the initial receiver window for flow control.
+ * @param mtuBytes           the maximum datagram length.
+ * @param ipcMtuBytes        the maximum length of an IPC fragment.
+ * @param messageMaxBytes    the maximum message length on a network stream.
+ * @param ipcMessageMaxBytes the maximum message length on an IPC stream.
  */
 record DriverNeeds(
     ThreadingMode mode,
@@ -44,9 +44,9 @@ record DriverNeeds(
         "org.agrona.concurrent.NoOpIdleStrategy");
 
     /**
-     * Read the needs off a context that was made from the same configuration.
+     * Reads the requirements from a context that was created from the same configuration.
      *
-     * @param context not concluded yet: then its numbers are as configured and nothing is allocated.
+     * @param context a context that has not been concluded, so it has the configured values and has allocated nothing.
      */
     static DriverNeeds of(final DriverConfig config, final MediaDriver.Context context)
     {
@@ -70,7 +70,7 @@ record DriverNeeds(
             FrameDescriptor.computeMaxMessageLength(context.ipcTermBufferLength()));
     }
 
-    /** A context that is not concluded does not know its mode yet. */
+    /** Reads the threading mode from the configuration, because a context resolves it only when it is concluded. */
     static ThreadingMode mode(final DriverConfig config)
     {
         final DriverSetting mode = config.setting(Configuration.THREADING_MODE_PROP_NAME);
@@ -86,7 +86,7 @@ record DriverNeeds(
         }
     }
 
-    /** The names are those of Aeron's keys: {@code aeron.<thread>.idle.strategy}. */
+    /** Returns the threads of a mode, named as in Aeron's keys {@code aeron.<thread>.idle.strategy}. */
     static List<String> threads(final ThreadingMode mode)
     {
         return switch (mode)

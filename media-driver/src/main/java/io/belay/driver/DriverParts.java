@@ -15,12 +15,15 @@ import java.nio.channels.ClosedByInterruptException;
 import java.util.function.IntSupplier;
 
 /**
- * The three agents of a media driver that has no thread, so that a thread can run only the one that a message is waiting for.
- * Each runs one duty cycle and returns the amount of work done.
+ * The three agents of a media driver in invoker mode, so that a thread can run only the agent that a message is waiting for. Each
+ * supplier runs one duty cycle and returns the work count.
  */
 record DriverParts(IntSupplier sender, IntSupplier receiver, IntSupplier conductor)
 {
-    /** Aeron has no public access to its agents. If a program has brought a version without them, each part runs all three. */
+    /**
+     * Extracts the agents by reflection, because Aeron does not expose them. If that fails with the application's version of
+     * Aeron, each supplier runs all three agents.
+     */
     static DriverParts of(final MediaDriver driver)
     {
         return new DriverParts(part(driver, Sender.class), part(driver, Receiver.class), part(driver, DriverConductor.class));
@@ -56,7 +59,7 @@ record DriverParts(IntSupplier sender, IntSupplier receiver, IntSupplier conduct
         }
     }
 
-    /** Handles exceptions as {@link AgentInvoker#invoke()} does. An {@link Error} reaches the caller. */
+    /** Runs one duty cycle, handling exceptions as {@link AgentInvoker#invoke()} does. An {@link Error} is propagated. */
     private static int invoke(final Agent agent, final AgentInvoker whole, final ErrorHandler errors)
     {
         try

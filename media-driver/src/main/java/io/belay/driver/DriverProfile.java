@@ -3,40 +3,48 @@ package io.belay.driver;
 import java.util.Locale;
 import java.util.Properties;
 
-/** A bundled set of driver settings for one kind of machine. Anything that a user sets wins over it. */
+/** A bundled set of driver settings for one kind of machine. Any explicit setting overrides the profile. */
 public enum DriverProfile
 {
-    /** One thread that yields, then parks. */
+    /** One shared thread that yields and then parks when idle. The default with four CPUs or more. */
     DEV,
-    /** Few cores, or processor time that is capped: as {@link #DEV}, with a thread that blocks until it is woken. */
+    /**
+     * The low-CPU profile, for machines with few cores or a CPU quota. Like {@link #DEV}, but the thread blocks until it is
+     * woken. The default with fewer than four CPUs.
+     */
     FRUGAL,
-    /** Cores to spare: sender and receiver spin. */
+    /** For machines with spare cores: the sender and the receiver each busy-spin on a dedicated thread. */
     LOW_LATENCY,
-    /** Bulk transfer: three threads that yield, long terms. */
+    /** For bulk transfer: three threads that yield when idle, and large term buffers. */
     THROUGHPUT;
 
-    /** Driver, owner, journal and client can each have one: with fewer, what polls keeps the others from running. */
+    /** One core each for the driver, the owner, the journal and a client. With fewer, polling threads starve each other. */
     private static final int POLLING_CORES = 4;
 
-    /** The one that serves best on this machine, for those who have not chosen. */
+    /** Returns the default profile for the number of CPUs that are available to this JVM. */
     public static DriverProfile ofMachine()
     {
         return of(Runtime.getRuntime().availableProcessors());
     }
 
-    /** The same for a machine with so many cores. */
+    /**
+     * Returns the default profile for a machine of a given size.
+     *
+     * @param cores the number of available CPUs.
+     * @return {@link #FRUGAL} for fewer than four, otherwise {@link #DEV}.
+     */
     public static DriverProfile of(final int cores)
     {
         return cores < POLLING_CORES ? FRUGAL : DEV;
     }
 
-    /** The name on the command line and of the bundled file: lower case with hyphens. */
+    /** Returns the name used on the command line and for the bundled file: lower case with hyphens, as in {@code low-latency}. */
     public String profileName()
     {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The bundled settings, as the file has them. */
+    /** Returns the settings of the bundled file. Those of {@link #FRUGAL} are applied on top of {@link #DEV}. */
     Properties properties()
     {
         final Properties own = PropertiesSource.resource(profileName() + ".properties");
@@ -52,22 +60,27 @@ public enum DriverProfile
         return all;
     }
 
-    /** Whether its settings give way, with a warning, to what the machine allows; the others refuse to start. */
+    /**
+     * Returns whether the profile's socket buffer sizes are reduced, with a warning, if they exceed the kernel's limits. With the
+     * other profiles the driver refuses to start in that case.
+     */
     public boolean isLenient()
     {
         return this == DEV || this == FRUGAL;
     }
 
     /**
-     * Find a profile by its name on the command line.
+     * Looks up a profile by name.
      *
-     * @throws IllegalArgumentException if there is none, with the names there are.
+     * @param profileName the name, in any case, with hyphens or underscores.
+     * @return the profile.
+     * @throws IllegalArgumentException if there is no such profile; the message lists the valid names.
      */
     public static DriverProfile of(final String profileName)
     {
         for (final DriverProfile profile : values())
         {
-            if (profile.name().equalsIgnoreCase(profileName.replace('-', '_'))) // As nodes read it.
+            if (profile.name().equalsIgnoreCase(profileName.replace('-', '_'))) // The same rule as for a node's settings.
             {
                 return profile;
             }

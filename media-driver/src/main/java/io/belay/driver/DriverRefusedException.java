@@ -1,6 +1,9 @@
 package io.belay.driver;
 
-/** The driver cannot start here as asked, or go on; the message says why and what mends it. The command answers exit code 6. */
+/**
+ * Thrown when a media driver cannot start as configured or cannot continue. The message gives the reason and the fix.
+ * {@code belay driver} then exits with status 6.
+ */
 public final class DriverRefusedException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -11,10 +11,10 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.belay.transport.MortalThreads;
 
-/** A driver's settings for CPU affinity and compiler priority. A thread that runs several agents takes the sender's CPU. */
+/** A driver's settings for CPU affinity and compiler priority. A thread that runs several agents uses the sender's CPU. */
 public final class DriverScheduling
 {
-    /** The key of an agent's CPU is this prefix and one of {@link #AGENTS}. */
+    /** The key that pins an agent to a CPU consists of this prefix and one of {@link #AGENTS}. */
     public static final String PREFIX = "belay.cpu.driver.";
     /** The agents that can be pinned. */
     public static final List<String> AGENTS = List.of("sender", "receiver", "conductor");
@@ -27,6 +27,8 @@ public final class DriverScheduling
     private CompilerPriority compiler = CompilerPriority.AUTO;
 
     /**
+     * Parses the scheduling settings of a configuration.
+     *
      * @throws DriverRefusedException if a key or a value is invalid.
      */
     public DriverScheduling(final DriverConfig config)
@@ -35,7 +37,7 @@ public final class DriverScheduling
         config.settings().stream().filter((setting) -> isMeantBy(setting.key())).forEach(this::read);
     }
 
-    /** Returns true for misspelled keys too, so that they are rejected. */
+    /** Returns whether a key is a scheduling key. Also matches misspelled keys, so that they are rejected. */
     static boolean isMeantBy(final String key)
     {
         return key.startsWith("belay.cpu.driver") || key.startsWith("belay.compiler");
@@ -73,13 +75,13 @@ public final class DriverScheduling
         }
     }
 
-    /** Returns the priority as configured, which every driver applies. */
+    /** Returns the explicitly configured priority, which every driver applies. */
     CompilerPriority compiler()
     {
         return compiler;
     }
 
-    /** Returns the priority that a standalone driver applies in addition: the profile's, unless one was set. */
+    /** Returns the default priority of a standalone driver: the profile's, or {@code NORMAL} if a priority was configured. */
     public CompilerPriority standaloneCompiler()
     {
         return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :
@@ -87,7 +89,9 @@ public final class DriverScheduling
     }
 
     /**
-     * @throws DriverRefusedException if this process cannot use one of the CPUs.
+     * Checks that this process can use all configured CPUs.
+     *
+     * @throws DriverRefusedException if it cannot.
      */
     void requireUsable()
     {
@@ -100,7 +104,7 @@ public final class DriverScheduling
         return (int)agentsWithThreads(mode).stream().map(this::cpuOf).distinct().filter(CpuAffinity::isReserved).count();
     }
 
-    /** Returns a warning for each CPU that has no thread, or a second one. */
+    /** Returns a warning for each CPU that is assigned to an agent without its own thread, or to more than one thread. */
     List<Finding> warnings(final ThreadingMode mode)
     {
         final List<Finding> warnings = new ArrayList<>();
@@ -142,7 +146,7 @@ public final class DriverScheduling
             .senderThreadFactory(threads.madeBy(cpuOf("sender")))
             .receiverThreadFactory(threads.madeBy(cpuOf("receiver")))
             .conductorThreadFactory(threads.madeBy(cpuOf("conductor")))
-            .asyncExecutorThreadFactory(threads); // No stream is opened without it.
+            .asyncExecutorThreadFactory(threads); // Monitored too, because streams cannot be opened without it.
     }
 
     private CpuAffinity cpuOf(final String agent)

@@ -3,11 +3,11 @@ package io.belay.driver;
 import java.util.Objects;
 
 /**
- * One configured value of the driver with where it came from, so that nobody has to guess which file won.
+ * One configured value together with its source, so that an operator can see which source took precedence. Immutable.
  *
- * @param key    as Aeron names it, {@code aeron.*}.
- * @param value  as it was written.
- * @param origin in words for an operator, for example {@code profile dev} or {@code file prod.properties}.
+ * @param key    the name of the setting, for example {@code aeron.mtu.length}.
+ * @param value  the value as text.
+ * @param origin a description of the source, for example {@code profile dev} or {@code file prod.properties}.
  */
 public record DriverSetting(String key, String value, String origin)
 {

@@ -22,10 +22,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * Makes the ends of a driver's sockets. They tell a thread that sleeps of what comes, and they seal and open each datagram: one
- * kind does both, since a driver has one supplier. Spies and shared memory lie above them.
+ * Supplies a driver's UDP channel endpoints. They encrypt and decrypt each datagram, and report socket events so that sleeping
+ * threads can be woken. One class does both, because a driver accepts only one endpoint supplier. Spies and IPC streams do not
+ * pass through the endpoints.
  * <p>
- * Aeron's sender runs the sending ends and its receiver the others, maybe on two threads: each has a sealer and an opener.
+ * Aeron's sender runs the send endpoints and its receiver runs the receive endpoints, possibly on different threads. Each side
+ * therefore has its own {@link Sealer} and {@link Opener}.
  */
 final class Endpoints
 {
@@ -51,10 +53,11 @@ final class Endpoints
     }
 
     /**
-     * Before the driver starts. With neither of the two it keeps Aeron's own.
+     * Installs the endpoint suppliers before the driver starts. If there is neither a listener nor a link, the driver keeps
+     * Aeron's default endpoints.
      *
-     * @param watch         null where no thread sleeps.
-     * @param link          null where there is no secret file.
+     * @param watch         the listener for socket events, or null if no thread sleeps.
+     * @param link          the secrets, or null if there is no secret file.
      * @param servesClients false for the driver of a coordinator.
      */
     static void install(
@@ -88,7 +91,7 @@ final class Endpoints
         return new Receiving(channel, dispatcher, status, context);
     }
 
-    /** Sends data, setups and heartbeats; hears status messages and NAKs. */
+    /** Sends data, setup and heartbeat frames. Receives status messages and NAKs. */
     private final class Sending extends SendChannelEndpoint
     {
         private final Opener.Socket socket = null == link ? null : sendersOpener.newSocket();
@@ -109,7 +112,7 @@ final class Endpoints
             watch.onOpened(receiveDatagramChannel());
         }
 
-        /** Also to each destination of a publication with several. */
+        /** Also called for each destination of a multi-destination publication. */
         @Override
         public int send(final ByteBuffer frame)
         {
@@ -122,7 +125,7 @@ final class Endpoints
             return null == link ? super.send(frame, address) : sendSealed(frame, address);
         }
 
-        /** Answers the frame's length: for any other the driver sends it again. */
+        /** Encrypts and sends a frame. Returns the plaintext length on success, because Aeron retries on any other result. */
         private int sendSealed(final ByteBuffer frame, final InetSocketAddress address)
         {
             final int length = frame.remaining();
@@ -136,7 +139,7 @@ final class Endpoints
             final ByteBuffer datagram = publications.seal(frame, sendersSealer);
             if (null == datagram)
             {
-                return length; // For Aeron it is lost on the way.
+                return length; // Aeron treats the dropped frame as packet loss.
             }
 
             final int datagramLength = datagram.remaining();
@@ -195,11 +198,11 @@ final class Endpoints
         }
     }
 
-    /** The reverse. */
+    /** Receives data, setup and heartbeat frames. Sends status messages and NAKs. */
     private final class Receiving extends ReceiveChannelEndpoint
     {
         private final Opener.Socket socket = null == link ? null : receiversOpener.newSocket();
-        /** Of what was last found valid: the poller goes on with the datagram's. */
+        /** The plaintext length of the current frame. Aeron's poller keeps passing the length of the encrypted datagram. */
         private int frameLength;
         private final UnsafeBuffer received = new UnsafeBuffer(0, 0);
         private boolean isDecrypted;
@@ -220,7 +223,9 @@ final class Endpoints
             watch.onOpened(receiveDatagramChannel());
         }
 
-        /** Skips datagrams that are not authentic, so that each costs a system call rather than a duty cycle of the driver. */
+        /**
+         * Skips datagrams that fail authentication, so that each costs one system call rather than a duty cycle of the driver.
+         */
         @Override
         public InetSocketAddress receive(final ByteBuffer buffer)
         {
@@ -249,7 +254,9 @@ final class Endpoints
             return Opener.REFUSED != opened && gate.admits(socket.secret(), buffer, opened) ? opened : Opener.REFUSED;
         }
 
-        /** The destinations of a subscription have their own sockets, whose datagrams bypass {@link #receive}. */
+        /**
+         * Decrypts here if necessary, because a subscription's destinations have their own sockets and bypass {@link #receive}.
+         */
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
@@ -276,7 +283,7 @@ final class Endpoints
             final InetSocketAddress source,
             final int transportIndex)
         {
-            if (!DataHeaderFlyweight.isHeartbeat(buffer, frameLength)) // Padding is as short, but readers must pass it.
+            if (!DataHeaderFlyweight.isHeartbeat(buffer, frameLength)) // Padding is equally short, but must wake the readers.
             {
                 watch.onData(header.sessionId(), header.streamId(), frameLength);
             }

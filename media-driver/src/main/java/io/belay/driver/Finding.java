@@ -1,11 +1,11 @@
 package io.belay.driver;
 
 /**
- * One thing about this machine that does not suit the configuration.
+ * A mismatch between a driver configuration and this machine. Immutable.
  *
- * @param refused whether the driver does not start because of it; else it is a warning.
- * @param what    is wrong, with both figures.
- * @param mend    the command or the setting that mends it.
+ * @param refused true if the problem prevents the driver from starting; false if it is only a warning.
+ * @param what    a description of the problem, with the actual and the required value.
+ * @param mend    the command or setting that fixes the problem.
  */
 public record Finding(boolean refused, String what, String mend)
 {

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import io.belay.support.lock.LifeLocks;
 
 /**
- * Lets one process at a time look at a driver directory and start in it, so that of two drivers that find the same dead
- * one the second does not wipe what the first has made. A file beside the directory, gone when the launch is over.
+ * Allows only one process at a time to inspect a driver directory and launch in it. Otherwise two drivers could both find the
+ * same dead driver, and the second would delete the files of the first. The lock file is a sibling of the directory and is
+ * deleted after the launch.
  */
 final class LaunchLock
 {
@@ -26,7 +27,7 @@ final class LaunchLock
     {
     }
 
-    /** Wait for the lock and run the task. */
+    /** Runs a task while holding the lock. Waits up to 30 seconds for the lock. */
     static <T> T whileHeld(final Path directory, final Supplier<T> task)
     {
         final Path path = directory.resolveSibling(directory.getFileName() + ".launch");
@@ -83,8 +84,8 @@ final class LaunchLock
     }
 
     /**
-     * The one before us deletes the file when it is done: a lock on a deleted file keeps nobody out. So the file is given a
-     * length that only it has, and the path is asked for it.
+     * Returns whether the path still refers to the locked file. The previous holder deletes the file on release, and a lock on a
+     * deleted file excludes nobody. The test gives the open file a random length, and compares it with the length at the path.
      */
     private static boolean isStill(final Path path, final FileChannel channel) throws IOException
     {

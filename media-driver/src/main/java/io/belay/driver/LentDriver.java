@@ -21,26 +21,44 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 
 /**
- * A driver that another thread runs between its own work: what that thread writes leaves, and what comes for it is there, without
- * a thread being woken.
+ * A media driver in invoker mode, which another thread (the borrower) runs as part of its own duty cycle. The borrower's messages
+ * are then sent and received without waking a driver thread.
  * <p>
- * A stand-in runs the driver whenever the borrower does not: before and after the loan, and while the borrower waits for a disk
- * or for the driver itself. So the driver's other clients notice a pause at most.
+ * A fallback thread runs the driver whenever the borrower does not: before {@link #borrow}, after {@link #giveBack()}, and while
+ * the borrower is blocked on a disk or on the driver itself. Other clients of the driver therefore see at most a short pause.
+ * <p>
+ * Obtain an instance from {@link BelayDriver#lent()}. There is at most one borrower at a time, and only that thread may call
+ * {@link #run()}, {@link #receive()} and {@link #send()}. They block while the fallback thread finishes a duty cycle.
+ * <pre>{@code
+ * lent.borrow(sleeper, 8192);
+ * try
+ * {
+ *     while (isRunning())
+ *     {
+ *         int workCount = agent.doWork() + (lent.run() ? 1 : 0);
+ *         sleeper.idle(workCount);
+ *     }
+ * }
+ * finally
+ * {
+ *     lent.giveBack();
+ * }
+ * }</pre>
  */
 public final class LentDriver extends WatchedSockets implements AutoCloseable
 {
-    /** Longer than the borrower sleeps when it has nothing to do. The stand-in begins after once or twice that time. */
+    /** Longer than an idle borrower sleeps. The fallback thread takes over after one to two times this interval. */
     static final long ABSENCE_NS = 25_000_000;
-    /** Each round moves a few datagrams of each stream. */
+    /** Limits the duty cycles per call. Each one transfers a few datagrams per stream. */
     private static final int ROUNDS_MAX = 64;
-    /** After this many foreign datagrams the borrower returns to its own work. */
+    /** After this many rejected datagrams, the borrower returns to its own work. */
     private static final int REFUSED_MAX = 256;
-    /** For that long the next datagram is awaited behind a full one: else a batch would be synced in parts. */
+    /** How long to wait for another datagram after a full one. Without the wait, a batch would be fsynced in several parts. */
     private static final long NEXT_DATAGRAM_NS = 30_000;
 
     private final Path wakeDirectory;
     private final boolean isPrivate;
-    /** Held by who runs the driver, and for all that follows. */
+    /** Held by the thread that is running the driver. Guards the fields below. */
     private final ReentrantLock turn = new ReentrantLock();
     private final List<DatagramChannel> sockets = new ArrayList<>();
     private final ReceivedRoutes receivedByStandIn = new ReceivedRoutes();
@@ -60,9 +78,9 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     private volatile boolean isClosed;
 
     /**
-     * Makes a driver without a thread of its own.
+     * Switches the context to invoker mode, so that the driver starts no thread of its own.
      *
-     * @param isPrivate whether it is a {@link PrivateDriver}, whose clients use the wake table of the machine's driver.
+     * @param isPrivate whether this is a {@link PrivateDriver}, whose clients use the wake table of the machine's driver.
      */
     LentDriver(final MediaDriver.Context context, final boolean isPrivate)
     {
@@ -77,7 +95,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         PolledSockets.install(launched.context());
         driver = launched.sharedAgentInvoker();
         parts = DriverParts.of(launched);
-        // The conductor comes first: it schedules NAKs for the receiver to send, and does not count that as work.
+        // The conductor runs first, because it schedules NAKs for the receiver to send but does not count that as work.
         allParts = () -> parts.conductor().getAsInt() + parts.sender().getAsInt() + parts.receiver().getAsInt();
 
         standInSleeper = Sleeper.ofAgent(wakeDirectory);
@@ -115,7 +133,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
             }
 
             final int work = driver.invoke();
-            standInSleeper.ring(); // Only now is what has come there to be read.
+            standInSleeper.ring(); // Received data is visible to readers only after the duty cycle.
 
             return work;
         }
@@ -126,10 +144,11 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     }
 
     /**
-     * One thread is about to run the driver, until it gives that back.
+     * Makes the calling thread the borrower until it calls {@link #giveBack()}.
      *
-     * @param sleeper  of that thread, which is woken for datagrams, and for what others have written to be sent.
-     * @param mtuBytes of the streams whose batches take several datagrams.
+     * @param sleeper  the thread's sleeper. It is woken when a datagram arrives, and when another thread has published data that
+     *                 must be sent. The caller still owns it, and must keep it open until {@link #giveBack()}.
+     * @param mtuBytes the MTU of the streams whose batches span several datagrams, in bytes.
      */
     public void borrow(final Sleeper sleeper, final int mtuBytes)
     {
@@ -153,22 +172,23 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     }
 
     /**
-     * Receives and sends all that there is. For the borrower, whose sleeper must ring afterwards.
+     * Runs the driver's conductor, sender and receiver until they are idle or a work limit is reached. Afterwards the borrower
+     * must call {@link Sleeper#ring()} or one of the sleeper's idle methods, to wake the readers of the received data.
      *
-     * @return whether something has come, which the borrower must look at before it sleeps, or more is left.
+     * @return true if data was received or work remains. The borrower must then poll again before it sleeps.
      */
     public boolean run()
     {
         return repeat(allParts);
     }
 
-    /** Like {@link #run()}, but only receives. Flow control, loss detection and timers need that method. */
+    /** Like {@link #run()}, but runs only the receiver. Flow control, loss detection and timers still require {@link #run()}. */
     public boolean receive()
     {
         return repeat(parts.receiver());
     }
 
-    /** Like {@link #run()}, but only sends. */
+    /** Like {@link #run()}, but runs only the sender. */
     public boolean send()
     {
         return repeat(parts.sender());
@@ -217,7 +237,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         return false;
     }
 
-    /** The borrower runs the driver no more, and may close its sleeper. */
+    /** Hands the driver back to the fallback thread. The borrower may close its sleeper afterwards. */
     public void giveBack()
     {
         turn.lock();
@@ -256,7 +276,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         }
     }
 
-    /** What the stand-in closes is let go when the borrower sleeps next. */
+    /** A socket that the fallback thread closes is deregistered when the borrower next sleeps. */
     @Override
     void onClosed()
     {
@@ -310,7 +330,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         return null != borrower && !Thread.currentThread().equals(standIn);
     }
 
-    /** Nobody runs the driver once this returns, so that it can be closed. */
+    /** Stops running the driver. No thread runs it after this returns. {@link BelayDriver#close()} calls this method. */
     @Override
     public void close()
     {

@@ -31,10 +31,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * The secrets that a driver uses now. A thread reads their file again and again, since no file system tells of all changes: not
- * of links that are swapped, nor of what another machine writes. A file that is bad changes nothing.
+ * The secrets that a driver currently uses to encrypt and decrypt datagrams. A background thread reloads the secret file when it
+ * changes. If the new content is invalid, the previous secrets stay in effect. The file is polled, because file system
+ * notifications miss some changes, such as a swapped symbolic link or a write from another machine.
  * <p>
- * It may outlive a driver and serve the next one.
+ * {@link BelayDriver} opens and closes its own instance; see {@link BelayDriver#link()}. An instance that was opened directly may
+ * outlive one driver and be used for the next. The public methods are thread-safe.
  */
 public final class Link implements AutoCloseable
 {
@@ -46,7 +48,7 @@ public final class Link implements AutoCloseable
     private final AtomicLongArray refused = new AtomicLongArray(Refusal.values().length);
     private final List<Sealer> sealers = new CopyOnWriteArrayList<>();
     private final List<Opener> openers = new CopyOnWriteArrayList<>();
-    /** Each secret is reported once after each reading of the file. */
+    /** The first forbidden stream id of each secret. A secret is reported once per reload of the file. */
     private final Map<Secret, Integer> forbiddenStreams = new ConcurrentHashMap<>();
     private final Set<Secret> reportedSecrets = new HashSet<>();
     private final Map<LinkCounters.Kind, AtomicCounter> counters = new EnumMap<>(LinkCounters.Kind.class);
@@ -61,7 +63,7 @@ public final class Link implements AutoCloseable
     private Reading used;
     private Reading last;
 
-    /** The text of the file, or why there is none. */
+    /** The content of the secret file, or the reason that it could not be read. */
     private record Reading(String text, String refusal)
     {
     }
@@ -73,15 +75,16 @@ public final class Link implements AutoCloseable
         last = used;
         keyring = file.parse(used.text);
         warnings = file.warnings(used.text);
-        exercise(1); // Loading the cipher takes a tenth of a second, in which a driver would serve nobody.
+        exercise(1); // Loading the cipher takes about 100 ms, which would otherwise stall the running driver.
     }
 
     /**
-     * Reads the secret file, and watches it from now on.
+     * Reads the secret file and starts a daemon thread that polls it for changes every 500 ms.
      *
-     * @param config of the links.
-     * @return null where there is no secret file.
-     * @throws DriverRefusedException when the file is bad, or is needed and not named.
+     * @param config the encryption settings.
+     * @return the secrets, which the caller must close; or null if no secret file is configured.
+     * @throws DriverRefusedException if the file is unreadable or invalid, or if encryption is required and no file is
+     *         configured.
      */
     public static Link open(final LinkConfig config)
     {
@@ -98,8 +101,9 @@ public final class Link implements AutoCloseable
     }
 
     /**
-     * For a driver that is to carry appends; takes a quarter of a second. Only compiled code uses the processor's instructions
-     * for AES: else the first thousand full datagrams would take 300 µs each, in place of 10.
+     * Exercises the cipher so that the JIT compiler compiles it. Blocks for about 250 ms. Call it for a driver that will carry
+     * appends: only compiled code uses the CPU's AES instructions, so the first thousand full datagrams would otherwise take 300
+     * µs each instead of 10 µs.
      */
     public void warmUp()
     {
@@ -123,10 +127,10 @@ public final class Link implements AutoCloseable
     }
 
     /**
-     * Says who is told, in place of standard error.
+     * Redirects log messages, which go to standard error by default. Both consumers are called on the polling thread.
      *
-     * @param ofChanges  that the file has changed, or is bad.
-     * @param ofRefusals that datagrams keep being refused, and that this is over.
+     * @param ofChanges  receives a message when the secret file is reloaded or rejected, and when a secret exceeds its role.
+     * @param ofRefusals receives a message when datagrams are being rejected persistently, and another when that stops.
      */
     public void reportTo(final Consumer<String> ofChanges, final Consumer<String> ofRefusals)
     {
@@ -139,13 +143,13 @@ public final class Link implements AutoCloseable
         System.err.println("belay: " + text);
     }
 
-    /** What is used now. */
+    /** Returns an immutable snapshot of the secrets that are currently in use. */
     public Keyring keyring()
     {
         return keyring;
     }
 
-    /** Returns what is unsafe about the secrets in use, one sentence for each problem. */
+    /** Returns one warning for each security weakness of the secrets in use. */
     public List<String> warnings()
     {
         return warnings;
@@ -167,13 +171,13 @@ public final class Link implements AutoCloseable
         return opener;
     }
 
-    @SuppressWarnings("EnumOrdinal") // It never leaves this class.
+    @SuppressWarnings("EnumOrdinal") // The ordinal is used only within this class.
     private void count(final Refusal refusal)
     {
         refused.incrementAndGet(refusal.ordinal());
     }
 
-    /** Called on the driver's threads, which must not wait for a log. */
+    /** Records a role violation, to be logged later. Called on the driver's threads, which must not block on logging. */
     void onForbidden(final Secret secret, final int streamId)
     {
         count(Refusal.FORBIDDEN);
@@ -227,7 +231,7 @@ public final class Link implements AutoCloseable
         }
     }
 
-    /** What two looks in a row find is no file that is just being written. */
+    /** Polls the file once. A change takes effect when two consecutive reads agree, so that a partial write is not applied. */
     void look()
     {
         final Reading now = read();
@@ -279,7 +283,7 @@ public final class Link implements AutoCloseable
         }
     }
 
-    /** Keeps the ids of the secrets in a driver's directory from now on. */
+    /** Publishes the ids of the secrets in a driver's directory, and keeps them up to date. */
     synchronized void publishIn(final Path directory)
     {
         driverDirectory = directory;
@@ -314,7 +318,7 @@ public final class Link implements AutoCloseable
         return new AcceptedSecrets.Entry(Secret.nameOf(id), role.toString(), name);
     }
 
-    /** Shows it all by counters of one driver, which is closed after this. */
+    /** Allocates the link counters in a driver and keeps them up to date. This link must be closed before that driver. */
     synchronized void showBy(final CounterProvider provider)
     {
         for (final LinkCounters.Kind kind : LinkCounters.Kind.values())
@@ -343,7 +347,7 @@ public final class Link implements AutoCloseable
         }
     }
 
-    /** Does not wait for the thread, whose disk may hang. */
+    /** Stops polling the file. Does not wait for the polling thread, which may be blocked on disk I/O. */
     @Override
     public synchronized void close()
     {

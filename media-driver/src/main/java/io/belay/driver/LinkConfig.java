@@ -11,37 +11,48 @@ import io.belay.support.text.PlainText;
 import io.belay.support.text.Spelling;
 
 /**
- * How datagrams between machines are protected.
+ * The settings that control the encryption of datagrams between machines. Immutable. IPC traffic is never encrypted.
+ * <pre>{@code
+ * LinkConfig link = LinkConfig.of(Path.of("/etc/belay/secret")).withCluster("production");
+ * DriverConfig config = DriverConfig.embedded().withLink(link);
+ * }</pre>
  *
- * @param mode       what the operator has said of that.
- * @param secretFile whose first line seals and whose lines all open; null for none, and then all is plain.
- * @param cluster    name that enters all keys, so that two clusters with one secret stay apart; may be empty.
+ * @param mode       the protection that the operator requires.
+ * @param secretFile the file with the secrets. Its first line is used to encrypt, and every line is accepted for decryption. If
+ *                   null, all traffic is plaintext.
+ * @param cluster    the cluster name, which is an input to key derivation, so that clusters that share a secret cannot
+ *                   communicate with each other. May be empty.
  */
 public record LinkConfig(Mode mode, Path secretFile, String cluster)
 {
-    /** Key of the mode. */
+    /** The key of the setting for {@link #mode()}. Not set by default. */
     public static final String MODE_KEY = "belay.link";
-    /** Key of the secret file. */
+    /** The key of the setting for {@link #secretFile()}. Not set by default. */
     public static final String FILE_KEY = "belay.link.secret.file";
-    /** Key of the cluster's name. */
+    /** The key of the setting for {@link #cluster()}. Empty by default. */
     public static final String CLUSTER_KEY = "belay.link.cluster";
-    /** Without a secret. */
+    /** The default configuration: no secret file, so all traffic is plaintext. */
     public static final LinkConfig PLAIN = new LinkConfig(Mode.UNSAID, null, "");
 
+    /** The keys of all encryption settings. */
     public static final List<String> KEYS = List.of(MODE_KEY, FILE_KEY, CLUSTER_KEY);
 
-    /** What an operator says of the links. */
+    /** The protection that the operator requires for traffic between machines. */
     public enum Mode
     {
-        /** Nothing: they are as the secret file says, and a node warns of those that are open. */
+        /** Not specified. The secret file alone determines encryption, and a node warns if its links are unprotected. */
         UNSAID,
-        /** Nothing starts that would send plain. */
+        /** Encryption is required. A driver or node that would send plaintext refuses to start. */
         SEALED,
-        /** The network keeps strangers out: a closed one, WireGuard or IPsec. */
+        /** The network itself is trusted, because it is isolated or protected by WireGuard or IPsec. */
         NETWORK
     }
 
-    /** Refuses nulls, but for the file. */
+    /**
+     * Creates a configuration.
+     *
+     * @throws NullPointerException if the mode or the cluster name is null.
+     */
     public LinkConfig
     {
         Objects.requireNonNull(mode, "mode");
@@ -49,8 +60,10 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     }
 
     /**
-     * @param secretFile of the cluster.
-     * @return links as that file says, in a cluster without a name.
+     * Creates a configuration that uses a secret file. The file is not read until a driver is launched or a client connects.
+     *
+     * @param secretFile the path of the secret file.
+     * @return a configuration with the mode {@link Mode#UNSAID} and an empty cluster name.
      */
     public static LinkConfig of(final Path secretFile)
     {
@@ -58,8 +71,10 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     }
 
     /**
-     * @param name as {@code belay.link.cluster} of the nodes.
-     * @return the same links in that cluster.
+     * Sets the cluster name.
+     *
+     * @param name the value of {@code belay.link.cluster} on the nodes.
+     * @return a copy with that name.
      */
     public LinkConfig withCluster(final String name)
     {
@@ -67,7 +82,9 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     }
 
     /**
-     * @throws DriverRefusedException if the links must be sealed, and no secret file is named.
+     * Checks that a secret file is configured if encryption is required.
+     *
+     * @throws DriverRefusedException if the mode is {@link Mode#SEALED} and there is no secret file.
      */
     public void requireFileWhereSealed()
     {
@@ -79,11 +96,11 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     }
 
     /**
-     * Reads the keys.
+     * Parses the encryption settings.
      *
-     * @param values by key; empty for what is not set.
-     * @return the links.
-     * @throws IllegalArgumentException naming the key whose value cannot be.
+     * @param values returns the value of a key, or an empty string if the key is not set.
+     * @return the configuration.
+     * @throws IllegalArgumentException if a value is invalid; the message names the key.
      */
     public static LinkConfig from(final UnaryOperator<String> values)
     {
@@ -99,7 +116,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
         return new LinkConfig(mode(values.apply(MODE_KEY)), file(values.apply(FILE_KEY)), values.apply(CLUSTER_KEY));
     }
 
-    /** As this process is told, by its system properties or else by variables such as {@code BELAY_LINK_SECRET_FILE}. */
+    /** Reads the settings from system properties, or else from environment variables such as {@code BELAY_LINK_SECRET_FILE}. */
     static LinkConfig ofProcess()
     {
         try
@@ -112,12 +129,13 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
         }
     }
 
+    /** Returns the name of the environment variable that corresponds to a key. */
     public static String variableOf(final String key)
     {
         return key.toUpperCase(Locale.ROOT).replace('.', '_');
     }
 
-    /** Whether a key is one of these, or was meant to be. */
+    /** Returns whether a key is an encryption key or looks like a misspelling of one. */
     static boolean isMeantBy(final String key)
     {
         return key.startsWith(MODE_KEY) || KEYS.stream().anyMatch((known) -> Spelling.isTypo(key, known));
@@ -146,7 +164,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
         }
     }
 
-    /** The reverse of {@link #from}. */
+    /** Returns the settings by key. The inverse of {@link #from}. */
     Map<String, String> values()
     {
         return Map.of(

@@ -17,12 +17,14 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * How a driver's links are, as its counters tell its clients. A driver without a secret file has none of them, nor has a stock
- * one: it sends and takes plain, and what it cannot read counts as foreign. The key of a counter is its code, an int32.
+ * Reads a driver's encryption state from its Aeron counters. The key of each counter is the int32 code of its {@link Kind}.
+ * <p>
+ * A driver without a secret file, like a stock Aeron driver, has none of these counters. It is reported as sending and accepting
+ * plaintext, and its invalid packets are reported as {@link Kind#REFUSED_FOREIGN}.
  */
 public final class LinkCounters
 {
-    /** Of each of them. */
+    /** The Aeron counter type id of all link counters. */
     public static final int TYPE_ID = 7420;
 
     private final CountersReader counters;
@@ -30,27 +32,27 @@ public final class LinkCounters
     private final Map<Kind, Integer> ids = new EnumMap<>(Kind.class);
     private final Map<Kind, Long> otherAtStart = new EnumMap<>(Kind.class);
 
-    /** What is shown. Codes never change. */
+    /** The link counters. Other processes read their codes, which must never change. */
     public enum Kind
     {
-        /** Id of the secret that seals, or {@link Secret#PLAIN}. */
+        /** The id of the secret that the driver encrypts with, or {@link Secret#PLAIN}. */
         SEALING_ID(0, Secret.PLAIN),
-        /** How many secrets open. */
+        /** The number of secrets that the driver accepts. */
         SECRETS(1, 0),
-        /** 1 when plain datagrams are taken. */
+        /** 1 if the driver accepts plaintext datagrams. */
         TAKES_PLAIN(2, 1),
-        /** 1 while the file is bad, and what it held before is used. */
+        /** 1 while the secret file is invalid and its previous content is still in use. */
         FILE_REFUSED(3, 0),
         REFUSED_PLAIN(4, 0),
         REFUSED_FOREIGN(5, 0),
         REFUSED_REPEATED(6, 0),
         REFUSED_STALE(7, 0),
-        /** Datagrams that were sealed. */
+        /** The number of datagrams that were encrypted. */
         SEALED(8, 0),
         REFUSED_FORBIDDEN(9, 0),
-        /** Changes of a sending key because of its volume. */
+        /** The number of times that a sending key was rotated because it reached its data limit. */
         REKEYS(10, 0),
-        /** Datagrams that were decrypted and had a wrong tag. They are counted as foreign too. */
+        /** The number of datagrams whose authentication tag was wrong. They are also counted in {@link #REFUSED_FOREIGN}. */
         FAILED_AUTHENTICATIONS(11, 0);
 
         private final int code;
@@ -85,7 +87,7 @@ public final class LinkCounters
     }
 
     /**
-     * @param counters of a driver; they are there before its first client, and stay.
+     * Finds the link counters of a driver. They are allocated before its first client connects, and are never freed.
      */
     public LinkCounters(final CountersReader counters)
     {
@@ -93,11 +95,12 @@ public final class LinkCounters
     }
 
     /**
-     * Combines two drivers that use one secret file. Counts are added. While their states differ, the less secure one is shown.
-     * The other driver is counted from now on: monitoring takes a sum that falls only in part for a reset followed by a spike.
+     * Combines the counters of two drivers that use the same secret file. Counts are added. While the states differ, the less
+     * secure one is reported. The other driver's counts start from zero here, because monitoring would interpret a partial drop
+     * of the sum as a counter reset followed by a spike.
      *
-     * @param counters of a driver that has just started.
-     * @param other    the other driver, or null.
+     * @param counters the counters of a driver that has just started.
+     * @param other    the counters of the other driver, or null.
      */
     public LinkCounters(final CountersReader counters, final LinkCounters other)
     {
@@ -113,13 +116,13 @@ public final class LinkCounters
         }
     }
 
-    /** Whether the driver was given a secret file, whatever that holds now. */
+    /** Returns whether the driver was started with a secret file, regardless of the file's current content. */
     public boolean hasSecretFile()
     {
         return ids.containsKey(Kind.SEALING_ID);
     }
 
-    /** The value now. */
+    /** Returns the current value of a counter. */
     public long get(final Kind kind)
     {
         final Integer id = ids.get(kind);
@@ -135,7 +138,7 @@ public final class LinkCounters
         };
     }
 
-    /** How many datagrams were refused so. */
+    /** Returns the number of datagrams that were rejected for the given reason. */
     public long refused(final Refusal refusal)
     {
         return get(Kind.of(refusal));

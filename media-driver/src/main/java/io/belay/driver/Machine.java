@@ -11,15 +11,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a driver finds on the machine that it is started on.
+ * The resources of the machine on which a driver is started.
  *
- * @param cores              that this process may run on.
- * @param mountPoint         of the file system that holds the driver's directory.
- * @param fileSystem         its type, for example {@code tmpfs}, or {@link #UNKNOWN_FILE_SYSTEM}.
- * @param usedBytes          of that file system.
- * @param freeBytes          of it that this process may still take.
- * @param sendBufferMaxBytes longest send buffer that the kernel gives a socket: {@code net.core.wmem_max}.
- * @param recvBufferMaxBytes longest receive buffer that the kernel gives a socket: {@code net.core.rmem_max}.
+ * @param cores              the number of CPUs available to this process.
+ * @param mountPoint         the mount point of the file system that contains the driver's directory.
+ * @param fileSystem         the type of that file system, for example {@code tmpfs}, or {@link #UNKNOWN_FILE_SYSTEM}.
+ * @param usedBytes          the used space of that file system.
+ * @param freeBytes          the space on it that is available to this process.
+ * @param sendBufferMaxBytes the kernel's limit for a socket send buffer, {@code net.core.wmem_max}.
+ * @param recvBufferMaxBytes the kernel's limit for a socket receive buffer, {@code net.core.rmem_max}.
  */
 public record Machine(
     int cores,
@@ -30,10 +30,10 @@ public record Machine(
     int sendBufferMaxBytes,
     int recvBufferMaxBytes)
 {
-    /** Java finds no file system by the root of a plain chroot, which is no mount point there. */
+    /** The type reported if Java cannot identify the file system, as in a chroot whose root is not a mount point. */
     public static final String UNKNOWN_FILE_SYSTEM = "";
 
-    /** Look at the machine that this process runs on. The directory need not exist yet. */
+    /** Inspects the machine that this process runs on. The driver's directory need not exist yet. */
     public static Machine probe(final Path directory)
     {
         final Path existing = nearestExisting(directory.toAbsolutePath().normalize());
@@ -41,8 +41,8 @@ public record Machine(
         final File file = existing.toFile();
         try (DatagramChannel channel = DatagramChannel.open())
         {
-            // Asked for the impossible, the kernel gives the most that it ever will. Its own file under /proc is not
-            // there in every container; this way the answer is the one that counts.
+            // The kernel caps an oversized request at its limit, so reading the option back yields the effective limit. The files
+            // under /proc/sys are not available in every container.
             channel.setOption(StandardSocketOptions.SO_SNDBUF, Integer.MAX_VALUE);
             channel.setOption(StandardSocketOptions.SO_RCVBUF, Integer.MAX_VALUE);
 
@@ -78,7 +78,7 @@ public record Machine(
         }
     }
 
-    /** An absolute directory itself, or where it is not there yet the nearest one above it. */
+    /** Returns an absolute path if it exists, and otherwise its nearest existing ancestor. */
     public static Path nearestExisting(final Path directory)
     {
         Path path = directory;
@@ -90,7 +90,7 @@ public record Machine(
         return path;
     }
 
-    /** The topmost folder on the way up that is still in the same file system. */
+    /** Returns the highest ancestor directory that is on the same file system. */
     private static Path mountPoint(final Path existing, final FileStore store) throws IOException
     {
         Path path = existing.toRealPath();

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Whether Linux lets a process take its threads out of {@code SCHED_IDLE} by running {@code chrt}. */
+/** Determines whether Linux allows a process to move its threads out of {@code SCHED_IDLE} by running {@code chrt}. */
 final class NicePrivilege
 {
     static final String REQUIREMENT = "a nice limit of 20 (LimitNICE=20, ulimit -e 20) or CAP_SYS_NICE";
@@ -21,7 +21,7 @@ final class NicePrivilege
     {
     }
 
-    /** Returns false also if the process's directory in {@code /proc} cannot be read. */
+    /** Returns whether a process has the privilege, or false if its directory in {@code /proc} cannot be read. */
     static boolean isHeldBy(final Path process)
     {
         try
@@ -37,7 +37,10 @@ final class NicePrivilege
         }
     }
 
-    /** Users other than root pass only ambient capabilities to a child. Those of a rootless container do not count. */
+    /**
+     * Checks for {@code CAP_SYS_NICE}. Users other than root pass only ambient capabilities to a child process, and the
+     * capabilities of a rootless container do not count.
+     */
     private static boolean hasCapability(final Path process) throws IOException
     {
         final Path status = process.resolve("status");

@@ -4,14 +4,14 @@ import io.belay.wake.Backoffs;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Parks as soon as there is nothing to do, for 50 microseconds at first and up to a millisecond: for threads whose
- * processor time is capped. Of one thread.
+ * An idle strategy for threads under a CPU quota. It parks as soon as there is no work, for 50 microseconds at first and up to a
+ * millisecond. Not thread-safe.
  * <p>
- * Whoever yields has used up a container's limit, or a virtual machine's share, long before the period of mostly 100 ms is
- * over, and then all its threads stand still until the next one. A message pays for that with up to one park at each
- * thread that it passes.
+ * A thread that yields instead would exhaust a container's quota, or a virtual machine's share, long before the end of the
+ * scheduling period (usually 100 ms), and all threads would then be throttled until the next period. The cost of parking is that
+ * a message can be delayed by one park at each thread that handles it.
  * <p>
- * It has a constructor without arguments, so that it can be named in a properties file like Aeron's own strategies.
+ * The class has a no-argument constructor, so it can be named in a properties file like Aeron's own strategies.
  */
 public final class ParkAtOnce implements IdleStrategy
 {

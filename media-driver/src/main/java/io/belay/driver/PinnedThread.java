@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import io.belay.support.thread.UnpinnedThread;
 
 /**
- * A thread whose task runs on one CPU only. It has an unpinned helper, which sleeps except to start {@link UnpinnedThread}s.
+ * A thread that runs its task on one CPU only. An unpinned helper thread starts {@link UnpinnedThread}s on its behalf.
  */
 final class PinnedThread extends Thread implements UnpinnedThread.Parent
 {
@@ -26,7 +26,9 @@ final class PinnedThread extends Thread implements UnpinnedThread.Parent
     }
 
     /**
-     * @throws UncheckedIOException if the thread cannot be pinned; its task is not run then.
+     * Starts the thread and waits until it is pinned.
+     *
+     * @throws UncheckedIOException if the thread cannot be pinned, in which case its task does not run.
      */
     @Override
     public synchronized void start()

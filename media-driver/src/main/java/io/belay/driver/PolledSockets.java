@@ -43,7 +43,10 @@ final class PolledSockets extends ArrayList<Object>
         }
     }
 
-    /** Call after the driver's launch and before its first duty cycle. Aeron has no public way to supply a poller. */
+    /**
+     * Replaces the pollers' lists by reflection, because Aeron has no public way to supply a poller. Call this after the driver's
+     * launch and before its first duty cycle.
+     */
     static void install(final MediaDriver.Context context)
     {
         try
@@ -53,7 +56,7 @@ final class PolledSockets extends ArrayList<Object>
         }
         catch (final ReflectiveOperationException | RuntimeException ignore)
         {
-            // A program has brought another version of Aeron, which works with its own lists.
+            // The application uses a different version of Aeron, which keeps its own lists.
         }
     }
 
@@ -78,7 +81,7 @@ final class PolledSockets extends ArrayList<Object>
     {
         if (cursor.isInUse)
         {
-            cursor = new Cursor(); // The last loop encloses this one, or ended early.
+            cursor = new Cursor(); // The previous iteration encloses this one, or ended early.
         }
 
         cursor.index = 0;

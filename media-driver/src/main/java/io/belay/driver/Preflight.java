@@ -10,21 +10,21 @@ import io.aeron.driver.ThreadingMode;
 import io.belay.support.text.Spelling;
 
 /**
- * Holds what a driver needs against what the machine has, before anything is started: a driver whose memory file system
- * fills up dies of a bus error in the middle of a write, and one that spins on too few cores is slow by a factor of
- * hundreds without a word.
+ * Checks a driver's requirements against the machine before anything is started. Without these checks, a driver whose memory file
+ * system fills up would crash with SIGBUS in the middle of a write, and a driver that busy-spins on too few cores would silently
+ * be hundreds of times slower.
  */
 public final class Preflight
 {
-    /** The least that an owner's driver holds: appends, outcomes, WAL, acks. */
+    /** The minimum number of log buffers in an owner's driver: appends, outcomes, WAL and acknowledgements. */
     private static final long LOGS_REQUIRED = 4;
     private static final long LOGS_ADVISED = 16;
-    /** One for the agents of the node and one for the trading process, which must not wait for a spinning driver. */
+    /** One core for the node's agents and one for the trading process, which must not compete with a spinning driver. */
     private static final int CORES_BESIDE_SPINNERS = 2;
     private static final long MIB = 1 << 20;
     private static final String KEYS = "driver settings";
     private static final String KEYS_WANTED = "fit, and in effect";
-    /** How Belay's driver treats its directory, whatever is set. */
+    /** The directory settings that Belay's driver always uses, regardless of the configuration. */
     private static final Map<String, String> HELD_BY_KEY = Map.of(
         Configuration.DIR_DELETE_ON_START_PROP_NAME, "true",
         Configuration.DIR_DELETE_ON_SHUTDOWN_PROP_NAME, "true",
@@ -46,9 +46,9 @@ public final class Preflight
     }
 
     /**
-     * What a driver checks at its start, also what passes. Starts nothing.
+     * Returns the results of all launch checks, including those that pass. Does not start a driver.
      *
-     * @throws DriverRefusedException if Aeron cannot read the configuration.
+     * @throws DriverRefusedException if Aeron cannot parse the configuration.
      */
     public static List<Check> checks(final DriverConfig config, final Machine machine)
     {
@@ -73,7 +73,7 @@ public final class Preflight
         return preflight;
     }
 
-    /** Everything found. When the configuration is forced, refusals are warnings. */
+    /** Returns all warnings and failures. If the configuration is forced, failures are reported as warnings. */
     public List<Finding> findings()
     {
         return checks.stream().filter(Check::isTrouble)
@@ -81,7 +81,7 @@ public final class Preflight
             .toList();
     }
 
-    /** The configuration with the values of a lenient profile lowered to what the machine allows. */
+    /** Returns the configuration, with the values of a lenient profile reduced to the machine's limits. */
     public DriverConfig fitted()
     {
         return fitted;
@@ -224,7 +224,7 @@ public final class Preflight
         }
     }
 
-    /** Aeron finds this out only when the first stream is opened, and then it is the client that fails. */
+    /** Checks the MTUs against the term lengths. Aeron would check only when a stream is opened, and fail the client. */
     private void checkTerms()
     {
         checkFits(
@@ -256,7 +256,7 @@ public final class Preflight
         config.settings().forEach(this::checkEffect);
     }
 
-    /** Aeron takes these, and nothing comes of it. */
+    /** Warns about a setting that Aeron accepts but that does not have the intended effect. */
     private void checkEffect(final DriverSetting setting)
     {
         final String key = setting.key();

@@ -12,9 +12,9 @@ import io.belay.transport.CncFile;
 /**
  * Starts the media driver that a node runs on its own thread for its links to other nodes.
  * <p>
- * It takes its tuning and its secret file from the machine's running driver, not from the node's configuration, so that traffic
- * is treated the same on both. Its directory is inside that driver's and is named after the node: the next start of either
- * process removes what a killed node has left.
+ * The tuning and the secret file are taken from the machine's running driver, not from the node's configuration, so that both
+ * drivers treat traffic alike. The directory is inside that of the machine's driver and is named after the node. The next start
+ * of either process therefore deletes the files of a killed node.
  */
 public final class PrivateDriver
 {
@@ -28,11 +28,13 @@ public final class PrivateDriver
     }
 
     /**
-     * @param machineDirectory of the machine's driver.
-     * @param nodeId           unique among the nodes that use the machine's driver.
-     * @return a driver to be run through {@link BelayDriver#lent()}; null if the machine's driver has threads dedicated to the
-     *         network, which then carry the links.
-     * @throws DriverRefusedException if an equivalent driver cannot be started. Nothing has been sent.
+     * Starts the private driver of a node.
+     *
+     * @param machineDirectory the directory of the machine's driver.
+     * @param nodeId           the node's id, which is unique among the nodes that use the machine's driver.
+     * @return a driver to be run through {@link BelayDriver#lent()}; or null if the machine's driver has dedicated network
+     *         threads, in which case it carries the links itself.
+     * @throws DriverRefusedException if an equivalent driver cannot be started. Nothing has been sent in that case.
      */
     public static BelayDriver launch(final Path machineDirectory, final int nodeId)
     {
@@ -60,7 +62,7 @@ public final class PrivateDriver
             requireSameEncryption(machine.link(), new LinkCounters(cnc.counters()));
         }
 
-        // A node's channels state their term lengths. These defaults only size the check for free space.
+        // A node's channels specify their own term lengths. These defaults affect only the free space check.
         return BelayDriver.launchPrivate(machine
             .with(Configuration.TERM_BUFFER_LENGTH_PROP_NAME, "2m", ORIGIN)
             .with(Configuration.IPC_TERM_BUFFER_LENGTH_PROP_NAME, "2m", ORIGIN)
@@ -76,7 +78,7 @@ public final class PrivateDriver
         return machineDirectory.resolve("belay-node-" + nodeId + ".driver");
     }
 
-    /** In another container the same path may be another file. */
+    /** Checks that the node sees the same secrets as the driver. In another container the same path may be a different file. */
     private static void requireSameEncryption(final LinkConfig link, final LinkCounters machine)
     {
         final boolean hasFile = null != link.secretFile();

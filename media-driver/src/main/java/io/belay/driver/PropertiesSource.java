@@ -15,17 +15,17 @@ public final class PropertiesSource
     }
 
     /**
-     * Read a file, else a resource beside this class, else one at the root of the class path, where Aeron bundles its
-     * own.
+     * Reads the file with the given name. If it does not exist, reads a resource in this package, or else one at the root of the
+     * class path, where Aeron bundles its own.
      *
-     * @throws DriverRefusedException if there is neither, or if it cannot be read.
+     * @throws DriverRefusedException if none of them exists, or if it cannot be read.
      */
     public static Properties named(final String name)
     {
         try
         {
             final Path path = Path.of(name);
-            if (!Files.notExists(path)) // There, or behind a closed door, which reading it says.
+            if (!Files.notExists(path)) // The file exists or is inaccessible; reading it reports the latter.
             {
                 return PropertyFile.read(path);
             }
@@ -47,7 +47,7 @@ public final class PropertiesSource
         }
     }
 
-    /** Read a resource that is part of this module. */
+    /** Reads a resource of this module. */
     static Properties resource(final String name)
     {
         try (InputStream in = PropertiesSource.class.getResourceAsStream(name))

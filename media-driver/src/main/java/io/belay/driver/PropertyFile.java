@@ -19,21 +19,22 @@ import io.belay.support.text.StrictProperties;
 import io.belay.support.text.TextTable;
 
 /**
- * A property file as people save it: in UTF-8 or UTF-16, with or without a byte-order mark, with any line ends, with
- * comments behind values. What would be read as something else than its writer meant is refused, naming the line.
+ * Parses a properties file as text editors save it: in UTF-8 or UTF-16, with or without a byte-order mark, with any line endings,
+ * and with trailing comments. A line that would be parsed differently from what its author probably intended is rejected with its
+ * line number.
  * <p>
- * The rest is as Java has it: {@code key=value}, {@code key: value}, a backslash before what has a meaning, and at the
- * end of a line that goes on.
+ * The syntax is otherwise that of {@link Properties}: {@code key=value} or {@code key: value}, with backslashes for escapes and
+ * line continuation.
  */
 public final class PropertyFile
 {
-    /** No key is like that, but a secret that was made by hand. */
+    /** Matches a line that cannot be a key and is probably a hand-made secret. */
     private static final Pattern LONG_WORD = Pattern.compile("[^\\s=:.\\\\]{32,}=*");
     private static final char BYTE_ORDER_MARK = '\uFEFF';
-    /** What stands in place of bytes that are none of the encoding's. */
+    /** The character that the decoder substitutes for invalid bytes. */
     private static final char REPLACEMENT = '\uFFFD';
     private static final Pattern LINE_END = Pattern.compile("\r\n|\r|\n");
-    /** Only behind a blank: what has one in its value writes {@code \#}. */
+    /** A trailing comment must follow white space. A value that contains this sequence escapes it as {@code \#}. */
     private static final Pattern COMMENT = Pattern.compile("\\s+#");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(u[0-9A-Fa-f]{4}|[^u])");
     private static final Pattern ASSIGNMENT = Pattern.compile("(belay|aeron|agrona)\\.[\\w./-]+\\s*[=:]");
@@ -51,10 +52,10 @@ public final class PropertyFile
     /**
      * Reads a file.
      *
-     * @param file to read.
+     * @param file the file to read.
      * @return its keys and values.
-     * @throws IOException              when it cannot be read.
-     * @throws IllegalArgumentException naming the line whose meaning is in doubt, and why.
+     * @throws IOException if the file cannot be read.
+     * @throws IllegalArgumentException if a line is ambiguous; the message gives the line number and the reason.
      */
     public static Properties read(final Path file) throws IOException
     {
@@ -67,10 +68,10 @@ public final class PropertyFile
     }
 
     /**
-     * Settings in the form that {@link #read} takes: {@code key=value}, and behind a # where the value came from.
+     * Formats settings in the syntax that {@link #read} accepts.
      *
-     * @param settings to write.
-     * @return a line each.
+     * @param settings the settings to format.
+     * @return one {@code key=value} line per setting, with the origin of the value as a trailing comment.
      */
     public static List<String> lines(final Collection<DriverSetting> settings)
     {
@@ -91,8 +92,10 @@ public final class PropertyFile
     }
 
     /**
-     * @param bytes of a text file as people save it.
-     * @return its text, with U+FFFD where it is neither UTF-8 nor UTF-16.
+     * Decodes a text file in UTF-8 or UTF-16.
+     *
+     * @param bytes the content of the file.
+     * @return the text without a byte-order mark, and with U+FFFD in place of invalid bytes.
      */
     public static String decode(final byte[] bytes)
     {
@@ -101,7 +104,7 @@ public final class PropertyFile
         return !text.isEmpty() && BYTE_ORDER_MARK == text.charAt(0) ? text.substring(1) : text;
     }
 
-    /** By its mark; without one UTF-16 shows by the zeros that no text has. */
+    /** Detects the encoding from the byte-order mark. Without one, UTF-16 is recognized by a zero byte. */
     private static Charset charsetOf(final byte[] bytes)
     {
         final int first = bytes.length < 2 ? 'a' : bytes[0] & 0xFF;
@@ -147,7 +150,7 @@ public final class PropertyFile
         return line;
     }
 
-    /** A folder may have " #" in its name: one that is there was meant. */
+    /** Strips a trailing comment, unless the whole value is an existing path: a directory name may contain " #". */
     private static String withoutComment(final String line)
     {
         final Matcher comment = COMMENT.matcher(line);
@@ -209,7 +212,7 @@ public final class PropertyFile
         one.forEach((key, value) -> properties.put(PlainText.stripped((String)key), PlainText.of((String)value)));
     }
 
-    /** Java drops a backslash before any other letter without a word, as in C:\belay. */
+    /** Rejects unknown escapes. Java would silently drop the backslash, as in {@code C:\belay}. */
     private void checkEscapes(final String line, final int number)
     {
         final Matcher escape = ESCAPE.matcher(line);

@@ -10,8 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
 
 /**
- * The settings of a running driver, as a file in its directory. A node copies them for its {@link PrivateDriver}. The file has
- * the path of the secret file, never a secret.
+ * The settings of a running driver, published as a file in its directory. A node copies them for its {@link PrivateDriver}. The
+ * file contains the path of the secret file, but never a secret.
  */
 final class PublishedConfig
 {
@@ -24,7 +24,7 @@ final class PublishedConfig
     {
     }
 
-    /** Must be called before the first client can connect. */
+    /** Writes the file. Must be called before the first client can connect. */
     static void write(final Path directory, final DriverConfig config)
     {
         final Properties values = new Properties();
@@ -50,13 +50,16 @@ final class PublishedConfig
     }
 
     /**
-     * @throws DriverRefusedException if the driver has published nothing, or has another user or network namespace.
+     * Reads the settings of the driver in a directory.
+     *
+     * @throws DriverRefusedException if the driver has not published them, or runs as another user or in another network
+     *         namespace.
      */
     static DriverConfig read(final Path directory)
     {
         final Path file = directory.resolve(FILE_NAME);
         final Properties values = new Properties();
-        DriverProfile.FRUGAL.properties().keySet().forEach((key) -> values.put(key, "")); // Unless published: Aeron's default.
+        DriverProfile.FRUGAL.properties().keySet().forEach((key) -> values.put(key, "")); // Unpublished keys use Aeron's default.
         try (Reader in = Files.newBufferedReader(file))
         {
             // Another user's settings are not trusted, and that user's driver could not delete this user's files.

@@ -5,8 +5,9 @@ import io.belay.wake.TwoRateIdleStrategy;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Parks for 5 ms when there is nothing to do, and for 20 ms after a second without work. For the driver's executor, which
- * resolves names when a stream is opened and else would wake a thousand times a second for nothing.
+ * An idle strategy for background threads. It parks for 5 ms when there is no work, and for 20 ms after a second without work. It
+ * is intended for the driver's async executor, which resolves host names when a stream is opened and would otherwise wake up a
+ * thousand times a second.
  */
 public final class RarelyWoken extends TwoRateIdleStrategy
 {
@@ -14,7 +15,7 @@ public final class RarelyWoken extends TwoRateIdleStrategy
     private static final long LONG_PARK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int SHORT_PARKS = 200;
 
-    /** Public, so that a driver's settings can name this class. */
+    /** Creates the strategy. The constructor is public so that a driver's settings can name this class. */
     public RarelyWoken()
     {
         super(PARK_NS, LONG_PARK_NS);

@@ -5,7 +5,7 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Notes for one thread's sleeper which streams have received something, so that their readers are woken.
+ * Records in one thread's {@link Sleeper} which streams have received data, so that their readers are woken.
  */
 final class ReceivedRoutes
 {

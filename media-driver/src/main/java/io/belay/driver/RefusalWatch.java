@@ -7,8 +7,8 @@ import java.util.function.ToLongFunction;
 import io.belay.driver.seal.Refusal;
 
 /**
- * Says when a driver keeps refusing datagrams, and when that is over. A peer that is refused tries many times a second; a stray
- * datagram is only counted.
+ * Reports when a driver is persistently rejecting datagrams, and when that has stopped. A rejected peer retries many times a
+ * second and is therefore reported, whereas a single stray datagram is only counted.
  */
 public final class RefusalWatch
 {
@@ -19,15 +19,21 @@ public final class RefusalWatch
     private final ToLongFunction<Refusal> counts;
     private final Listener listener;
 
-    /** Hears each once. */
+    /** Is notified once when a problem begins and once when it ends. */
     public interface Listener
     {
-        /** @param trouble what happens, and what to do. */
+        /**
+         * Called when a problem begins.
+         *
+         * @param trouble a description of the problem and its remedy.
+         */
         void onTrouble(String trouble);
 
         /**
-         * @param trouble as it was told.
-         * @param text    which says that it is over.
+         * Called when a problem has ended.
+         *
+         * @param trouble the description that was passed to {@link #onTrouble}.
+         * @param text    a message that the problem has ended.
          */
         void onEnd(String trouble, String text);
     }
@@ -39,7 +45,7 @@ public final class RefusalWatch
         private final String end;
         private long count;
         private boolean isTold;
-        /** In a row, that speak against what was told last. */
+        /** The number of consecutive seconds that contradict the last reported state. */
         private int seconds;
 
         Cause(final Refusal refusal, final String what, final String why)
@@ -72,9 +78,11 @@ public final class RefusalWatch
     }
 
     /**
-     * @param hasSecretFile whether the driver has one.
-     * @param counts        of its refusals.
-     * @param listener      on the thread that looks.
+     * Creates a monitor that starts from the current counts.
+     *
+     * @param hasSecretFile whether the driver has a secret file.
+     * @param counts        returns the driver's number of rejected datagrams for each reason.
+     * @param listener      called on the thread that calls {@link #look()}.
      */
     public RefusalWatch(final boolean hasSecretFile, final ToLongFunction<Refusal> counts, final Listener listener)
     {
@@ -94,7 +102,7 @@ public final class RefusalWatch
             "correct the client, or its role in the secret file"));
     }
 
-    /** Once a second. */
+    /** Samples the counts. Must be called once a second. */
     public void look()
     {
         for (int i = 0; i < causes.size(); i++)

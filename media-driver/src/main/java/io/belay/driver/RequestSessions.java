@@ -6,8 +6,8 @@ import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Records which secret has opened each Aeron session of requests. Only the driver's receiver changes the table, so it reads
- * without the lock. Any other thread uses {@link #findFromAnyThread}.
+ * Records which secret opened each Aeron session on a request stream. Only the driver's receiver modifies the table, so it reads
+ * without locking. Other threads must use {@link #findFromAnyThread}.
  */
 final class RequestSessions
 {
@@ -23,7 +23,7 @@ final class RequestSessions
     /** One publication of a client. */
     static final class Session
     {
-        /** Of the latest datagram: a client may replace its secret during a session. */
+        /** The secret of the latest datagram. A client may rotate its secret during a session. */
         private volatile Secret secret;
         private long heardNs;
 
@@ -32,7 +32,10 @@ final class RequestSessions
             return secret;
         }
 
-        /** The id matches when the role or name of a secret's line has been changed. */
+        /**
+         * Returns whether a secret has the same holder, or the same id. The id still matches after the role or name on the
+         * secret's line has been edited.
+         */
         boolean belongsTo(final Secret other)
         {
             final Secret present = secret;
@@ -41,7 +44,11 @@ final class RequestSessions
         }
     }
 
-    /** @param timeoutNs after which a silent session may be forgotten; longer than Aeron keeps its image. */
+    /**
+     * Creates an empty table.
+     *
+     * @param timeoutNs the inactivity after which a session may be evicted; must exceed Aeron's image liveness timeout.
+     */
     RequestSessions(final NanoClock clock, final long timeoutNs)
     {
         this.clock = clock;
@@ -49,7 +56,7 @@ final class RequestSessions
         sweptNs = clock.nanoTime();
     }
 
-    /** Records a datagram. Returns false if the session belongs to another holder, or if the client has too many. */
+    /** Records a datagram. Returns false if the session belongs to another holder, or if the client has too many sessions. */
     @SuppressWarnings("ReferenceEquality") // Avoids a volatile write for each datagram.
     boolean claim(final int sessionId, final Secret secret)
     {
@@ -114,7 +121,7 @@ final class RequestSessions
         }
     }
 
-    /** Returns null for an unknown session. */
+    /** Returns a session, or null if it is unknown. Only the driver's receiver may call this. */
     Session find(final int sessionId)
     {
         return byId.get(sessionId);

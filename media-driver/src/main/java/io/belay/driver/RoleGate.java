@@ -18,21 +18,20 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Applies the roles of secrets to the frames of one driver. Four rules hold:
+ * Enforces the roles of secrets on the frames of one driver. There are four rules:
  * <ol>
  * <li>A client's secret is accepted only on the {@linkplain ClientStreams request streams} of its role.</li>
- * <li>A session of requests belongs to the holder of the secret that opened it.</li>
- * <li>Whatever answers such a session is encrypted with that secret, and is dropped once the secret is revoked. A reply stream
- * names the session in its initial term id; see {@link io.belay.transport.InboundStream#replyChannel}.</li>
- * <li>A driver whose own secret is a client's sends only requests with it, and also accepts the replies.</li>
- * </ol>
- * Aeron's receiver calls the methods of this class, and its sender those of {@link Publications}.
+ * <li>A session on a request stream belongs to the holder of the secret that opened it.</li>
+ * <li>All replies to such a session are encrypted with that secret, and are dropped once the secret is revoked. A reply stream
+ *     identifies the session by its initial term id; see {@link io.belay.transport.InboundStream#replyChannel}.</li>
+ * <li>A driver whose own secret is a client secret uses it only to send requests, and also accepts the replies.</li>
+ * </ol> Aeron's receiver calls the methods of this class, and Aeron's sender calls those of {@link Publications}.
  */
 final class RoleGate
 {
-    /** In data, padding and setup frames. In all frames the stream id follows the session id. */
+    /** The offset of the session id in data, padding and setup frames. In every frame the stream id follows the session id. */
     private static final int DATA_SESSION_OFFSET = DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET;
-    /** In all other frames. */
+    /** The offset of the session id in all other frames. */
     private static final int CONTROL_SESSION_OFFSET = HeaderFlyweight.MIN_HEADER_LENGTH;
     private static final int SETUP_INITIAL_TERM_OFFSET = 20;
 
@@ -42,9 +41,11 @@ final class RoleGate
     private final UnsafeBuffer feedback = new UnsafeBuffer();
 
     /**
-     * @param keyring  as it is now.
+     * Creates the gate of one driver.
+     *
+     * @param keyring  supplies the current secrets.
      * @param sessions null for the driver of a coordinator, which serves no clients.
-     * @param refusals told the secret and the stream id of each frame that a role forbids.
+     * @param refusals receives the secret and the stream id of each frame that a role forbids.
      */
     RoleGate(final Supplier<Keyring> keyring, final RequestSessions sessions, final ObjIntConsumer<Secret> refusals)
     {
@@ -54,9 +55,9 @@ final class RoleGate
     }
 
     /**
-     * Decides on a frame that has come to the socket of a subscription.
+     * Returns whether a frame that arrived at a subscription's socket is permitted.
      *
-     * @param secret that has authenticated the frame; null for plaintext that the keyring accepts.
+     * @param secret the secret that authenticated the frame, or null for plaintext that the keyring accepts.
      */
     boolean admits(final Secret secret, final DirectBuffer frame, final int length)
     {
@@ -106,7 +107,10 @@ final class RoleGate
                 sealFor(requestsOf(sent), frame, sealer) : sealer.seal(frame, own);
         }
 
-        /** The first frame of each publication is a setup frame. */
+        /**
+         * Returns the request session that a publication replies to, or null. The mapping is learned from the setup frame, which
+         * is the first frame of every publication.
+         */
         private Session requestsOf(final DirectBuffer frame)
         {
             final long key = keyOf(frame);
@@ -123,7 +127,7 @@ final class RoleGate
             return requests;
         }
 
-        /** As {@link RoleGate#admits}, for a status message or NAK that has come to this socket. */
+        /** Like {@link RoleGate#admits}, for a status message or NAK that arrived at this socket. */
         boolean admitsFeedback(final Secret secret, final DirectBuffer frame, final int length)
         {
             if (isUnrestricted(secret) || !hasIds(frame, length))

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import io.belay.driver.seal.Secret;
 import io.belay.transport.CncFile;
 
-/** Holds a driver that runs against the links that a program asks for: else that would speak without its secret, and not know. */
+/**
+ * Checks that a driver that is already running encrypts as a program requires. Without this check the program could unknowingly
+ * send plaintext, or use a different secret.
+ */
 final class RunningLink
 {
     private RunningLink()
@@ -22,7 +25,7 @@ final class RunningLink
 
         try (CncFile cnc = CncFile.open(directory))
         {
-            if (null != cnc) // Else whoever connects says that there is no driver.
+            if (null != cnc) // A missing driver is reported when the program connects.
             {
                 require(directory, link, (int)new LinkCounters(cnc.counters()).get(LinkCounters.Kind.SEALING_ID));
             }
@@ -32,7 +35,7 @@ final class RunningLink
     private static void require(final Path directory, final LinkConfig link, final int sealingId)
     {
         final Path file = link.secretFile();
-        // A program may use a driver whose secret it may not read.
+        // A program may use a driver even if it lacks permission to read the driver's secret file.
         final boolean isHidden = null == file || (!Files.notExists(file) && !Files.isReadable(file));
         final boolean isPlainRefused = Secret.PLAIN == sealingId && (isHidden || LinkConfig.Mode.SEALED == link.mode());
         if (isPlainRefused || (!isHidden && !new SecretFile(link).read().takes(sealingId)))

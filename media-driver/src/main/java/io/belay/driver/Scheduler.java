@@ -15,8 +15,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Reads and changes how Linux schedules the threads of this process.
  * <p>
- * Changes are made by {@code chrt} and {@code taskset}, not by native calls. A system-call filter such as systemd's kills the
- * process that makes a forbidden call, which must not be a node; and client programs need no native library.
+ * Changes are made by running {@code chrt} and {@code taskset}, not by native calls. A system call filter such as systemd's kills
+ * the process that makes a forbidden call, and that must not happen to a node. It also spares client programs a native library.
  */
 final class Scheduler
 {
@@ -54,7 +54,7 @@ final class Scheduler
         return ids;
     }
 
-    /** Returns an empty name if the thread has exited. A truncated name need not be valid UTF-8. */
+    /** Returns a thread's name, or an empty string if it has exited. A truncated name may be invalid UTF-8. */
     private static String nameOf(final Path thread) throws IOException
     {
         try
@@ -78,7 +78,7 @@ final class Scheduler
         return Files.readString(Path.of("/sys/devices/system/cpu/online")).strip();
     }
 
-    /** Returns the CPUs that the calling thread may run on, in the same form. */
+    /** Returns the CPUs that the calling thread may run on, as a list such as {@code 0-3,8}. */
     static String allowedCpus() throws IOException
     {
         return Files.readAllLines(Path.of("/proc/thread-self/status"), ISO_8859_1).stream()

@@ -24,26 +24,28 @@ import io.belay.driver.seal.Secret;
 import io.belay.support.text.PlainText;
 
 /**
- * The file with the secrets of a cluster, one a line: the first line seals, each line opens, and {@code plain} may be a line.
- * A role, and then a name, may precede a secret. They come first so that a truncated line is refused, and does not become a
- * secret without a role. Comments follow a #. No message here shows what a line holds.
+ * Reads and validates the file with a cluster's secrets, one per line. The first line is used to encrypt, and every line is
+ * accepted for decryption. The line {@code plain} stands for plaintext, and {@code #} starts a comment.
+ * <p>
+ * A secret may be preceded by a role, and the role may be followed by a name. They come first so that a truncated line is
+ * rejected instead of becoming a secret without a role. Messages from this class never include the content of a line.
  */
 public final class SecretFile
 {
-    /** The warning for a driver that accepts plaintext although its links are said to be encrypted. */
+    /** The warning for a driver that accepts plaintext although its configuration requires encryption. */
     public static final String PLAIN_BESIDE_SEALED = LinkConfig.MODE_KEY + "=sealed, but the secret file has the line 'plain': " +
         "anyone who reaches the ports can read and write without a secret. Remove that line once all drivers encrypt";
 
-    /** So that a secret is recognised, and kept out of messages, where it was put by mistake. */
+    /** Makes a secret recognizable, so that it is kept out of messages if it was pasted in the wrong place. */
     private static final String PREFIX = "belay-secret-";
     private static final Pattern MADE_HERE = Pattern.compile(PREFIX + "[0-9a-f]{64}");
     private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
-    /** Shorter than any secret, so that none is taken for a name and shown. */
+    /** A name is shorter than any secret, so that a secret cannot be mistaken for a name and displayed. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,30}");
     private static final String NAME_RULE = "a name is 1 to 31 letters, digits or ._-";
     private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
-    /** A longer first word is taken for a secret rather than a misspelled role. */
+    /** A longer first word is assumed to be a secret rather than a misspelled role. */
     private static final int ROLE_LENGTH_MAX = 16;
     private static final String PLAIN = "plain";
     private static final String REMEDY = "make a secret with 'belay link new'";
@@ -55,7 +57,7 @@ public final class SecretFile
     private final Path file;
 
     /**
-     * @param config that names a file.
+     * Creates a reader for the secret file of a configuration, which must name one.
      */
     public SecretFile(final LinkConfig config)
     {
@@ -63,7 +65,7 @@ public final class SecretFile
         file = config.secretFile();
     }
 
-    /** A line for such a file, of 256 random bits. */
+    /** Returns a new secret of 256 random bits, formatted as a line of the file. */
     public static String newSecret()
     {
         final byte[] bytes = new byte[SECRET_BYTES_MIN];
@@ -75,7 +77,7 @@ public final class SecretFile
     /**
      * Returns a line with a new secret for one holder.
      *
-     * @param name of the holder; may be empty.
+     * @param name the holder's name; may be empty.
      * @throws IllegalArgumentException if the name is not valid.
      */
     public static String newLine(final Role role, final String name)
@@ -88,15 +90,17 @@ public final class SecretFile
         return (role + " " + name).strip() + " " + newSecret();
     }
 
-    /** Whether a text has one that {@link #newSecret} has made. */
+    /** Returns whether a text contains a secret in the format of {@link #newSecret}. */
     public static boolean holdsSecret(final String text)
     {
         return MADE_HERE.matcher(text).find();
     }
 
     /**
-     * @return what it holds now.
-     * @throws DriverRefusedException naming the file, what is wrong with it, and the remedy.
+     * Reads and parses the file.
+     *
+     * @throws DriverRefusedException if the file is unreadable or invalid; the message names the file, the problem and the
+     *         remedy.
      */
     public Keyring read()
     {
@@ -104,7 +108,7 @@ public final class SecretFile
     }
 
     /**
-     * Returns what is unsafe about the file but does not stop a driver, one sentence for each problem.
+     * Returns one warning for each security weakness of the file that does not prevent a driver from starting.
      *
      * @throws DriverRefusedException as {@link #read} does.
      */
@@ -141,7 +145,7 @@ public final class SecretFile
         return warnings;
     }
 
-    /** Whether it is an ordinary file that is refused for its permissions. */
+    /** Returns whether the file is a regular file that is rejected because all users can read or write it. */
     public boolean isOpenToAll()
     {
         try
@@ -247,7 +251,7 @@ public final class SecretFile
         final Role role = Role.of(words[0]);
         if (null == role || words.length > 3)
         {
-            // The first word is not quoted, because it may be a secret.
+            // The message does not quote the first word, because it may be a secret.
             throw refusal((null == role && words[0].length() <= ROLE_LENGTH_MAX ? "has an unknown role" : "has blanks") +
                 " in line " + number + ", which is not of the form [ROLE [NAME]] SECRET: the roles " +
                 "are node, append and read. Make a line with 'belay link new --role ROLE --name NAME'", null);

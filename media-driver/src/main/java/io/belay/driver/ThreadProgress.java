@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 import org.agrona.CloseHelper;
 
-/** Samples in {@code /proc} whether a thread gets the CPU when it wants it. Sampling allocates nothing. Not thread-safe. */
+/** Detects CPU starvation of a thread by sampling {@code /proc}. Sampling does not allocate. Not thread-safe. */
 final class ThreadProgress implements AutoCloseable
 {
     private static final int STARVED_SAMPLES = 2;

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The timer slack of a thread: by how much the kernel may delay its wake-ups, 50 µs unless told otherwise. It puts a
- * floor of 55 µs under the shortest park; with a slack of 1 ns that floor is 4 µs.
+ * Reads and sets a thread's timer slack: the time by which the kernel may delay its wake-ups, 50 µs by default. With the default,
+ * the shortest park takes 55 µs. With a slack of 1 ns it takes 4 µs.
  */
 public final class TimerSlack
 {
@@ -18,10 +18,10 @@ public final class TimerSlack
     }
 
     /**
-     * Set the slack of the calling thread. Threads that it starts afterwards inherit it.
+     * Sets the timer slack of the calling thread. Threads that it starts afterwards inherit the value.
      *
-     * @param slackNs from 1; 0 means the default of the process.
-     * @return false where the system has no such thing or does not let us; parks are then slower, nothing else.
+     * @param slackNs the slack in nanoseconds; 0 restores the default.
+     * @return false if the system does not support or permit the change. The only consequence is that parks take longer.
      */
     public static boolean setNs(final long slackNs)
     {
@@ -37,7 +37,7 @@ public final class TimerSlack
         }
     }
 
-    /** The slack of the calling thread in nanoseconds, or -1 where it cannot be known. */
+    /** Returns the timer slack of the calling thread in nanoseconds, or -1 if it cannot be read. */
     public static long ns()
     {
         try
@@ -50,7 +50,7 @@ public final class TimerSlack
         }
     }
 
-    /** The link reads {@code <pid>/task/<tid>}, but the file is only found under {@code /proc/<tid>}. */
+    /** Returns the calling thread's file. The link points to {@code <pid>/task/<tid>}, but the file is in {@code /proc/<tid>}. */
     private static Path slackFile() throws IOException
     {
         return Path.of("/proc", Files.readSymbolicLink(THREAD_LINK).getFileName().toString(), "timerslack_ns");

@@ -3,8 +3,8 @@ package io.belay.driver;
 import java.nio.channels.DatagramChannel;
 
 /**
- * Hears of the sockets of a driver, and of what comes to them: for a thread that runs the driver and sleeps in between. It is
- * told by the thread that runs the driver then.
+ * Receives the socket events of a driver, on behalf of a thread that runs the driver and sleeps while it is idle. The methods are
+ * called on whichever thread is currently running the driver.
  */
 abstract class WatchedSockets
 {
@@ -27,14 +27,14 @@ abstract class WatchedSockets
         }
     };
 
-    /** A datagram was dropped because it is not authentic, or not Aeron's. */
+    /** Called when a datagram was dropped because it failed authentication or is not a valid Aeron frame. */
     void onRefused()
     {
     }
 
     /**
-     * Returns a number that is the same for duty cycles that run back to back, or {@link #NO_BURST}. A sender's socket that is
-     * empty is not polled again within a burst: it carries only flow control.
+     * Returns a number that is the same for duty cycles that run back to back, or {@link #NO_BURST}. A send socket that was found
+     * empty is not polled again within the same burst, because it receives only flow control messages.
      */
     long burst()
     {
@@ -43,9 +43,9 @@ abstract class WatchedSockets
 
     abstract void onOpened(DatagramChannel socket);
 
-    /** Any of them: it keeps its port until whoever watches it has let go. */
+    /** Called when any socket was closed. Its port stays bound until the socket is deregistered from the selector. */
     abstract void onClosed();
 
-    /** A datagram of so many bytes has come, with something for the readers of a stream. */
+    /** Called when a datagram of the given length has arrived with data for the readers of a stream. */
     abstract void onData(int sessionId, int streamId, int length);
 }

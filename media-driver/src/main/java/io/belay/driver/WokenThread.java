@@ -11,11 +11,11 @@ import io.belay.wake.Sleeper;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Blocks the driver's one thread until a datagram comes or a client has written something to send, and wakes the reader of what
- * has come: for threads whose processor time is capped. See {@link Sleeper}.
+ * A blocking idle strategy for a single-threaded driver under a CPU quota. It blocks the driver's thread until a datagram arrives
+ * or a client has published data to send, and wakes the readers of received data. See {@link Sleeper}.
  * <p>
- * It has a constructor without arguments, so that it can be named in a properties file like Aeron's own strategies. A driver
- * with several threads parks by it, as by {@link ParkAtOnce}.
+ * The class has a no-argument constructor, so it can be named in a properties file like Aeron's own strategies. In a driver with
+ * several threads it behaves like {@link ParkAtOnce}.
  */
 public final class WokenThread extends WatchedSockets implements IdleStrategy, AutoCloseable
 {
@@ -24,7 +24,7 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
     private final ReceivedRoutes received = new ReceivedRoutes();
     private volatile Sleeper sleeper;
 
-    /** Parks. */
+    /** Creates an instance that only parks. {@link BelayDriver} replaces it with a blocking one in {@code SHARED} mode. */
     public WokenThread()
     {
         this(null);
@@ -35,7 +35,7 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
         this.directory = directory;
     }
 
-    /** Makes a driver with one thread that this wakes. */
+    /** Creates a blocking instance and installs it as the context's shared idle strategy. */
     static WokenThread of(final MediaDriver.Context context)
     {
         final WokenThread thread = new WokenThread(Path.of(context.aeronDirectoryName()));
@@ -49,7 +49,10 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
         return null == sleeper ? open() : sleeper;
     }
 
-    /** Makes its files in the driver's directory, once that is there: for the driver's thread or its maker, whoever is first. */
+    /**
+     * Creates the sleeper and its files on first use. The driver's directory must exist. Both the driver's thread and the
+     * launching thread may call this.
+     */
     synchronized Sleeper open()
     {
         if (null == sleeper)

@@ -2,7 +2,7 @@ package io.belay.driver;
 
 import io.belay.wake.AdaptiveIdleStrategy;
 
-/** The name of {@link AdaptiveIdleStrategy} in a driver's settings. */
+/** The name under which a driver's settings refer to {@link AdaptiveIdleStrategy}. */
 public final class YieldThenPark extends AdaptiveIdleStrategy
 {
 }

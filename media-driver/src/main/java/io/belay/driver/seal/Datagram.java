@@ -5,24 +5,25 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 
 /**
- * The layout of a sealed datagram, little-endian. The header is authenticated and can be read; the frame is encrypted.
+ * The layout of an encrypted datagram, in little-endian byte order. The header is authenticated but not encrypted. The Aeron
+ * frame is encrypted.
  * <pre>
- * 0 second of sending | 4 version | 5 id of the secret | 8 life | 16 count | 24 frame | tag
+ *  0 send time (s) | 4 version | 5 secret id | 8 sender session id | 16 sequence number | 24 frame | tag
  * </pre>
  */
 public final class Datagram
 {
-    /** What Aeron's pollers take. */
+    /** The longest datagram that Aeron's pollers accept. */
     public static final int LENGTH_MAX = 65_504;
-    /** Header and tag. */
+    /** The combined length of the header and the authentication tag. */
     public static final int OVERHEAD = 40;
-    /** The longest frame that can be sealed, a multiple of 32 as each MTU is. */
+    /** The longest frame that can be encrypted, rounded down to a multiple of 32 as Aeron requires of an MTU. */
     public static final int MTU_MAX = (LENGTH_MAX - OVERHEAD) & -32;
-    /** Of the number that a sender is known by. */
+    /** The offset of the sender session id, which identifies the sender. It is unrelated to Aeron's session id. */
     public static final int LIFE_OFFSET = 8;
 
     static final int SECOND_OFFSET = 0;
-    /** Where Aeron's frames have their version, which is 0: a driver without a secret drops what is sealed. */
+    /** Aeron frames have their version, 0, at this offset. A driver without a secret therefore drops encrypted datagrams. */
     static final int VERSION_OFFSET = 4;
     static final int COUNT_OFFSET = 16;
     static final int HEADER_LENGTH = 24;
@@ -32,7 +33,7 @@ public final class Datagram
     {
     }
 
-    /** Version and id of the secret share a word. */
+    /** Packs the version and the secret id into one 32-bit word. */
     static int versionAndId(final int secretId)
     {
         return secretId << Byte.SIZE | (VERSION & 0xFF);

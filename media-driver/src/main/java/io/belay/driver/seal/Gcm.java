@@ -7,8 +7,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-256-GCM under one key, for one thread. Each key has a cipher of its own, which then expands it only once. Byte arrays,
- * since Java's cipher makes three times the garbage with direct buffers.
+ * AES-256-GCM with one key. Each key has its own {@link Cipher}, so that it is expanded only once. The methods take byte arrays,
+ * because Java's cipher allocates three times as much with direct buffers. Not thread-safe.
  */
 final class Gcm
 {
@@ -32,7 +32,7 @@ final class Gcm
         }
     }
 
-    /** Puts the encrypted text and the tag behind the header that {@code sealed} begins with. */
+    /** Writes the ciphertext and the tag after the header, which must already be at the start of the output array. */
     void seal(final byte[] nonce, final byte[] text, final int textLength, final byte[] sealed, final int headerLength)
     {
         try
@@ -46,7 +46,7 @@ final class Gcm
         }
     }
 
-    /** The reverse; false when it was altered, or sealed under another key. */
+    /** Authenticates and decrypts a datagram. Returns false if it was modified, or was encrypted with a different key. */
     boolean open(final byte[] nonce, final byte[] sealed, final int headerLength, final int sealedLength, final byte[] text)
     {
         try

@@ -5,7 +5,7 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Keys from a secret by HMAC-SHA256, as RFC 5869 has it. Java 17 has none of its own. */
+/** HKDF key derivation with HMAC-SHA256, as specified in RFC 5869. Java 17 does not provide it. */
 final class Hkdf
 {
     private static final String HMAC = "HmacSHA256";

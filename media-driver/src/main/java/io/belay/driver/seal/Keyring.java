@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * What a driver seals with and what it opens.
+ * The secrets that a driver encrypts with and accepts. Immutable. In the method names, "seal" means "encrypt" and "take" means
+ * "accept".
  *
- * @param secrets    that open, each with an id of its own.
- * @param sealsFirst whether the first of them seals; else all is sent plain.
- * @param takesPlain whether datagrams are taken that are not sealed.
+ * @param secrets    the secrets that are accepted for decryption, each with a distinct id.
+ * @param sealsFirst true if the first secret encrypts outgoing datagrams; false if they are sent as plaintext.
+ * @param takesPlain whether plaintext datagrams are accepted.
  */
 public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPlain)
 {
-    /** Keeps a copy. */
+    /** Creates a keyring with a copy of the list. */
     public Keyring
     {
         secrets = List.copyOf(secrets);
@@ -24,13 +25,18 @@ public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPla
         return sealsFirst ? secrets.get(0) : null;
     }
 
-    /** Of the secret that seals, or {@link Secret#PLAIN}. */
+    /** Returns the id of the secret that encrypts outgoing datagrams, or {@link Secret#PLAIN} if they are plaintext. */
     public int sealingId()
     {
         return sealsFirst ? secrets.get(0).id() : Secret.PLAIN;
     }
 
-    /** Whether it takes what is sealed with the secret of an id, or {@link Secret#PLAIN}. */
+    /**
+     * Returns whether datagrams that are encrypted with a given secret are accepted.
+     *
+     * @param id the id of the secret, or {@link Secret#PLAIN} for plaintext.
+     * @return true if they are accepted.
+     */
     public boolean takes(final int id)
     {
         return Secret.PLAIN == id ? takesPlain : null != find(id);
@@ -50,6 +56,7 @@ public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPla
         return null;
     }
 
+    /** Returns the ids in the format that {@code belay link check} prints, which scripts may parse. */
     @Override
     public String toString()
     {

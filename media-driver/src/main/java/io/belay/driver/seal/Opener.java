@@ -22,22 +22,22 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Opens what comes to the sockets of one agent of a driver.
+ * Authenticates and decrypts the datagrams that arrive at the sockets of one driver agent. Not thread-safe, except where stated.
  * <p>
- * A sender is remembered once a datagram of it was authentic, and not before: strangers cost no memory. What the header shows to
- * be of no use is refused without the cipher, and only few datagrams of unknown lives are tried. Known senders never wait for
- * that, and their clocks do not matter; a forgery that names one costs what its own datagrams do. A sender that changes its keys
- * stays known.
+ * A sender is recorded only after one of its datagrams has been authenticated, so unauthenticated peers consume no memory.
+ * Datagrams that can be rejected from the header alone are not decrypted, and failed decryption attempts for unknown sender
+ * sessions are rate limited. Known senders are exempt from that limit and from the clock check, so a forgery that carries a known
+ * sender session id costs as much as a genuine datagram. A sender remains known when it rotates its keys.
  */
 public final class Opener
 {
-    /** In place of a frame's length. */
+    /** Returned instead of a frame length when a datagram is rejected. */
     public static final int REFUSED = -1;
 
-    /** After so many failed authentications a key is no longer used: the limit of DTLS 1.3 (RFC 9147, 4.5.3). */
+    /** A key is no longer accepted after this many failed authentications. This is the limit of DTLS 1.3 (RFC 9147, 4.5.3). */
     static final long KEY_FAILURES_MAX = 1L << 36;
     static final int SKEW_SECONDS_MAX = 300;
-    /** 1,000 a second, spread so that no append waits for many. */
+    /** The limit of failed attempts per period: 1,000 a second, in short periods so that no append is delayed by many. */
     static final int VAIN_TRIES_MAX = 10;
     static final long TRY_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int WINDOWS_MAX = 3 * Senders.LIVES_MAX;
@@ -51,26 +51,29 @@ public final class Opener
     private final Senders senders = new Senders();
     private final AtomicLong failureCount = new AtomicLong();
     private final Queue<Socket> newSockets = new ConcurrentLinkedQueue<>();
-    /** The source of each failed try in this period. Each gets one, so that a single source cannot use up all tries. */
+    /** The source of each failed attempt in this period. A source may fail only once, so it cannot exhaust the limit alone. */
     private final SocketAddress[] failedSources = new SocketAddress[VAIN_TRIES_MAX];
     private long tryPeriodStartNs;
     private int vainTries;
 
-    /** Each socket takes a datagram once: one that was sealed once may be sent to several. */
+    /** The replay protection of one socket. It is per socket because the same datagram may be sent to several sockets. */
     public final class Socket
     {
         private final Long2ObjectHashMap<ReplayWindow> windows = new Long2ObjectHashMap<>();
-        /** The highest count of each sender when this socket came: one that was at its port before may have had those. */
+        /**
+         * The highest sequence number of each sender when this socket was opened. An earlier socket on the same port may have
+         * accepted the datagrams up to it.
+         */
         private final Long2LongHashMap floors = new Long2LongHashMap(0);
         private Secret secret;
 
         /**
-         * Puts the frame in the place of its datagram.
+         * Decrypts a datagram in place. Plaintext is left unchanged if the keyring accepts it.
          *
-         * @param buffer that begins with the datagram.
-         * @param length of the datagram.
-         * @param source of the datagram; null if unknown.
-         * @return length of the frame, or {@link #REFUSED}.
+         * @param buffer contains the datagram at offset 0, and the frame afterwards.
+         * @param length the length of the datagram in bytes.
+         * @param source the sender's address, or null if it is unknown.
+         * @return the length of the frame, or {@link #REFUSED}.
          */
         public int open(final MutableDirectBuffer buffer, final int length, final SocketAddress source)
         {
@@ -143,10 +146,12 @@ public final class Opener
     }
 
     /**
-     * @param keyring   as it is now.
-     * @param clock     of the wall.
-     * @param nanoClock that paces the tries.
-     * @param refusals  told of each.
+     * Creates the decryptor of one agent.
+     *
+     * @param keyring   supplies the current secrets.
+     * @param clock     the wall clock, for checking the send time of unknown senders.
+     * @param nanoClock the monotonic clock, for rate limiting.
+     * @param refusals  receives the reason for each rejected datagram.
      */
     public Opener(
         final Supplier<Keyring> keyring, final EpochClock clock, final NanoClock nanoClock, final Consumer<Refusal> refusals)
@@ -169,7 +174,7 @@ public final class Opener
         tryPeriodStartNs = nanoClock.nanoTime();
     }
 
-    /** May be made by any thread, and is used by the agent's. */
+    /** Creates the state of a new socket. Any thread may call this, but only the agent's thread may use the result. */
     public Socket newSocket()
     {
         final Socket socket = new Socket();
@@ -194,7 +199,7 @@ public final class Opener
         return senders.all().size();
     }
 
-    /** Returns how many datagrams were decrypted and had a wrong tag. Thread-safe. */
+    /** Returns the number of datagrams whose authentication tag was wrong. Thread-safe. */
     public long failureCount()
     {
         return failureCount.get();
@@ -203,7 +208,7 @@ public final class Opener
     private Refusal checkStranger(final DirectBuffer datagram, final SocketAddress source)
     {
         final int second = (int)TimeUnit.MILLISECONDS.toSeconds(clock.time());
-        final int skew = datagram.getInt(Datagram.SECOND_OFFSET, LITTLE_ENDIAN) - second; // Right also where they wrap.
+        final int skew = datagram.getInt(Datagram.SECOND_OFFSET, LITTLE_ENDIAN) - second; // Also correct on wrap-around.
         if (skew < -SKEW_SECONDS_MAX || skew > SKEW_SECONDS_MAX)
         {
             return Refusal.STALE;

@@ -1,16 +1,16 @@
 package io.belay.driver.seal;
 
-/** Why a datagram is not taken. */
+/** The reason that a datagram is rejected. */
 public enum Refusal
 {
-    /** It is not sealed. */
+    /** The datagram is not encrypted. */
     PLAIN,
-    /** It was sealed with another secret, or altered. */
+    /** The datagram failed authentication: it was encrypted with an unknown secret, or was modified. */
     FOREIGN,
-    /** It has come before, or is too old to tell. */
+    /** The datagram is a replay, or is too old for the replay window. */
     REPEATED,
-    /** It is of a sender not heard before, whose clock is far from this one. */
+    /** The sender is not yet known, and the send time differs too much from the local clock. */
     STALE,
-    /** It is authentic, but the role of its secret does not permit it. */
+    /** The datagram is authentic, but the role of its secret does not permit it. */
     FORBIDDEN
 }

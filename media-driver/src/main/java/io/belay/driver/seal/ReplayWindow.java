@@ -2,7 +2,7 @@ package io.belay.driver.seal;
 
 import java.util.Arrays;
 
-/** Which of a sender's latest datagrams have come to one socket. They may come out of order. */
+/** A sliding window of the sequence numbers that one socket has received from one sender, in any order. */
 final class ReplayWindow
 {
     static final int LENGTH = 8_192;
@@ -10,7 +10,7 @@ final class ReplayWindow
     private final long[] seen = new long[LENGTH / Long.SIZE];
     private long highest;
 
-    /** Of a count that is less than the window's length behind the highest one. */
+    /** Returns whether a sequence number was received. It must be less than {@link #LENGTH} behind the highest one. */
     boolean has(final long count)
     {
         return count <= highest && 0 != (seen[word(count)] & 1L << count);

@@ -2,7 +2,7 @@ package io.belay.driver.seal;
 
 import java.util.Locale;
 
-/** What the holder of a secret may do. Each role includes those before it. */
+/** The permissions of the holder of a secret. Each role includes the permissions of the roles before it. */
 public enum Role
 {
     /** May read markets, files and key-value stores. */
@@ -12,7 +12,7 @@ public enum Role
     /** May do everything, like a secret without a role. */
     NODE;
 
-    /** Returns the role that a word of the secret file names, or null. */
+    /** Returns the role with the given name, ignoring case, or null if there is none. */
     public static Role of(final String word)
     {
         for (final Role role : values())

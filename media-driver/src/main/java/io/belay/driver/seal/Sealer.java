@@ -13,20 +13,20 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Encrypts what one agent of a driver sends. Not thread-safe.
+ * Encrypts the datagrams that one driver agent sends. Not thread-safe.
  * <p>
- * Unless a process is copied, no key is used twice with one nonce, although nothing is stored across restarts: each sealer draws
- * a random <i>life</i>, from which its keys are derived, and counts its datagrams. The second of sending is in the nonce too,
- * since a machine that is resumed from an image continues its count. Life and count stay when the secret changes, so that
- * receivers still know the sender.
+ * A nonce is never reused with the same key, even though nothing is stored across restarts. Each instance draws a random
+ * <i>sender session id</i>, derives its keys from it, and numbers its datagrams. The exception is a cloned process: a machine
+ * that is resumed from an image repeats its sequence numbers, which is why the nonce also contains the send time in seconds. The
+ * session id and the sequence continue when the secret changes, so that receivers still recognize the sender.
  * <p>
- * After {@link #KEY_BYTES_MAX} the sealer changes its keys by adding 1 to the life. The count continues.
+ * After {@link #KEY_BYTES_MAX} bytes the keys are rotated by incrementing the session id. The sequence continues.
  */
 public final class Sealer
 {
     /**
-     * 16 GiB, a 22nd of what TLS 1.3 allows one AES-GCM key (RFC 8446, 5.5). Headers and tags count too, so a key also encrypts
-     * fewer than 2^29 datagrams, where NIST SP 800-38D allows 2^32.
+     * 16 GiB, which is 1/22 of what TLS 1.3 allows for one AES-GCM key (RFC 8446, 5.5). Headers and tags count too, so a key also
+     * encrypts fewer than 2^29 datagrams, whereas NIST SP 800-38D allows 2^32.
      */
     static final long KEY_BYTES_MAX = 1L << 34;
 
@@ -46,8 +46,10 @@ public final class Sealer
     private Gcm lastCipher;
 
     /**
-     * @param keyring as it is now.
-     * @param clock   wall clock, by which a receiver that does not know this sender judges the age of a datagram.
+     * Creates the encryptor of one agent.
+     *
+     * @param keyring supplies the current secrets.
+     * @param clock   the wall clock. A receiver that does not yet know this sender uses the send time to reject old datagrams.
      */
     public Sealer(final Supplier<Keyring> keyring, final EpochClock clock)
     {
@@ -61,16 +63,18 @@ public final class Sealer
         this.keyBytesMax = keyBytesMax;
     }
 
-    /** As {@link #seal(ByteBuffer, Secret)}, with the first line of the keyring. */
+    /** Like {@link #seal(ByteBuffer, Secret)}, with the driver's own secret. */
     public ByteBuffer seal(final ByteBuffer frame)
     {
         return seal(frame, keyring.get().sealing());
     }
 
     /**
-     * @param frame  between position and limit, which stay; {@link Datagram#MTU_MAX} bytes at most.
-     * @param secret to encrypt with; null for plaintext.
-     * @return the datagram, valid until the next call; the frame itself for plaintext.
+     * Encrypts a frame.
+     *
+     * @param frame  the frame, between position and limit, which are not modified; at most {@link Datagram#MTU_MAX} bytes.
+     * @param secret the secret to encrypt with, or null for plaintext.
+     * @return the datagram, which is valid until the next call; or the frame itself for plaintext.
      */
     public ByteBuffer seal(final ByteBuffer frame, final Secret secret)
     {
@@ -106,7 +110,7 @@ public final class Sealer
         rekeyCount.incrementAndGet();
     }
 
-    @SuppressWarnings("ReferenceEquality") // Each reading of the file makes new secrets, even if the keyrings look alike.
+    @SuppressWarnings("ReferenceEquality") // Each reload of the file creates new secrets, so identity detects a reload.
     private Gcm cipherOf(final Secret secret)
     {
         if (secret != lastSecret)
@@ -130,13 +134,13 @@ public final class Sealer
         return lastCipher;
     }
 
-    /** Returns how many datagrams it has encrypted. Thread-safe. */
+    /** Returns the number of datagrams encrypted so far. Thread-safe. */
     public long count()
     {
         return shownCount.get();
     }
 
-    /** Returns how often it has changed its keys because of their volume. Thread-safe. */
+    /** Returns how often the keys were rotated because they reached their data limit. Thread-safe. */
     public long rekeyCount()
     {
         return rekeyCount.get();

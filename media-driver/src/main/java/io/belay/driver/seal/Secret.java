@@ -8,14 +8,14 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Locale;
 
-/** One line of a secret file. No method reveals the secret itself. */
+/** One secret from a secret file, with its role and name. No method reveals the key material. Immutable. */
 public final class Secret
 {
-    /** In place of an id: what is not sealed. */
+    /** The value that stands for plaintext where a secret id is expected. */
     public static final int PLAIN = -1;
 
     private static final int ID_LENGTH = 3;
-    /** Random for each process, so that a client cannot compute the number of any holder. */
+    /** Random for each process, so that a client cannot compute any {@link #holder()} value. */
     private static final byte[] HOLDER_KEY = randomKey();
 
     private final byte[] bytes;
@@ -27,8 +27,11 @@ public final class Secret
     private final long holder;
 
     /**
-     * @param bytes   of the secret.
-     * @param cluster whose name enters all keys, so that another one with the same secret is a stranger.
+     * Creates a secret without a role, which permits everything.
+     *
+     * @param bytes   the key material, which is copied.
+     * @param cluster the cluster name, which may be empty. It is an input to key derivation, so another cluster with the same
+     *                secret fails authentication.
      */
     public Secret(final byte[] bytes, final String cluster)
     {
@@ -36,12 +39,13 @@ public final class Secret
     }
 
     /**
-     * The role and the name do not enter the keys, so only the machines that enforce them need to know them.
+     * Creates a secret with a role. The role and the name do not affect the keys, so only the machines that enforce them need to
+     * know them.
      *
-     * @param bytes   of the secret.
-     * @param cluster whose name enters all keys.
-     * @param role    null if the line has none.
-     * @param name    of the client or machine that holds the secret; may be empty.
+     * @param bytes   the key material, which is copied.
+     * @param cluster the cluster name, which is an input to key derivation and may be empty.
+     * @param role    the role, or null if the line has none.
+     * @param name    the name of the client or machine that holds the secret; may be empty.
      */
     public Secret(final byte[] bytes, final String cluster, final Role role, final String name)
     {
@@ -63,7 +67,7 @@ public final class Secret
         return key;
     }
 
-    /** Returns {@link Role#NODE} for a line without a role. */
+    /** Returns the role, which is {@link Role#NODE} for a line without a role. */
     public Role role()
     {
         return role;
@@ -75,34 +79,42 @@ public final class Secret
         return name;
     }
 
-    /** Returns whether the role restricts the holder. */
+    /** Returns whether this is a client's secret, that is, whether its role is less than {@link Role#NODE}. */
     public boolean isClient()
     {
         return Role.NODE != role;
     }
 
     /**
-     * Returns a number for the party that holds this secret, valid within this process. It is 0 for all nodes. Secrets with the
-     * same role and name have the same holder, so a client can replace its secret without losing its sessions.
+     * Returns an identifier of the party that holds this secret, valid within this process. It is 0 for all nodes. Secrets with
+     * the same role and name have the same holder, so a client can rotate its secret without losing its sessions.
      */
     public long holder()
     {
         return holder;
     }
 
-    /** Tells secrets apart, in datagrams and for people. It is derived as a key is, and says as little of the secret. */
+    /**
+     * Returns the 24-bit id that identifies this secret in datagrams and in messages. It is derived in the same way as a key, and
+     * reveals no more about the secret.
+     */
     public int id()
     {
         return id;
     }
 
-    /** As people see an id. */
+    /**
+     * Formats a secret id for display.
+     *
+     * @param id a secret id, or {@link #PLAIN}.
+     * @return six hexadecimal digits, or {@code plain}.
+     */
     public static String nameOf(final int id)
     {
         return PLAIN == id ? "plain" : String.format(Locale.ROOT, "%06x", id);
     }
 
-    /** The key of one sender. */
+    /** Returns a cipher with the key of one sender session. */
     Gcm cipher(final long life)
     {
         return new Gcm(derive(life, "key", Gcm.KEY_LENGTH));

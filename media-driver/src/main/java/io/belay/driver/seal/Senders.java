@@ -9,25 +9,25 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The senders that an {@link Opener} has authenticated, by the lives in their datagrams. Not thread-safe.
+ * The senders that an {@link Opener} has authenticated, indexed by sender session id. Not thread-safe.
  * <p>
- * Anyone can read a life from a header. Lives are therefore recorded for each {@linkplain Secret#holder() holder}, so that a
- * client cannot move the replay window of another sender. Clients have a table of their own, so that they cannot evict nodes.
+ * Anyone can read a session id from a header. Sessions are therefore recorded per {@linkplain Secret#holder() holder}, so that a
+ * client cannot advance the replay window of another sender. Clients have a separate table, so that they cannot evict nodes.
  */
 final class Senders
 {
-    /** Of each table. Beyond it, the life that was silent longest is forgotten. */
+    /** The capacity of each table. When a table is full, the least recently used session is evicted. */
     static final int LIVES_MAX = 4_096;
 
     private final Long2ObjectHashMap<Life> ofNodes = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Life> ofClients = new Long2ObjectHashMap<>();
     private long openedCount;
 
-    /** One sending agent of another driver. Its count continues through its lives, so they share their replay windows. */
+    /** One sending agent of another driver. Its sequence continues across its sessions, so they share their replay windows. */
     static final class Sender
     {
         final long id;
-        /** At any socket, so that a socket that has been idle accepts nothing old. */
+        /** The highest sequence number received on any socket, so that an idle socket does not accept old datagrams. */
         long highestCount;
 
         Sender(final long id)
@@ -36,7 +36,7 @@ final class Senders
         }
     }
 
-    /** The key of one life under one secret. */
+    /** The key of one sender session for one secret. */
     static final class Key
     {
         Gcm cipher;
@@ -44,7 +44,7 @@ final class Senders
         private Secret secret;
     }
 
-    /** The time between two changes of a sender's keys. */
+    /** The period between two key rotations of a sender. */
     static final class Life
     {
         final Sender sender;
@@ -60,7 +60,7 @@ final class Senders
             this.sender = sender;
         }
 
-        @SuppressWarnings("ReferenceEquality") // Each reading of the file makes new secrets.
+        @SuppressWarnings("ReferenceEquality") // Each reload of the file creates new secrets, so identity detects a reload.
         Key key(final Secret secret)
         {
             final Key key = keys.computeIfAbsent(secret.id(), (final int id) -> new Key());
@@ -74,7 +74,7 @@ final class Senders
         }
     }
 
-    /** Returns a life of a known sender: a recorded one, or the one that follows it. Returns null for any other. */
+    /** Returns the session with this id if it is recorded or directly follows a recorded one, and otherwise null. */
     Life find(final long number, final Secret secret)
     {
         final Long2ObjectHashMap<Life> table = tableOf(secret);
@@ -93,7 +93,7 @@ final class Senders
         return null == previous ? null : previous.next;
     }
 
-    /** Returns the life of an unknown sender, without recording it. */
+    /** Returns a session for an unknown sender, without recording it. */
     static Life ofUnknownSender(final long number, final Secret secret)
     {
         return new Life(number, new Sender(number ^ secret.holder()));
@@ -119,7 +119,7 @@ final class Senders
         life.sender.highestCount = Math.max(life.sender.highestCount, count);
     }
 
-    /** Returns the sender of each recorded life. */
+    /** Returns the sender of each recorded session. */
     List<Sender> all()
     {
         return Stream.concat(ofNodes.values().stream(), ofClients.values().stream()).map((life) -> life.sender).toList();

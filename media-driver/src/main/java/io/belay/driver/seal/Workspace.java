@@ -2,7 +2,7 @@ package io.belay.driver.seal;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One datagram on the heap, sealed and open, where Java's cipher works on it. */
+/** Heap buffers for one datagram in encrypted and in plaintext form, on which Java's cipher operates. */
 final class Workspace
 {
     final UnsafeBuffer sealed = new UnsafeBuffer(new byte[Datagram.LENGTH_MAX]);
@@ -10,7 +10,7 @@ final class Workspace
 
     private final byte[] nonce = new byte[Gcm.NONCE_LENGTH];
 
-    /** Second and count of the header that is here. */
+    /** Returns the nonce of the buffered datagram: the send time and the sequence number from its header. */
     byte[] nonce()
     {
         sealed.getBytes(Datagram.SECOND_OFFSET, nonce, 0, Integer.BYTES);

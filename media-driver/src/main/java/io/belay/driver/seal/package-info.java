@@ -1,7 +1,7 @@
 /**
- * One datagram, sealed and opened with AES-256-GCM. Knows neither Aeron nor files.
+ * Encrypts and decrypts single datagrams with AES-256-GCM. This package does not depend on Aeron or on files.
  * <p>
- * Where to begin: {@code Datagram} has the layout. A {@link io.belay.driver.seal.Sealer} says why no nonce comes twice, an
- * {@link io.belay.driver.seal.Opener} what is refused, and at what cost.
+ * Start with {@link io.belay.driver.seal.Datagram}, which defines the format. {@link io.belay.driver.seal.Sealer} explains why a
+ * nonce is never reused. {@link io.belay.driver.seal.Opener} explains which datagrams are rejected, and at what cost.
  */
 package io.belay.driver.seal;

@@ -10,12 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The ids of the secrets that a media driver uses, never the secrets themselves. A driver with a secret file keeps them in a file
- * in its directory. As text, the first line is the id that it sends with, the second the problem, and each other one an entry.
+ * The ids of the secrets that a media driver uses, never the secrets themselves. A driver with a secret file publishes them in a
+ * file in its directory. In the text format, the first line is the id that the driver encrypts with, the second line is the
+ * problem, and each further line is an entry.
  *
- * @param sends   id of the driver's own secret, or {@code plain}.
- * @param accepts in the order of the secret file.
- * @param problem why this may not be what the secret file says; empty if there is none.
+ * @param sends   the id of the driver's own secret, or {@code plain}.
+ * @param accepts the accepted secrets, in the order of the secret file.
+ * @param problem the reason that this may differ from the secret file; empty if there is none.
  */
 public record AcceptedSecrets(String sends, List<Entry> accepts, String problem)
 {
@@ -24,15 +25,15 @@ public record AcceptedSecrets(String sends, List<Entry> accepts, String problem)
     /**
      * One line of a secret file.
      *
-     * @param id   of the secret, or {@code plain}.
-     * @param role {@code node} also for a line without a role.
-     * @param name empty if the line has none.
+     * @param id   the id of the secret, or {@code plain}.
+     * @param role the role, which is {@code node} for a line without one.
+     * @param name the holder's name; empty if the line has none.
      */
     public record Entry(String id, String role, String name)
     {
     }
 
-    /** Returns null if the text is not of this form. */
+    /** Parses the text format. Returns null if the text is malformed. */
     public static AcceptedSecrets parse(final String text)
     {
         final List<String> lines = text.lines().toList();
@@ -42,14 +43,17 @@ public record AcceptedSecrets(String sends, List<Entry> accepts, String problem)
             lines.get(0), entries.stream().map((words) -> new Entry(words[0], words[1], words[2])).toList(), lines.get(1));
     }
 
-    /** The reverse of {@link #parse}. */
+    /** Returns the text format. The inverse of {@link #parse}. */
     public String text()
     {
         return sends + "\n" + problem + "\n" +
             accepts.stream().map((entry) -> entry.id + " " + entry.role + " " + entry.name + "\n").collect(Collectors.joining());
     }
 
-    /** Returns null if unknown: the driver has no secret file, is of an earlier version, or its file is unreadable. */
+    /**
+     * Reads the file of a driver. Returns null if the ids are unknown because the driver has no secret file, its version does not
+     * publish them, or the file is unreadable.
+     */
     public static AcceptedSecrets read(final Path driverDirectory)
     {
         try
@@ -62,7 +66,7 @@ public record AcceptedSecrets(String sends, List<Entry> accepts, String problem)
         }
     }
 
-    /** Combines the two drivers of a node. Returns null if either is unknown. */
+    /** Combines the values of a node's two drivers. Returns null if either is unknown. */
     public static AcceptedSecrets combine(final AcceptedSecrets one, final AcceptedSecrets other)
     {
         if (null == one || null == other)
@@ -75,14 +79,14 @@ public record AcceptedSecrets(String sends, List<Entry> accepts, String problem)
             "the node's two media drivers differ; this is what either accepts");
     }
 
-    /** Replaces the file atomically. If that fails, the old one is deleted, because it would mislead. */
+    /** Replaces the file atomically. If that fails, the old file is deleted, because it would be misleading. */
     public void write(final Path driverDirectory) throws IOException
     {
         final Path file = driverDirectory.resolve(FILE_NAME);
         final Path temporary = driverDirectory.resolve(FILE_NAME + ".new");
         try
         {
-            // The directory decides who may read it, whatever the driver's umask and group.
+            // The directory's permissions control access, regardless of the driver's umask and group.
             Files.setPosixFilePermissions(Files.writeString(temporary, text()), PosixFilePermissions.fromString("rw-r--r--"));
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         }

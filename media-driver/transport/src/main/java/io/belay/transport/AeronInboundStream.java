@@ -15,11 +15,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A stream over an Aeron subscription.
+ * An inbound stream over an Aeron subscription.
  * <p>
- * Aeron reports an exception of a fragment handler to the client's error handler and moves past the fragment: the
- * message would be lost while the agent goes on. So no exception ever reaches Aeron from here. It is latched, every
- * further fragment of the poll is declined, and the caller of {@link #poll} gets it.
+ * If a fragment handler throws, Aeron reports the exception to the client's error handler and advances past the fragment, so the
+ * message would be lost while the agent continues. This class therefore never lets an exception reach Aeron. It stores the
+ * exception, aborts all further fragments of that poll, and rethrows the exception from {@link #poll}.
  */
 final class AeronInboundStream implements InboundStream
 {
@@ -32,21 +32,24 @@ final class AeronInboundStream implements InboundStream
     private final ControlledFragmentHandler fragments = this::onFragment;
 
     /**
-     * A driver that has given a client up clears what that is still reading: a process that was stopped between the check of a
-     * message and its use would store zeros. So what is checked is a copy, as it is for messages in several parts.
+     * A private copy of an unfragmented message; fragmented ones are copied by the assembler. After a driver has timed out a
+     * client, it may zero log buffers that the client is still reading. Without the copy, a process that was paused between
+     * validating a message and using it would store zeros.
      */
     private final UnsafeBuffer whole = new UnsafeBuffer(new byte[MESSAGE_BYTES]);
 
     private Subscription subscription;
     private MessageHandler handler;
-    /** Of the latest fragment. */
+    /** The image of the most recent fragment. */
     private Image image;
     private Throwable failure;
     private boolean isDeclined;
     private int remaining;
 
     /**
-     * @param sleeper of the thread that polls, null when it does not sleep.
+     * Creates a stream without its subscription.
+     *
+     * @param sleeper the sleeper of the polling thread, or null if that thread does not sleep.
      */
     AeronInboundStream(final SourceListener listener, final Sleeper sleeper)
     {
@@ -54,13 +57,13 @@ final class AeronInboundStream implements InboundStream
         this.sleeper = sleeper;
     }
 
-    /** Completes the construction: the driver may report images before it hands out the subscription. */
+    /** Sets the subscription. This is a separate step, because Aeron may report images before it returns the subscription. */
     void subscription(final Subscription value)
     {
         subscription = value;
     }
 
-    /** The driver has opened the stream, but the counter that tells may be seen a moment later. */
+    /** Returns the bound address and port. Waits for the counter that holds them, which may appear after the stream is open. */
     String endpoint()
     {
         String endpoint = subscription.resolvedEndpoint();
@@ -100,8 +103,8 @@ final class AeronInboundStream implements InboundStream
     }
 
     /**
-     * Handles as many messages as wanted, or fewer; when all that was there were parts of one message, polls on until
-     * the message is whole or nothing more is there, so that work done is never reported as none.
+     * Delivers up to the given number of messages. If a poll yields only fragments of an incomplete message, polls again until
+     * the message is complete or no more fragments are available, so that the agent does not idle while there is work.
      */
     @Override
     public int poll(final MessageHandler messageHandler, final int countLimit)
@@ -132,7 +135,7 @@ final class AeronInboundStream implements InboundStream
         return countLimit - remaining;
     }
 
-    /** The session is the image's: a sender can write any into the headers of a datagram's later frames. */
+    /** Uses the image's session id, because a sender can forge the one in all but the first frame of a datagram. */
     @Override
     public String replyChannel(final String channel)
     {
@@ -145,7 +148,7 @@ final class AeronInboundStream implements InboundStream
         return true;
     }
 
-    /** Counts those that the listener was told of. */
+    /** Returns the number of sources that have been reported to the listener. */
     @Override
     public int sourceCount()
     {
@@ -174,8 +177,8 @@ final class AeronInboundStream implements InboundStream
 
         try
         {
-            // An image can be polled before its event is queued. Then the fragment waits, so that a listener hears of
-            // a source before its first message, also when the source came back under the same id.
+            // An image can be polled before its event is queued. The fragment is then deferred, so that the listener always
+            // learns of a source before its first message, even if the source has returned with the same id.
             if (!events.isKnown(image))
             {
                 events.deliverAll(assembler);
@@ -208,8 +211,9 @@ final class AeronInboundStream implements InboundStream
     }
 
     /**
-     * The driver checks only the first header of a datagram, and not its length. A forged length would exhaust the heap, and a
-     * forged session would pass for another sender. With true term offsets, no fragmented message is longer than a term.
+     * Validates a frame header. The driver checks only the first header of a datagram, and not its length. A forged length could
+     * exhaust the heap, and a forged session id could impersonate another sender. Checking the term offset ensures that a
+     * fragmented message cannot be longer than a term.
      */
     private boolean isMalformed(final int length, final Header header)
     {

@@ -9,13 +9,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A stream over an Aeron publication. The one place that reads an offer's result.
+ * An outbound stream over an Aeron publication. Translates Aeron's offer result codes into a boolean or an exception.
  */
 final class AeronOutboundStream implements OutboundStream
 {
     /**
-     * At the end of a term Aeron rotates the log and asks to be called again at once, which then succeeds. The bound
-     * keeps a broken log from holding the agent.
+     * At the end of a term, Aeron rotates the log and returns {@code ADMIN_ACTION}, after which an immediate retry succeeds. The
+     * limit prevents a corrupt log from blocking the agent.
      */
     private static final int ADMIN_ACTION_ATTEMPTS = 16;
 
@@ -29,8 +29,11 @@ final class AeronOutboundStream implements OutboundStream
     private boolean isClaimed;
 
     /**
-     * @param sleeper      of the thread that writes, null where nobody is to be woken.
-     * @param driverThread that runs the publication's driver if that is a private one, else null.
+     * Wraps a publication, which is closed with the stream.
+     *
+     * @param sleeper      the sleeper of the writing thread, or null if no reader needs to be woken.
+     * @param driverThread the sleeper of the thread that runs the publication's driver if that is a private driver, otherwise
+     *                     null.
      */
     AeronOutboundStream(final ExclusivePublication publication, final Sleeper sleeper, final Sleeper driverThread)
     {
@@ -95,7 +98,7 @@ final class AeronOutboundStream implements OutboundStream
         {
             sleeper.wrote(route);
 
-            // Shared memory does not pass through the driver, which may sleep. It must advance the window of half a term in time.
+            // IPC messages bypass the driver, which may be asleep. Wake it in time to advance the window of half a term.
             if (publication.position() - driverWokenPosition >= publication.termBufferLength() / 4)
             {
                 driverWokenPosition = publication.position();
@@ -158,7 +161,7 @@ final class AeronOutboundStream implements OutboundStream
         return publication.sessionId();
     }
 
-    /** A claim that is still open is given back: its readers would wait at it until the driver unblocks them. */
+    /** Aborts an open claim first. Readers would otherwise be blocked at it until the driver unblocks the publication. */
     @Override
     public void close()
     {
@@ -169,7 +172,7 @@ final class AeronOutboundStream implements OutboundStream
         publication.close();
     }
 
-    /** Aeron looks at the length only when there is room; without any, what can never be sent would be "try later". */
+    /** Checks the length here, because under back pressure Aeron does not, and an oversized message would be retried forever. */
     private void requireLength(final int length, final int lengthMax)
     {
         if (length < 0 || length > lengthMax)
@@ -179,7 +182,7 @@ final class AeronOutboundStream implements OutboundStream
         }
     }
 
-    /** A second claim would leave the first one open for good, and its readers would wait at it. */
+    /** Rejects a second claim, which would leave the first one open permanently and block its readers. */
     private void requireNoClaim()
     {
         if (isClaimed)
@@ -188,13 +191,13 @@ final class AeronOutboundStream implements OutboundStream
         }
     }
 
-    /** A commit of what is not claimed would write into a log at a place that may be another message's by now. */
+    /** Ends the open claim. Committing without one would write to a log position that may belong to another message. */
     private void takeClaim()
     {
         if (publication.isClosed())
         {
             isClaimed = false;
-            throw closed(); // By us, or because the driver was lost; then the log may soon be unmapped.
+            throw closed(); // Closed locally or by the loss of the driver. The log may be unmapped soon.
         }
         if (!isClaimed)
         {
@@ -221,7 +224,7 @@ final class AeronOutboundStream implements OutboundStream
 
         if (publication.position() > startPosition)
         {
-            wrote(); // Padding occupies the window until the readers have passed it.
+            wrote(); // Padding was written. It occupies the window until the readers consume it.
         }
 
         if (null != sleeper && Publication.BACK_PRESSURED == result)

@@ -20,25 +20,35 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Streams over one Aeron client. Opening is safe from several threads, except in Aeron's own callbacks; each stream is
- * of one thread.
+ * Opens streams over one Aeron client.
+ * <pre>{@code
+ * try (AeronStreams streams = AeronStreams.connect(
+ *         "/dev/shm/belay", "example", TimeUnit.SECONDS.toNanos(5), Throwable::printStackTrace);
+ *     OutboundStream out = streams.outbound("aeron:ipc", 7))
+ * {
+ *     boolean isSent = out.offer(buffer, 0, length);
+ * }
+ * }</pre>
  * <p>
- * A client that was too long without its driver, or whose own conductor stalled for too long, is dead for good: its
- * senders throw {@link TransportException}, its readers report all sources as gone, and only a new client helps.
+ * Any thread may open streams, except from within Aeron's own callbacks. The streams themselves are not thread-safe.
+ * <p>
+ * A client fails permanently if its driver times out, or if its own conductor thread stalls for too long. Its outbound streams
+ * then throw {@link TransportException}, its inbound streams report all sources as unavailable, and the application must connect
+ * again.
  */
 public final class AeronStreams implements Streams, AutoCloseable
 {
-    /** Tells a user why a process that {@link #wasPaused was paused} cannot continue. */
+    /** The message that explains why a process that {@link #wasPaused was paused} cannot continue. */
     public static final String PAUSED = "this process was paused (by a debugger, SIGSTOP or a long garbage collection) for " +
         "longer than aeron.client.liveness.timeout, so the media driver has disconnected it";
 
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** What a client says that notices by its own counter that the driver gave it up. */
+    /** Part of the error that Aeron reports when a client finds that the driver has closed its heartbeat counter. */
     private static final String HEARTBEAT_CLOSED = "unexpected close of heartbeat timestamp counter";
 
-    /** How often a client looks whether its driver lives, and says that it lives itself. */
+    /** The longest interval at which a client checks the driver's heartbeat and updates its own. */
     private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Aeron aeron;
@@ -56,14 +66,16 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Makes a client of its own, which {@link #close} closes.
+     * Connects a new Aeron client, which {@link #close} closes. Blocks until a driver is running, for at most the context's
+     * driver timeout.
      *
-     * @param context      of the client; its error handler and its clock are replaced: the driver's own time is asked, so
-     *                     that a wall clock which is set does not end the client.
-     * @param errorHandler gets what Aeron reports, on Aeron's conductor thread.
-     * @param listener     hears when the driver is lost, once, on Aeron's conductor thread or one that opens a stream.
-     * @return the streams.
-     * @throws DriverTimeoutException when no driver answers in time.
+     * @param context      the client's configuration. Its error handler is replaced. Its epoch clock is replaced by one that
+     *                     follows the driver's heartbeat, so that a step of the wall clock does not terminate the client.
+     * @param errorHandler receives the errors that Aeron reports, on Aeron's conductor thread.
+     * @param listener     notified once if the driver is lost, on Aeron's conductor thread or on a thread that is opening a
+     *                     stream.
+     * @return the streams, which the caller must close.
+     * @throws DriverTimeoutException if no driver responds in time.
      */
     public static AeronStreams connect(
         final Aeron.Context context, final ErrorHandler errorHandler, final DriverListener listener)
@@ -75,14 +87,15 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * As above, with patience of the caller's own.
+     * Like {@link #connect(Aeron.Context, ErrorHandler, DriverListener)}, but the caller decides how long to wait for a driver.
      *
-     * @param context      of the client.
-     * @param errorHandler gets what Aeron reports.
-     * @param listener     hears when the driver is lost.
-     * @param isToGoOn     asked every few milliseconds while there is no driver, with the nanoseconds waited so far.
-     * @return the streams.
-     * @throws DriverTimeoutException when the caller waits no longer, or the driver does not answer.
+     * @param context      the client's configuration. Its error handler and epoch clock are replaced.
+     * @param errorHandler receives the errors that Aeron reports, on Aeron's conductor thread.
+     * @param listener     notified once if the driver is lost.
+     * @param isToGoOn     called every 10 ms while no driver is running, with the nanoseconds waited so far; returns whether to
+     *                     keep waiting.
+     * @return the streams, which the caller must close.
+     * @throws DriverTimeoutException if the predicate returns false, or the driver does not respond.
      */
     public static AeronStreams connect(
         final Aeron.Context context,
@@ -97,14 +110,14 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Makes a client of a driver for those who do not know Aeron.
+     * Connects a new Aeron client with default settings and a daemon conductor thread. Blocks until a driver is running.
      *
-     * @param directory    of the driver.
-     * @param clientName   for people.
-     * @param timeoutNs    to wait for the driver.
-     * @param errorHandler gets what Aeron reports.
-     * @return the streams.
-     * @throws TransportException when no driver runs there.
+     * @param directory    the driver's directory.
+     * @param clientName   the name under which the client appears in the driver's counters.
+     * @param timeoutNs    the maximum time to wait for a driver, in nanoseconds.
+     * @param errorHandler receives the errors that Aeron reports, on Aeron's conductor thread.
+     * @return the streams, which the caller must close.
+     * @throws TransportException if no driver is running there before the timeout or an interrupt.
      */
     public static AeronStreams connect(
         final String directory, final String clientName, final long timeoutNs, final ErrorHandler errorHandler)
@@ -120,14 +133,14 @@ public final class AeronStreams implements Streams, AutoCloseable
         }
     }
 
-    /** For a client within somebody else's program, which may end without closing it. */
+    /** Returns a context with daemon threads, for a client in an application that may exit without closing it. */
     static Aeron.Context ofProgram(final String directory, final String clientName)
     {
         return new Aeron.Context().aeronDirectoryName(directory).clientName(clientName)
             .threadFactory(Daemons.factory("aeron-client"));
     }
 
-    /** As above, to a driver that was seen to live. */
+    /** Connects a new Aeron client to a driver that is already known to be running. */
     static AeronStreams connect(
         final Aeron.Context context,
         final DriverTime time,
@@ -147,10 +160,10 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Uses a client which somebody else owns and closes, and whose errors go where its owner said.
+     * Wraps an existing Aeron client. The caller still owns the client and must close it. Its error handler is not changed.
      *
      * @param aeron    the client.
-     * @param listener hears when the client was closed under the streams, once, on Aeron's conductor thread.
+     * @param listener notified once, on Aeron's conductor thread, if the client is closed before the returned object is.
      * @return the streams.
      */
     public static AeronStreams around(final Aeron aeron, final DriverListener listener)
@@ -159,10 +172,10 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Whether an error that Aeron reports means that a client is dead for good.
+     * Returns whether an error means that the Aeron client has failed permanently.
      *
-     * @param error as reported.
-     * @return true when the client lost its driver, or its conductor stalled for so long that the driver gave it up.
+     * @param error an error that Aeron reported.
+     * @return true if the driver timed out, or if the client stalled for so long that the driver disconnected it.
      */
     public static boolean isDriverLost(final Throwable error)
     {
@@ -170,10 +183,10 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Whether an error that Aeron reports means that the client stood still, while its driver may well be alive.
+     * Returns whether an error means that the Aeron client itself stalled. The driver may still be running in that case.
      *
-     * @param error as reported.
-     * @return true when the client's conductor was not run for so long that the driver gave the client up.
+     * @param error an error that Aeron reported.
+     * @return true if the client's conductor did not run for so long that the driver timed out the client.
      */
     public static boolean isStandstill(final Throwable error)
     {
@@ -182,10 +195,11 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Whether the driver refuses a stream since it knows no address for a host, maybe not yet: it waits for no slow name service.
+     * Returns whether the driver rejected a stream because a host name is unresolved. That may be temporary, because Belay's
+     * driver does not wait for a slow name service.
      *
-     * @param refusal of the stream.
-     * @return true when it may be asked again.
+     * @param refusal the error from opening the stream.
+     * @return true if the caller may retry.
      */
     public static boolean isHostUnknown(final RegistrationException refusal)
     {
@@ -205,10 +219,11 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Streams of a thread that wakes those who read what it writes, and is woken for what it reads.
+     * Returns a factory for the streams of one thread. Writing to them wakes sleeping readers, and the thread is woken when a
+     * stream that it reads has data.
      *
-     * @param sleeper of that thread; null for one that polls.
-     * @return the same streams, opened for that thread.
+     * @param sleeper the thread's sleeper, or null for a thread that only polls.
+     * @return a factory that uses this Aeron client.
      */
     public Streams ofThread(final Sleeper sleeper)
     {
@@ -216,11 +231,11 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * As {@link #ofThread(Sleeper)}, for a client of a private driver.
+     * Like {@link #ofThread(Sleeper)}, for a client of a private driver.
      *
-     * @param sleeper      of the thread that uses the streams.
-     * @param driverThread of the thread that runs the private driver; null for the machine's driver.
-     * @return the same streams, opened for that thread.
+     * @param sleeper      the sleeper of the thread that uses the streams.
+     * @param driverThread the sleeper of the thread that runs the private driver, or null for the machine's driver.
+     * @return a factory that uses this Aeron client.
      */
     public Streams ofThread(final Sleeper sleeper, final Sleeper driverThread)
     {
@@ -248,10 +263,11 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * As {@link #ofThread(Sleeper)}, for an application's thread: an interrupt fails only the stream that is being opened.
+     * Like {@link #ofThread(Sleeper)}, for an application thread. An interrupt fails only the stream that is being opened, rather
+     * than the whole Aeron client.
      *
-     * @param sleeper of that thread.
-     * @return the same streams, opened for that thread.
+     * @param sleeper the thread's sleeper.
+     * @return a factory that uses this Aeron client.
      */
     public Streams ofCaller(final Sleeper sleeper)
     {
@@ -273,7 +289,7 @@ public final class AeronStreams implements Streams, AutoCloseable
         return stream;
     }
 
-    /** Whoever waits for the driver when it is lost gets what Aeron else reports. */
+    /** Opens a stream and detects the loss of the driver, which Aeron then throws to the waiting thread instead of reporting. */
     <T> T opened(final Supplier<T> opening)
     {
         sleep.beBrief();
@@ -289,10 +305,10 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Whether the client has given its driver up and closed all streams, though it may not have told anybody yet. For who has
-     * met such a stream: it waits for threads that open one.
+     * Returns whether the Aeron client has terminated and closed all streams, even if it has not reported that yet. Use this
+     * after finding a stream closed. Blocks while another thread is opening a stream.
      *
-     * @return false while streams can be opened.
+     * @return false as long as streams can be opened.
      */
     public boolean hasEnded()
     {
@@ -309,11 +325,11 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Lets a stream go to an endpoint that was opened without one. Any thread may do that. The driver looks the name of
-     * the host up until it is known.
+     * Adds a destination to a stream that was opened without an endpoint. Any thread may call this. Blocks until the driver
+     * responds. The driver keeps trying to resolve the host name until it succeeds.
      *
-     * @param stream   one of these, see {@link Channels#withoutEndpoint}.
-     * @param endpoint host and port.
+     * @param stream   a stream that this object opened with {@link #outbound} on a channel from {@link Channels#withoutEndpoint}.
+     * @param endpoint the destination, as {@code host:port}.
      */
     public void addEndpoint(final OutboundStream stream, final String endpoint)
     {
@@ -321,10 +337,10 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * Where a stream receives that was opened at port 0.
+     * Returns the endpoint of a stream that was opened on port 0. May block briefly until the driver has published it.
      *
-     * @param stream one of these.
-     * @return address and port.
+     * @param stream a UDP stream that this object opened.
+     * @return the bound address and port, or null if the stream is closed.
      */
     public String endpointOf(final InboundStream stream)
     {
@@ -338,7 +354,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * @return the client, for counters and correlation ids.
+     * Returns the underlying Aeron client, for example for counters and correlation ids.
      */
     public Aeron aeron()
     {
@@ -346,7 +362,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * @return the counters of the driver.
+     * Returns the driver's counters, which must not be read after the Aeron client has closed.
      */
     public CountersReader counters()
     {
@@ -354,7 +370,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * @return whether the driver can still be used, as far as is known; false after {@link #close}.
+     * Returns false if the driver is known to be lost, or if the Aeron client is closed.
      */
     public boolean isDriverAlive()
     {
@@ -362,8 +378,8 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * @return why the driver was lost, null as long as that is not known. An agent may meet a closed stream some
-     *         milliseconds earlier.
+     * Returns the reason that the driver was lost, or null if no loss is known. An agent may find a stream closed a few
+     * milliseconds before the reason is available.
      */
     public Throwable loss()
     {
@@ -371,10 +387,10 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * For a caller that has met a closed stream or a lost driver. Aeron closes the streams before it reports why, so this may
-     * wait a moment for the report.
+     * Returns whether the driver disconnected this client because the process was paused. Call this after finding a stream closed
+     * or the driver lost. Aeron closes the streams before it reports the reason, so this may block for up to a second.
      *
-     * @return whether the driver has disconnected this client because the process was paused.
+     * @return true if the process was paused for longer than the client liveness timeout.
      */
     public boolean wasPaused()
     {
@@ -389,22 +405,24 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /**
-     * @param unlessPaused the message if the driver is at fault.
-     * @return that message, or one that says that this process {@link #wasPaused was paused}.
+     * Returns a message that explains the loss of the driver.
+     *
+     * @param unlessPaused the message to use if the driver is at fault.
+     * @return that message, or {@link #PAUSED} if this process {@link #wasPaused was paused}.
      */
     public String describeLoss(final String unlessPaused)
     {
         return wasPaused() ? PAUSED : unlessPaused;
     }
 
-    /** Closes the client, and with it each stream, when it was made here. Idempotent. */
+    /** Closes the Aeron client and all its streams, unless the client was passed to {@link #around}. Idempotent. */
     @Override
     public void close()
     {
         watch.expectClose();
         if (isOwner)
         {
-            Interrupts.runCleared(aeron::close); // With the flag set, Aeron would not wait for its thread.
+            Interrupts.runCleared(aeron::close); // Aeron does not join its thread while interrupted.
         }
     }
 }

@@ -11,12 +11,15 @@ import io.belay.support.thread.Interrupts;
 import io.belay.wake.Sleeper;
 
 /**
- * Opens streams for an application's thread, which may be interrupted at any time. Aeron's blocking calls answer an interrupt by
- * terminating the whole Aeron client, so this class uses the asynchronous ones and does the waiting itself.
+ * Opens streams for an application thread, which may be interrupted at any time. Aeron's blocking calls terminate the whole Aeron
+ * client on an interrupt, so this class uses the asynchronous calls and waits for their results itself.
  */
 final class CallerStreams implements Streams
 {
-    /** A working driver answers sooner, so a thread that polls with its interrupt flag set still gets its streams. */
+    /**
+     * How long to keep waiting despite an interrupt. A healthy driver responds sooner, so a thread that polls with its interrupt
+     * flag set still gets its streams.
+     */
     private static final long GRACE_MS = 100;
     private static final long RETRY_NS = TimeUnit.MICROSECONDS.toNanos(250);
 

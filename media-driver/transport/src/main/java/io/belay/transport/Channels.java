@@ -7,25 +7,26 @@ import io.aeron.logbuffer.FrameDescriptor;
 import org.agrona.BitUtil;
 
 /**
- * The channels that streams run on.
+ * Builds the Aeron channel URIs of Belay's streams.
  */
 public final class Channels
 {
-    /** The shortest term that carries the longest frame that a node can accept. */
+    /** The smallest term length that can carry the longest frame that a node accepts. */
     public static final int FRAME_TERM_BYTES = 2 << 20;
 
     /**
-     * The term of a client's requests. Its window holds the padding before a frame of 1 MiB even if the driver has not yet seen
-     * that the previous frame was read, so a client that awaits each outcome is not told to try later.
+     * The term length of a client's request stream. Its window has space for the padding before a 1 MiB frame even if the driver
+     * has not yet noticed that the previous frame was consumed. A client that waits for each outcome is therefore never back
+     * pressured.
      */
     static final int REQUEST_TERM_BYTES = 2 * FRAME_TERM_BYTES;
 
-    /** A frame of 1 MiB and ample space for headers. */
+    /** A 1 MiB frame plus ample space for headers. */
     private static final int LONG_MESSAGE_BYTES = 1280 << 10;
-    /** With shorter fragments, their headers and such a message exceed the term. */
+    /** With a smaller MTU, a long message and its fragment headers would exceed the term. */
     private static final int LONG_MESSAGE_MTU_MIN = 96;
 
-    /** The largest that Aeron allows, for IPC has no datagrams to fit: what is shorter can be claimed in place. */
+    /** The largest MTU that Aeron allows. IPC has no datagram limit, and any message within the MTU can be claimed in place. */
     private static final int IPC_MTU_BYTES = 65_504;
 
     private static final int HEADER_BYTES = 32;
@@ -37,9 +38,11 @@ public final class Channels
     }
 
     /**
-     * @param termBytes of a stream.
-     * @param mtuBytes  of its fragments.
-     * @return its longest message: an eighth of the term, but at least 1.25 MiB from {@link #FRAME_TERM_BYTES} on.
+     * Returns the maximum message length of a stream.
+     *
+     * @param termBytes the stream's term length.
+     * @param mtuBytes  the stream's MTU.
+     * @return an eighth of the term, but at least 1.25 MiB for terms of {@link #FRAME_TERM_BYTES} or more.
      */
     public static int messageLengthMax(final int termBytes, final int mtuBytes)
     {
@@ -49,14 +52,13 @@ public final class Channels
     }
 
     /**
-     * A WAL stream: unicast to one standby, listened to by the own journal. Spies count as receivers, so that the owner
-     * goes on writing to its own journal when the standby vanishes.
+     * Returns the channel of a WAL stream, which is unicast to one standby and read by the local journal through a spy. Spies
+     * count as receivers, so the owner can keep writing to its local journal when the standby is down.
      *
-     * @param endpoint  host and port of the standby.
-     * @param sessionId of the publication, so that the spy hears this one and no other.
-     * @param mtuBytes  of a datagram, a multiple of 32.
-     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
-     * @return the channel.
+     * @param endpoint  the standby's host and port.
+     * @param sessionId the publication's session id, so that the spy receives only this publication.
+     * @param mtuBytes  the maximum datagram length, a multiple of 32.
+     * @param termBytes the term length, a power of two; see {@link #messageLengthMax}.
      */
     public static String wal(final String endpoint, final int sessionId, final int mtuBytes, final int termBytes)
     {
@@ -73,10 +75,9 @@ public final class Channels
     }
 
     /**
-     * What a spy on a publication of this driver listens to.
+     * Returns the channel on which a spy reads a publication of the same driver.
      *
-     * @param channel of the publication.
-     * @return the channel of the spy.
+     * @param channel the publication's channel.
      */
     public static String spy(final String channel)
     {
@@ -84,12 +85,11 @@ public final class Channels
     }
 
     /**
-     * The same channel with nobody at its other end yet, see {@link AeronStreams#addEndpoint}.
+     * Converts a channel to manual multi-destination mode, without any destination. See {@link AeronStreams#addEndpoint}.
      *
-     * @param channel with an endpoint.
-     * @param tag     number that no other channel of the driver has, by which a spy finds the stream.
-     * @param local   what it is sent from, which tells the kinds of addresses that it can go to.
-     * @return the channel without it.
+     * @param channel a channel with an endpoint.
+     * @param tag     a number that is unique among the driver's channels, by which a spy finds the stream.
+     * @param local   the local endpoint to send from, which determines the address family of the destinations.
      */
     public static String withoutEndpoint(final String channel, final long tag, final String local)
     {
@@ -103,10 +103,9 @@ public final class Channels
     }
 
     /**
-     * Unicast to an endpoint, with the driver's own lengths; for a reader, all that arrives there.
+     * Returns a unicast channel with the driver's default MTU and term length. A subscriber receives from all senders.
      *
-     * @param endpoint host and port.
-     * @return the channel.
+     * @param endpoint the host and port.
      */
     public static String udp(final String endpoint)
     {
@@ -114,11 +113,10 @@ public final class Channels
     }
 
     /**
-     * Unicast to an endpoint, with the driver's own lengths, by which a reader knows the sender.
+     * Returns a unicast channel with the driver's default MTU and term length, and a session id that identifies the sender.
      *
-     * @param endpoint  host and port.
-     * @param sessionId that the reader expects.
-     * @return the channel.
+     * @param endpoint  the host and port.
+     * @param sessionId the session id that the subscriber expects.
      */
     public static String udp(final String endpoint, final int sessionId)
     {
@@ -126,12 +124,11 @@ public final class Channels
     }
 
     /**
-     * Unicast to an endpoint, with lengths of choice.
+     * Returns a unicast channel with the given MTU and term length.
      *
-     * @param endpoint  host and port.
-     * @param mtuBytes  of a datagram, a multiple of 32.
-     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
-     * @return the channel.
+     * @param endpoint  the host and port.
+     * @param mtuBytes  the maximum datagram length, a multiple of 32.
+     * @param termBytes the term length, a power of two; see {@link #messageLengthMax}.
      */
     public static String udp(final String endpoint, final int mtuBytes, final int termBytes)
     {
@@ -146,9 +143,7 @@ public final class Channels
     }
 
     /**
-     * Shared memory between processes of one driver; for a sender, with the driver's own lengths.
-     *
-     * @return the channel.
+     * Returns the IPC channel with the driver's default MTU and term length.
      */
     public static String ipc()
     {
@@ -156,10 +151,9 @@ public final class Channels
     }
 
     /**
-     * Shared memory between processes of one driver, where messages up to nearly 64 KiB can be claimed.
+     * Returns an IPC channel on which messages of up to almost 64 KiB can be claimed.
      *
-     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
-     * @return the channel.
+     * @param termBytes the term length, a power of two; see {@link #messageLengthMax}.
      */
     public static String ipc(final int termBytes)
     {
@@ -167,11 +161,10 @@ public final class Channels
     }
 
     /**
-     * Shared memory between processes of one driver, with lengths of choice.
+     * Returns an IPC channel with the given term length and MTU.
      *
-     * @param termBytes of a term buffer, a power of two; see {@link #messageLengthMax}.
-     * @param mtuBytes  of a fragment, a multiple of 32: 32 more than what can be claimed.
-     * @return the channel.
+     * @param termBytes the term length, a power of two; see {@link #messageLengthMax}.
+     * @param mtuBytes  the maximum fragment length, a multiple of 32. The longest claim is 32 bytes less.
      */
     public static String ipc(final int termBytes, final int mtuBytes)
     {
@@ -185,8 +178,8 @@ public final class Channels
     }
 
     /**
-     * Marks a channel as the reply to a session of requests. The mark is the initial term id, which is otherwise random. The
-     * media driver sees it in the first frame of the publication, and a driver that knows nothing of roles is not affected.
+     * Marks a channel as the reply to a request session, by setting its otherwise random initial term id to that session id. The
+     * media driver reads it from the first frame of the publication. A driver without support for roles is not affected.
      */
     static String replyTo(final int sessionId, final String channel)
     {
@@ -198,13 +191,13 @@ public final class Channels
         return uri.toString();
     }
 
-    /** Whether a stream stays in the memory of this machine. */
+    /** Returns whether a channel uses shared memory. */
     static boolean isIpc(final String channel)
     {
         return channel.startsWith(CommonContext.IPC_CHANNEL);
     }
 
-    /** Whether the driver receives a stream from the network: a spy reads it where it is written. */
+    /** Returns whether a subscription receives from the network. IPC subscriptions and spies read the publisher's log. */
     static boolean isReceived(final String channel)
     {
         return !isIpc(channel) && !channel.startsWith(CommonContext.SPY_PREFIX);

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
-/** A driver's command and control file, mapped to read: who wrote it, and its heartbeat. */
+/** A read-only mapping of a driver's command and control (CnC) file, with its pid, heartbeat and counters. */
 public final class CncFile implements AutoCloseable
 {
     private final MappedByteBuffer mapped;
@@ -26,11 +26,11 @@ public final class CncFile implements AutoCloseable
     }
 
     /**
-     * Opens the file of the driver in a directory.
+     * Maps the CnC file of a driver.
      *
-     * @param directory of the driver.
-     * @return null when it is not there, was never finished, or is not for this user.
-     * @throws AeronException when it is of an Aeron that this one does not understand.
+     * @param directory the driver's directory.
+     * @return the file, or null if it is missing, incomplete or not readable by this user.
+     * @throws AeronException if the file is from an incompatible version of Aeron.
      */
     public static CncFile open(final Path directory)
     {
@@ -38,7 +38,7 @@ public final class CncFile implements AutoCloseable
             directory.resolve(CncFileDescriptor.CNC_FILE), CncFileDescriptor.END_OF_METADATA_OFFSET));
     }
 
-    /** The same for who wants to become a client of the driver, and must know when this user may not. */
+    /** Like {@link #open}, for a prospective client of the driver. Throws if this user lacks read or write permission. */
     static CncFile openToJoin(final Path directory) throws AccessDeniedException
     {
         return of(SharedFile.mapToJoin(
@@ -75,7 +75,7 @@ public final class CncFile implements AutoCloseable
     }
 
     /**
-     * @return id of the driver's process, where that runs.
+     * Returns the driver's process id, as seen in the driver's own pid namespace.
      */
     public long pid()
     {
@@ -83,7 +83,7 @@ public final class CncFile implements AutoCloseable
     }
 
     /**
-     * @return when the driver started, in milliseconds since 1970.
+     * Returns the driver's start time in epoch milliseconds.
      */
     public long startMs()
     {
@@ -91,8 +91,7 @@ public final class CncFile implements AutoCloseable
     }
 
     /**
-     * @return when the driver last said that it lives, in milliseconds since 1970; 0 before it first did, and less once it
-     *         has taken leave.
+     * Returns the driver's last heartbeat in epoch milliseconds: 0 before the first one, and negative after a clean shutdown.
      */
     public long heartbeatMs()
     {
@@ -100,7 +99,7 @@ public final class CncFile implements AutoCloseable
     }
 
     /**
-     * @return the driver's counters, for as long as this is open.
+     * Returns the driver's counters, which are valid until this file is closed.
      */
     public CountersReader counters()
     {

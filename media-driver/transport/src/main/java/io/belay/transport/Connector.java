@@ -7,15 +7,15 @@ import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 
 /**
- * Opens a client's streams to a server. There is no handshake: the client repeats its request by a {@link RetryTimer}, and the
- * server's {@link SessionTable} opens a session for the first one that arrives.
+ * Opens a client's streams to a server. There is no handshake: the client retries its request using a {@link RetryTimer}, and the
+ * server's {@link SessionTable} opens a session for the first request that arrives.
  */
 public final class Connector
 {
-    /** A media driver or a server that is running answers within this time. */
+    /** A running media driver or server responds within this time. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Fits the datagrams of any network, since a client does not know the server's settings. */
+    /** Small enough for any network, because a client does not know the server's settings. */
     private static final int MTU_BYTES = 1408;
     private static final int SHORT_TERM_BYTES = 64 << 10;
 
@@ -30,12 +30,12 @@ public final class Connector
     }
 
     /**
-     * Listens for replies at an ephemeral port of the address by which this machine reaches the server, and then opens the
-     * request stream. If that fails, nothing stays open.
+     * Subscribes to replies on an ephemeral port of the local address that routes to the server, and then opens the request
+     * stream. On failure, nothing is left open.
      *
-     * @param streams  of an {@link AeronStreams}.
-     * @param server   host and port.
-     * @param listener told of the sources of replies.
+     * @param streams  a factory backed by {@link AeronStreams}.
+     * @param server   the server's host and port.
+     * @param listener notified when a source of replies becomes available or unavailable.
      * @param requests opens the request stream, and decides whether to wait for the media driver.
      * @throws IOException if there is no route to the server.
      */
@@ -51,7 +51,7 @@ public final class Connector
         return open(streams.inbound(channel, replyStreamId, listener), false, requests);
     }
 
-    /** As {@link #connect}, to a server that uses the same media driver. No other client may use the reply stream id. */
+    /** Like {@link #connect}, for a server on the same media driver. No other client may use the reply stream id. */
     public static ServerConnection connectLocal(
         final Streams streams, final int replyStreamId, final SourceListener listener, final Supplier<OutboundStream> requests)
     {

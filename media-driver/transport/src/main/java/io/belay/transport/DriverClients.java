@@ -6,20 +6,20 @@ import io.aeron.status.HeartbeatTimestamp;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * The clients of a media driver, as another client of it sees them by their ids.
+ * Inspects and closes other clients of a media driver by their client ids.
  * <p>
- * What a killed process had open stays in the driver, and slows down whoever shares a stream with it, until the driver
- * has not heard its client for the liveness timeout, which is 10 s unless configured.
+ * The driver keeps the publications and subscriptions of a killed process until the client liveness timeout expires, which is 10
+ * s by default. Until then they back pressure every stream that they share with other clients.
  */
 public final class DriverClients
 {
-    /** What {@link #heartbeatMs} answers about a client which the driver does not have. */
+    /** Returned by {@link #heartbeatMs} for a client that the driver does not know. */
     public static final long NO_CLIENT = Long.MIN_VALUE;
 
     private final Aeron aeron;
 
     /**
-     * @param aeron client of the same driver.
+     * Creates a view of the driver to which the given client is connected.
      */
     public DriverClients(final Aeron aeron)
     {
@@ -27,10 +27,10 @@ public final class DriverClients
     }
 
     /**
-     * When a client last said that it lives. A client that runs says it at least twice a second.
+     * Returns the time of a client's last heartbeat. A running client updates it at least twice a second.
      *
-     * @param clientId of the client, as {@link CountersReader#getCounterOwnerId} tells.
-     * @return milliseconds since 1970, or {@link #NO_CLIENT}.
+     * @param clientId the client's id, as returned by {@link CountersReader#getCounterOwnerId}.
+     * @return the time in epoch milliseconds, or {@link #NO_CLIENT}.
      */
     public long heartbeatMs(final long clientId)
     {
@@ -42,10 +42,10 @@ public final class DriverClients
     }
 
     /**
-     * Takes leave of the driver in the name of a client whose process is known to be dead. The driver gives up all that
-     * it had open at its next look, which it takes once a second unless configured; this does not wait for it.
+     * Sends the close command on behalf of a client whose process is known to be dead. The driver releases the client's resources
+     * at its next timer check, which runs once a second by default. This method does not wait for that.
      *
-     * @param clientId of the dead client.
+     * @param clientId the id of the dead client.
      */
     public void bury(final long clientId)
     {

@@ -8,30 +8,31 @@ import java.util.concurrent.TimeUnit;
 import io.belay.support.lock.LifeLocks;
 
 /**
- * Tells by its lock that a driver was killed. Of one thread at a time.
+ * The file lock that a Belay driver holds while it runs, by which other processes detect that it was killed. Instances are not
+ * thread-safe.
  */
 public final class DriverLife
 {
-    /** What the lock says of the driver in a directory. */
+    /** The state of the lock in a driver's directory. */
     public enum Sign
     {
-        /** It lives. */
+        /** The lock is held, so the driver is running. */
         HELD,
-        /** It is dead. */
+        /** The lock file exists but is not locked, so the driver is dead. */
         LEFT,
-        /** Nothing: a driver that others started holds none. */
+        /** There is no lock file, so nothing is known. Drivers other than Belay's do not create one. */
         NONE
     }
 
     private static final String NAME = "life.lock";
-    /** Who looks at a lock has a share of it for a moment. */
+    /** How long to wait for the lock. A process that probes it briefly holds it in shared mode. */
     private static final long LOOK_NS_MAX = TimeUnit.SECONDS.toNanos(10);
     private static final LifeLocks LOCKS = new LifeLocks();
 
     private final Path directory;
     private Object lock;
 
-    /** One look at a lock; each driver makes a file of its own. */
+    /** The result of one probe. The file's identity distinguishes drivers, because each creates a new lock file. */
     private record Look(Sign sign, Object file)
     {
         static final Look NOTHING = new Look(Sign.NONE, null);
@@ -43,10 +44,10 @@ public final class DriverLife
     }
 
     /**
-     * Takes the lock for a driver that this process has just started.
+     * Acquires the lock for a driver that this process has just started.
      *
-     * @param directory of the driver.
-     * @return the lock, to be closed when the driver has ended.
+     * @param directory the driver's directory.
+     * @return the lock, which must be closed after the driver has stopped.
      */
     public static LifeLocks.Held hold(final Path directory)
     {
@@ -68,11 +69,11 @@ public final class DriverLife
     }
 
     /**
-     * Looks at the lock in a directory, which a living holder does not notice.
+     * Probes the lock in a directory, without affecting a process that holds it.
      *
-     * @param directory of a driver.
-     * @return what it says.
-     * @throws IOException when it cannot be seen.
+     * @param directory the driver's directory.
+     * @return the state of the lock.
+     * @throws IOException if the state cannot be determined.
      */
     public static Sign in(final Path directory) throws IOException
     {
@@ -84,20 +85,20 @@ public final class DriverLife
         final Path path = directory.resolve(NAME);
         final Object file = LifeLocks.fileAt(path);
         final Sign sign = LOCKS.isHeld(path) ? Sign.HELD : Sign.LEFT;
-        final boolean isSame = null != file && file.equals(LifeLocks.fileAt(path)); // Else the next driver has just come.
+        final boolean isSame = null != file && file.equals(LifeLocks.fileAt(path)); // Otherwise a new driver is starting.
 
         return isSame ? new Look(sign, file) : Look.NOTHING;
     }
 
-    /** Whether the last driver of the directory is dead; one that is just starting looks the same for a moment. */
+    /** Returns whether the directory's last driver is dead. A driver that is still starting briefly looks the same. */
     boolean isLeft()
     {
         return Sign.LEFT == look().sign();
     }
 
     /**
-     * Whether the driver is dead that held the lock when this was first asked. Never so where nobody holds one, as drivers of
-     * others do not; ours take it a moment after their start.
+     * Returns whether the driver that was first observed holding the lock is dead. Returns false until a holder has been
+     * observed, because other drivers never take the lock, and Belay's take it shortly after they start.
      */
     boolean isOver()
     {
@@ -110,7 +111,7 @@ public final class DriverLife
             return false;
         }
 
-        return Sign.LEFT == look.sign() || (isHeld && !lock.equals(look.file())); // The next one may be there.
+        return Sign.LEFT == look.sign() || (isHeld && !lock.equals(look.file())); // A new driver may hold it.
     }
 
     private Look look()

@@ -1,22 +1,24 @@
 package io.belay.transport;
 
 /**
- * Is told that the media driver cannot be used any more.
+ * Is notified when the media driver has become permanently unusable for an Aeron client.
  */
 @FunctionalInterface
 public interface DriverListener
 {
     /**
-     * Called once, on Aeron's conductor thread or one that opens a stream: set a flag, no more.
+     * Called once, on Aeron's conductor thread or on a thread that is opening a stream. The implementation must not block or call
+     * Aeron; it should only set a flag.
      *
-     * @param cause what Aeron reported.
+     * @param cause the error that Aeron reported.
      */
     void onDriverLost(Throwable cause);
 
     /**
-     * Asked on Aeron's conductor thread when the driver is lost, before the client unmaps its buffers.
+     * Polled on Aeron's conductor thread after the driver is lost. The Aeron client does not unmap its buffers while this returns
+     * true, because a thread that accesses an unmapped buffer would read unrelated memory or crash the process.
      *
-     * @return whether a thread is still at work with the streams: it would read what is mapped there next, or end the process.
+     * @return whether any thread may still be accessing the streams; false by default.
      */
     default boolean isAtWork()
     {

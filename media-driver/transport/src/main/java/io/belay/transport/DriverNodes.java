@@ -19,11 +19,11 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The nodes that use one media driver, reached as another client of it.
+ * Finds and connects to the nodes that use one media driver, as another client of that driver.
  */
 public final class DriverNodes implements Nodes
 {
-    /** Who waits leaves the processor to the node that is starting. */
+    /** The waiting thread parks between polls, to leave the CPU to a node that is starting. */
     private static final long LOOK_INTERVAL_NS = 1_000_000;
 
     private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
@@ -40,11 +40,11 @@ public final class DriverNodes implements Nodes
     }
 
     /**
-     * Finds the driver. Blocks until it is there, or the time is up.
+     * Connects to the driver. Blocks until it is running or the search times out.
      *
-     * @param search for a node.
-     * @return its nodes.
-     * @throws NodeNotFoundException when no driver was found.
+     * @param search specifies the driver and the timeout.
+     * @return the nodes of that driver.
+     * @throws NodeNotFoundException if no driver was found.
      */
     public static DriverNodes connect(final NodeSearch search)
     {
@@ -54,13 +54,13 @@ public final class DriverNodes implements Nodes
     }
 
     /**
-     * Finds a node and opens streams to it. Blocks until the node listens, or the time is up.
+     * Finds a node and opens streams to it. Blocks until the node has subscribed to requests, or the timeout expires.
      *
-     * @param search    for the node.
-     * @param timeoutNs that is left for it.
-     * @param listener  that hears when the node's responses come and go, while they are polled.
-     * @return the streams; the caller closes them.
-     * @throws NodeNotFoundException when it could not be reached, with the reason.
+     * @param search    specifies the node.
+     * @param timeoutNs the remaining time in nanoseconds.
+     * @param listener  notified during polling when the node's response stream becomes available or unavailable.
+     * @return the streams, which the caller must close.
+     * @throws NodeNotFoundException if the node could not be reached.
      */
     public NodeConnection reach(final NodeSearch search, final long timeoutNs, final SourceListener listener)
     {
@@ -70,7 +70,7 @@ public final class DriverNodes implements Nodes
         {
             while (true)
             {
-                // Asked again each time: a node that restarts meanwhile has a newer counter, maybe with another stream.
+                // Look the node up on each pass. If it restarts, it has a newer counter and possibly a different stream id.
                 final NodeCounter newest = NodeCounter.newest(announced(), search.nodeName());
                 if (null != newest && (null == connection || !newest.equals(connection.node())))
                 {
@@ -114,13 +114,13 @@ public final class DriverNodes implements Nodes
         }
         catch (final TransportException ignore)
         {
-            return List.of(); // isDriverAlive() tells that.
+            return List.of(); // The caller learns of the loss from isDriverAlive().
         }
 
         return new ArrayList<>(newest.values());
     }
 
-    /** What lies in the driver's counters, which go when it is lost, also in the middle of this. */
+    /** Reads the nodes from the driver's counters, which can become unavailable during the read if the driver is lost. */
     private List<NodeCounter> announced()
     {
         try
@@ -139,7 +139,7 @@ public final class DriverNodes implements Nodes
         }
     }
 
-    /** Those of other machines that the nodes here have told; none once the driver is lost. */
+    /** Returns the remote nodes that the local nodes advertise, or an empty list once the driver is lost. */
     List<RemoteNode> remoteNodes()
     {
         try
@@ -157,7 +157,7 @@ public final class DriverNodes implements Nodes
         }
     }
 
-    /** Streams of the client's thread. */
+    /** Returns the stream factory for the client's thread. */
     Streams ofThread()
     {
         return streams.ofCaller(sleeper);
@@ -166,7 +166,7 @@ public final class DriverNodes implements Nodes
     @Override
     public NodeConnection open(final NodeCounter node, final SourceListener listener)
     {
-        // Correlation ids are unique in a driver, so no two clients of it listen to one stream.
+        // Correlation ids are unique within a driver, so no two of its clients get the same response stream.
         try
         {
             final int responseStreamId =
@@ -196,8 +196,9 @@ public final class DriverNodes implements Nodes
     }
 
     /**
-     * @param polling how a client waits that shall not sleep.
-     * @return how it waits for outcomes: as the nodes do.
+     * Returns the idle strategy with which a client waits for outcomes. It sleeps if the driver does, and otherwise polls.
+     *
+     * @param polling the strategy to use when the client does not sleep.
      */
     public IdleStrategy idleStrategy(final IdleStrategy polling)
     {
@@ -230,7 +231,7 @@ public final class DriverNodes implements Nodes
             others());
     }
 
-    /** A market may have passed to one of them. */
+    /** Suggests the other nodes of the driver, since the market may have been handed over to one of them. */
     private String others()
     {
         final List<String> names = present().stream().map(NodeCounter::nodeName).toList();
@@ -240,8 +241,7 @@ public final class DriverNodes implements Nodes
     }
 
     /**
-     * @param name of a media driver's directory, or null.
-     * @return the name, or that of Aeron's default.
+     * Returns the given driver directory, or Aeron's default directory if the argument is null.
      */
     public static String driverDirectory(final String name)
     {
@@ -254,7 +254,7 @@ public final class DriverNodes implements Nodes
         final Aeron.Context context = AeronStreams.ofProgram(directory, "belay-client");
         try
         {
-            // Looked for before connecting, since the timeout for that would be the one for the driver's whole life.
+            // Wait for the driver before connecting. Aeron's own connect timeout also serves as the driver liveness timeout.
             final DriverTime time = new DriverTime(context);
             while (!time.isDriverAlive())
             {

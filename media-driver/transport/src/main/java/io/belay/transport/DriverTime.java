@@ -16,12 +16,12 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The time that a media driver tells, as one client of it sees it: its last heartbeat, and what has passed since that was
- * first seen.
+ * An epoch clock for an Aeron client that follows the media driver's clock. Its value is the driver's last heartbeat plus the
+ * time elapsed since that heartbeat was first observed. Not thread-safe.
  * <p>
- * Aeron's driver and clients tell each other in milliseconds since 1970 that they live. With this clock a client says so in
- * the driver's own time, less its interval between two looks at the most, whatever the wall clock of either does. Time in
- * which this process itself did not run counts as a moment: it says nothing of the driver. Of one thread at a time.
+ * Aeron's driver and clients exchange heartbeats in epoch milliseconds. With this clock a client's heartbeats are in the driver's
+ * time, lagging by at most the client's polling interval, regardless of changes to either wall clock. A pause of this process
+ * counts as at most one second, because it is no evidence that the driver has failed.
  */
 final class DriverTime implements EpochClock
 {
@@ -37,7 +37,7 @@ final class DriverTime implements EpochClock
     private long silenceNs;
     private long lookNs;
 
-    /** Of the driver in the context's directory. */
+    /** Creates a clock for the driver in the context's directory. */
     DriverTime(final Aeron.Context context)
     {
         this(context, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
@@ -55,10 +55,10 @@ final class DriverTime implements EpochClock
     }
 
     /**
-     * Whether a driver lives in the directory: its heartbeat is new by the wall clock and none of a killed driver, or has
-     * moved since the last look, for the wall clock may have been set.
+     * Returns whether a driver is running in the directory. That is the case if its heartbeat is recent by the wall clock and its
+     * lock has not been released, or if the heartbeat has changed since the last call, which covers a clock step.
      *
-     * @throws UncheckedIOException where this user may not look, saying whom it belongs to.
+     * @throws UncheckedIOException if this user lacks permission; the message names the directory's owner.
      */
     boolean isDriverAlive()
     {
@@ -70,14 +70,14 @@ final class DriverTime implements EpochClock
             (Math.abs(wallClock.time() - presentMs) <= context.driverTimeoutMs() && !life.isLeft()));
     }
 
-    /** Returns when a driver lives in the directory, for Aeron itself would ask the wall clock. */
+    /** Blocks until a driver is running, for at most the driver timeout. Aeron's own wait would depend on the wall clock. */
     void awaitDriver()
     {
         final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(context.driverTimeoutMs());
         awaitDriver((waitedNs) -> waitedNs <= timeoutNs);
     }
 
-    /** The same, for as long as the caller goes on waiting, who is told how many nanoseconds it has been. */
+    /** Blocks until a driver is running, as long as the predicate returns true for the nanoseconds waited so far. */
     void awaitDriver(final LongPredicate isToGoOn)
     {
         final long startNs = monotonicClock.nanoTime();
@@ -103,7 +103,7 @@ final class DriverTime implements EpochClock
         {
             if (life.isOver())
             {
-                driver.consumerHeartbeatTime(Aeron.NULL_VALUE); // As it does when it ends in order: all its clients see that.
+                driver.consumerHeartbeatTime(Aeron.NULL_VALUE); // Signals a clean shutdown to all clients.
             }
 
             see(driver.consumerHeartbeatTime());
@@ -112,7 +112,7 @@ final class DriverTime implements EpochClock
         return heartbeatMs + TimeUnit.NANOSECONDS.toMillis(silenceNs);
     }
 
-    /** A driver that takes leave says -1, which is no time. */
+    /** Records a heartbeat. Ignores -1, which a driver writes at shutdown. */
     private void see(final long presentMs)
     {
         if (presentMs > 0 && presentMs != heartbeatMs)
@@ -123,7 +123,7 @@ final class DriverTime implements EpochClock
         }
     }
 
-    /** 0 while no driver has finished its file. */
+    /** Returns the driver's heartbeat, or 0 if there is no complete CnC file. */
     private long readHeartbeatMs()
     {
         try (CncFile cnc = CncFile.openToJoin(directory))

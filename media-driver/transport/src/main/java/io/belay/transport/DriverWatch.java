@@ -8,7 +8,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentTerminationException;
 
 /**
- * Tells an Aeron client's loss of its driver from its lesser errors.
+ * The error handler of an Aeron client. It distinguishes the loss of the driver from recoverable errors.
  */
 final class DriverWatch implements ErrorHandler
 {
@@ -32,22 +32,22 @@ final class DriverWatch implements ErrorHandler
     {
         if (error instanceof AgentTerminationException)
         {
-            return; // The conductor ends. Whoever ended it says why, or the close that follows tells the loss.
+            return; // The conductor is terminating. The cause is reported separately, or the subsequent close signals the loss.
         }
 
         if (AeronStreams.isStandstill(error))
         {
-            wasPaused = true; // A thread that met a closed stream may have recorded another cause already.
+            wasPaused = true; // A thread that found a stream closed may already have recorded a different cause.
         }
 
-        if (AeronStreams.isDriverLost(error) || error instanceof Error) // The client's own thread ends with an error.
+        if (AeronStreams.isDriverLost(error) || error instanceof Error) // An Error terminates the conductor thread.
         {
             lose(error);
         }
         errorHandler.onError(error);
     }
 
-    /** A stream could not be opened; a driver that only was slow to answer is no loss, unless that has ended the client. */
+    /** Called when a stream could not be opened. A slow response counts as a loss only if it has terminated the client. */
     void onRefused(final AeronException error, final boolean hasEnded)
     {
         if ((hasEnded && !isCloseExpected) || AeronStreams.isStandstill(error))
@@ -56,7 +56,7 @@ final class DriverWatch implements ErrorHandler
         }
     }
 
-    /** The client is closed: by us, or by itself because of what it then reports, or by its owner. */
+    /** Called when the client is closed: by {@link AeronStreams#close}, by its owner, or by Aeron after a fatal error. */
     void onClosed()
     {
         if (!isCloseExpected)
@@ -67,9 +67,9 @@ final class DriverWatch implements ErrorHandler
     }
 
     /**
-     * When this returns the client unmaps its buffers, and who is still in one of them then takes the whole process along. The
-     * client itself waits for 16 ms, which a thread can easily be without a processor. After this time all threads see that the
-     * streams are closed, but for those that were in the middle of something.
+     * Delays the unmapping of the client's buffers, which follows when this returns and crashes the process if a thread is still
+     * accessing one. Aeron itself waits only 16 ms, and a thread can easily be descheduled for longer. The fixed delay lets all
+     * threads notice that the streams are closed. The listener accounts for threads that are in the middle of an operation.
      */
     private void letThreadsNotice()
     {

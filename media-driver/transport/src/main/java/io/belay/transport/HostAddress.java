@@ -9,15 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Where a host is that is known by its name. Nobody waits for the name service, and it is asked again from time to time while
- * somebody wants to know.
+ * An endpoint whose host name is resolved in the background, so that callers never block on the name service. The address is
+ * refreshed on use if it is more than five seconds old.
  */
 public final class HostAddress
 {
-    /** As somebody writes it who means one place. */
+    /** Matches a single {@code host:port}, without characters that have a meaning in lists or channel URIs. */
     private static final Pattern ENDPOINT = Pattern.compile("([^:\\s,|=]+|\\[[0-9A-Fa-f:.]+(%\\w+)?]):[0-9]{1,5}");
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])";
-    /** Java would look up anything else, such as 999.1, as a name. */
+    /** Matches only valid IP address literals. Java would resolve anything else, such as 999.1, as a host name. */
     private static final Pattern NUMERIC =
         Pattern.compile("(" + OCTET + "(\\." + OCTET + "){3}|\\[[0-9A-Fa-f:.]+(%\\w+)?]):[0-9]{1,5}");
     private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
@@ -28,7 +28,7 @@ public final class HostAddress
     private final KnownHost known;
 
     /**
-     * @param endpoint host and port.
+     * Parses an endpoint of the form {@code host:port}, and starts resolving the host.
      */
     public HostAddress(final String endpoint)
     {
@@ -41,12 +41,11 @@ public final class HostAddress
         host = endpoint.substring(0, colon);
         port = Integer.parseInt(endpoint.substring(colon + 1));
         known = new KnownHost(host);
-        known.find(0, 0); // So that it may be known when it is wanted.
+        known.find(0, 0); // Start the lookup now, so that the address is likely to be ready at first use.
     }
 
     /**
-     * @param text that may be host and port.
-     * @return whether it is.
+     * Returns whether a text has the form {@code host:port}.
      */
     public static boolean isEndpoint(final String text)
     {
@@ -54,10 +53,8 @@ public final class HostAddress
     }
 
     /**
-     * Whether nobody has to be asked where an endpoint is, so that what a stranger names may be given to the driver.
-     *
-     * @param text that may be address and port.
-     * @return whether it is.
+     * Returns whether a text is an IP address literal with a port. Such an endpoint needs no name resolution, so it is safe to
+     * pass to the driver even if an untrusted peer supplied it.
      */
     public static boolean isNumeric(final String text)
     {
@@ -72,8 +69,9 @@ public final class HostAddress
     }
 
     /**
-     * @return address and port.
-     * @throws TransportException when no address is known by now.
+     * Returns the resolved address and the port, without blocking.
+     *
+     * @throws TransportException if the host has not been resolved yet.
      */
     public String endpoint()
     {
@@ -87,11 +85,10 @@ public final class HostAddress
     }
 
     /**
-     * Where this machine is seen from there. Nothing is sent for that.
+     * Returns the local address that this machine uses to reach an endpoint. No packet is sent.
      *
-     * @param endpoint address and port of somebody else.
-     * @return own address.
-     * @throws IOException when there is no way to that address.
+     * @param endpoint the remote address and port.
+     * @throws IOException if there is no route to that address.
      */
     public static String ownTowards(final String endpoint) throws IOException
     {

@@ -1,43 +1,46 @@
 package io.belay.transport;
 
 /**
- * Messages that reach this process, in order within each source, without gaps while the source lives. The network
- * seam. Of one thread.
+ * A stream of incoming messages, over Aeron or a simulated network. Messages from one source arrive in order, and without gaps
+ * for as long as that source is available. Not thread-safe.
  */
 public interface InboundStream extends AutoCloseable
 {
     /**
-     * Hands over what has arrived. Whole messages: what was fragmented is put together before.
+     * Delivers the messages that have arrived, without blocking. Fragmented messages are reassembled first.
      * <p>
-     * A handler that throws stops the poll; the message is not consumed and is handed over again, and the exception
-     * reaches the caller. Nothing is skipped.
+     * If the handler throws, the poll stops and the exception propagates to the caller. The message is not consumed and is
+     * delivered again by the next poll, so no message is skipped.
      *
-     * @param handler    of the messages.
-     * @param countLimit how many to hand over at the most.
-     * @return how many were consumed.
+     * @param handler    receives the messages, on the calling thread.
+     * @param countLimit the maximum number of messages to deliver.
+     * @return the number of messages consumed.
      */
     int poll(MessageHandler handler, int countLimit);
 
     /**
-     * @return how many sources are alive.
+     * Returns the number of sources that are currently available.
      */
     int sourceCount();
 
+    /** Closes the stream. Messages that have not been polled are discarded. */
     @Override
     void close();
 
     /**
      * Returns the channel for a stream that replies to the sender of the message that is being handled. The media driver encrypts
-     * that stream with the secret that has authenticated the message. A client with a secret of its own can decrypt no other.
+     * that stream with the secret that authenticated the message, which is the only secret that a client with its own secret can
+     * decrypt with.
      *
-     * @param channel to the address that the message names. It is returned unchanged outside a handler of this stream.
+     * @param channel a channel to the reply address in the message.
+     * @return the channel to open. Outside a handler of this stream, it is the argument itself.
      */
     default String replyChannel(final String channel)
     {
         return channel;
     }
 
-    /** Returns whether a poll stops at the end of a term buffer, even if the next one already holds messages. */
+    /** Returns whether a poll stops at the end of a term buffer, even if the next term already contains messages. */
     default boolean stopsAtEndOfTerm()
     {
         return false;

@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 import io.belay.support.thread.Daemons;
 
 /**
- * The address of a host that is known by its name. The name is looked up on a thread of its own: a name service that is away may
- * take half a minute to say so. What was known stays meanwhile.
+ * The cached address of a host name. Lookups run on a separate thread, because an unreachable name service can take half a minute
+ * to fail. The previous address stays in use in the meantime. Thread-safe.
  */
 final class KnownHost
 {
-    /** Nobody is asked for these. */
+    /** Matches IP address literals, which need no lookup. */
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
 
     private final String name;
@@ -23,7 +23,7 @@ final class KnownHost
     private boolean isAsking;
     private long askedNs;
 
-    /** A name service. */
+    /** Resolves a host name, and may block. */
     @FunctionalInterface
     interface Names
     {
@@ -47,11 +47,11 @@ final class KnownHost
     }
 
     /**
-     * Any thread may ask.
+     * Returns the cached address, and starts a lookup if the last one is too old.
      *
-     * @param patienceNs how long an answer may take that is waited for.
-     * @param ageNs      how old an answer may be that is good enough.
-     * @return null when no address is known by now.
+     * @param patienceNs how long to wait for a running lookup, measured from its start.
+     * @param ageNs      the age at which the result of a lookup is refreshed.
+     * @return the address, or null if none is known yet.
      */
     synchronized InetAddress find(final long patienceNs, final long ageNs)
     {
@@ -93,7 +93,7 @@ final class KnownHost
         }
         catch (final UnknownHostException ignore)
         {
-            // Whoever asks for it is told.
+            // The previous address is kept. If there is none, callers get null.
         }
         finally
         {

@@ -16,14 +16,17 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Publishes messages that exceed Aeron's limit of an eighth of a term, so that a stream that rarely carries a frame of 1 MiB
- * needs 6 MiB of buffers instead of 48.
+ * Publishes messages that exceed Aeron's limit of an eighth of a term, so that a stream that occasionally carries a 1 MiB frame
+ * needs 6 MiB of buffers instead of 48 MiB.
  * <p>
- * Only Aeron's publisher enforces that limit. Any subscriber reassembles consecutive fragments that lie in one term.
+ * Only Aeron's publisher enforces that limit. Any subscriber reassembles consecutive fragments within one term.
  */
 final class LongMessages
 {
-    /** A padding frame is sent whole, so a long one would move the sender far past the receiver's window. */
+    /**
+     * Padding is appended in pieces of this size. A padding frame is sent as a unit, so a long one would move the sender far
+     * beyond the receiver's window.
+     */
     private static final int PADDING_BYTES = 32 << 10;
 
     private final ExclusivePublication publication;
@@ -50,7 +53,7 @@ final class LongMessages
             }
         }
 
-        // The block must begin within the window, of which padding may have left little. So the claim before it is empty.
+        // The block must start within the window, and padding may have left little of it. So the claim before the block is empty.
         long result = publication.tryClaim(0, guard);
         if (result < 0)
         {
@@ -72,7 +75,7 @@ final class LongMessages
         {
             if (Publication.CLOSED != result)
             {
-                guard.abort(); // Readers skip it as padding, and only now reach the block.
+                guard.abort(); // Readers skip the aborted claim as padding, and only then reach the block.
             }
         }
     }

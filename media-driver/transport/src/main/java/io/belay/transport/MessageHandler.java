@@ -3,18 +3,20 @@ package io.belay.transport;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes one message.
+ * Receives the messages of an {@link InboundStream}, on the thread that polls it.
  */
 @FunctionalInterface
 public interface MessageHandler
 {
     /**
-     * @param buffer   that holds the message, valid during the call only.
-     * @param offset   where it begins.
-     * @param length   of the message in bytes.
-     * @param sourceId of the sender's stream.
-     * @return true when it is dealt with; false when it cannot be taken now and must be handed over again, with all
-     * that follows it.
+     * Handles one complete message.
+     *
+     * @param buffer   the buffer that contains the message. It belongs to the stream and is valid only during this call.
+     * @param offset   the offset of the message in the buffer.
+     * @param length   the length of the message in bytes.
+     * @param sourceId identifies the sender's stream.
+     * @return true if the message was consumed. If false, the message and all later ones from the same source are left for a
+     *         later poll.
      */
     boolean onMessage(DirectBuffer buffer, int offset, int length, int sourceId);
 }

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import io.belay.support.thread.UnpinnedThread;
 
 /**
- * Makes the threads of Aeron's parts, and tells when one of them has died. Agrona's runner outlives the exceptions of its agent,
- * but no error: then the others go on, and a driver or an archive looks alive while it does nothing.
+ * Creates the threads of Aeron's components, and reports when one of them dies. Agrona's agent runner survives exceptions but not
+ * an {@link Error}. The other threads would keep running, and the driver or archive would appear alive while doing nothing.
  */
 public final class MortalThreads implements ThreadFactory
 {
@@ -17,7 +17,9 @@ public final class MortalThreads implements ThreadFactory
     private final CompletableFuture<Error> death = new CompletableFuture<>();
 
     /**
-     * @param onBegin runs first on each thread.
+     * Creates a factory that does not make its threads daemons.
+     *
+     * @param onBegin runs on each new thread before its task.
      */
     public MortalThreads(final Runnable onBegin)
     {
@@ -25,8 +27,10 @@ public final class MortalThreads implements ThreadFactory
     }
 
     /**
-     * @param onBegin  runs first on each thread.
-     * @param isDaemon whether the process may end while they run.
+     * Creates a factory.
+     *
+     * @param onBegin  runs on each new thread before its task.
+     * @param isDaemon whether the threads are daemon threads.
      */
     public MortalThreads(final Runnable onBegin, final boolean isDaemon)
     {
@@ -40,7 +44,7 @@ public final class MortalThreads implements ThreadFactory
         return newThread(agent, UnpinnedThread::new);
     }
 
-    /** Returns a factory whose threads are created by another one, and monitored by this one. */
+    /** Returns a factory whose threads are created by the given factory and monitored by this one. */
     public ThreadFactory madeBy(final ThreadFactory factory)
     {
         return (agent) -> newThread(agent, factory);
@@ -67,11 +71,11 @@ public final class MortalThreads implements ThreadFactory
     }
 
     /**
-     * Tells the first death, now or later.
+     * Registers a listener for the first thread death, which may already have happened.
      *
-     * @param listener told on a thread that may wait for the others.
+     * @param listener called on a new thread, so it may wait for the monitored threads to exit.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // It is told once, and nobody waits for that.
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener is called once, and nothing waits for it.
     public void onDeath(final Consumer<Error> listener)
     {
         death.thenAcceptAsync(listener, (task) -> new UnpinnedThread(task, "belay-aeron-end").start());

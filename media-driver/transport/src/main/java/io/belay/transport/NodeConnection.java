@@ -3,25 +3,20 @@ package io.belay.transport;
 import org.agrona.CloseHelper;
 
 /**
- * The two streams between a client and a node: requests there, and responses to this client only.
+ * The two streams between a client and a node: one for requests, and one for the responses to this client only.
  *
- * @param node             at the other end.
- * @param requests         to the node.
- * @param responses        of the node.
- * @param responseStreamId id of the stream on which the node must answer.
- * @param responseEndpoint where it must answer; null when it is on this machine.
+ * @param node             the node at the other end.
+ * @param requests         the stream to the node.
+ * @param responses        the stream from the node.
+ * @param responseStreamId the stream id on which the node must respond.
+ * @param responseEndpoint the endpoint to which the node must respond, or null if the node is on this machine.
  */
 public record NodeConnection(
     NodeCounter node, OutboundStream requests, InboundStream responses, int responseStreamId, String responseEndpoint)
     implements AutoCloseable
 {
     /**
-     * With a node of this machine.
-     *
-     * @param node             at the other end.
-     * @param requests         to the node.
-     * @param responses        of the node.
-     * @param responseStreamId id of the stream on which the node must answer.
+     * Creates a connection to a node on this machine.
      */
     public NodeConnection(
         final NodeCounter node, final OutboundStream requests, final InboundStream responses, final int responseStreamId)
@@ -30,7 +25,7 @@ public record NodeConnection(
     }
 
     /**
-     * @return whether the node is on another machine.
+     * Returns whether the node is on another machine.
      */
     public boolean isRemote()
     {

@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * The counter by which a node tells the clients of its driver where to send appends.
+ * The Aeron counter by which a node tells the clients of its driver where to send appends. Its key has this layout:
  * <pre>
  *   0        4                   8              12
  *  +--------+-------------------+--------------+-----------
@@ -26,16 +26,16 @@ import org.agrona.concurrent.status.CountersReader;
  *  | node id| append stream id  | name length  | in UTF-8
  *  +--------+-------------------+--------------+-----------
  * </pre>
- * All little-endian. The counter lives as long as the node's Aeron client.
+ * All fields are little-endian. The counter exists for as long as the node's Aeron client does.
  *
- * @param nodeId         of the node.
- * @param appendStreamId where it takes appends, over IPC.
- * @param nodeName       of the node.
- * @param registrationId of the counter: the newest one of a name counts.
+ * @param nodeId         the node's id.
+ * @param appendStreamId the id of the IPC stream on which the node accepts appends.
+ * @param nodeName       the node's name.
+ * @param registrationId the counter's registration id. Among counters with the same name, the highest id is the current one.
  */
 public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long registrationId)
 {
-    /** Type id of the counter. */
+    /** The Aeron counter type id. */
     public static final int TYPE_ID = 7400;
 
     private static final String LABEL_PREFIX = "belay-node: ";
@@ -43,18 +43,18 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
     private static final int NAME_LENGTH_OFFSET = 8;
     private static final int NAME_OFFSET = 12;
 
-    /** Longest name in bytes of UTF-8: what a counter's key leaves. */
+    /** The maximum length of a node name in UTF-8 bytes, which is the space remaining in a counter's key. */
     public static final int NAME_LENGTH_MAX = CountersReader.MAX_KEY_LENGTH - NAME_OFFSET;
 
     /**
-     * @return whether the node is on another machine: the number is then none of a counter.
+     * Returns whether the node is on another machine. It then has no counter, and its registration id is negative.
      */
     public boolean isRemote()
     {
         return registrationId < 0;
     }
 
-    /** The method that a record has by itself is linked when it is first called, which took a client 50 ms of a hand-over. */
+    /** Written by hand, because a record's generated method is linked on first use, which delayed a hand-over by 50 ms. */
     @Override
     public boolean equals(final Object other)
     {
@@ -68,13 +68,14 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
     }
 
     /**
-     * Shows a node to clients. Show it only when it listens, and hide it first when it stops.
+     * Advertises a node to clients. Call this only after the node has subscribed to requests, and close the counter first when
+     * the node stops.
      *
-     * @param aeron          client of the node.
-     * @param nodeId         of the node.
-     * @param appendStreamId where it takes requests, over IPC.
-     * @param nodeName       of the node, up to {@link #NAME_LENGTH_MAX} bytes.
-     * @return the counter; closing it hides the node.
+     * @param aeron          the node's Aeron client.
+     * @param nodeId         the node's id.
+     * @param appendStreamId the id of the IPC stream on which the node accepts requests.
+     * @param nodeName       the node's name, of up to {@link #NAME_LENGTH_MAX} bytes.
+     * @return the counter; closing it withdraws the advertisement.
      */
     public static Counter publish(
         final Aeron aeron, final int nodeId, final int appendStreamId, final String nodeName)
@@ -87,9 +88,10 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
     }
 
     /**
-     * @param aeronDirectory of the node's media driver.
-     * @param nodeId         of the node.
-     * @return the Unix socket on which the node identifies the callers of operator commands.
+     * Returns the path of the Unix socket on which a node identifies the callers of operator commands.
+     *
+     * @param aeronDirectory the directory of the node's media driver.
+     * @param nodeId         the node's id.
      */
     public static Path operatorSocket(final String aeronDirectory, final int nodeId)
     {
@@ -97,18 +99,17 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
     }
 
     /**
-     * Finds the nodes that use a driver.
+     * Finds the nodes that use a driver. Counters with a malformed key are skipped.
      *
-     * @param counters of the driver.
-     * @return all that are shown, in no order; a node that died may be among them for some seconds. What is no node's
-     * key is left out.
+     * @param counters the driver's counters.
+     * @return the advertised nodes, in no particular order. A node that has died may be included for some seconds.
      */
     public static List<NodeCounter> find(final CountersReader counters)
     {
         return readAll(counters, TYPE_ID, (counterId) -> read(counters, counterId));
     }
 
-    /** Reads each counter of a type by its id, and leaves out those for which the reader returns null. */
+    /** Applies the reader to the id of each counter of a type, and returns the results that are not null. */
     static <T> List<T> readAll(final CountersReader counters, final int typeId, final IntFunction<T> reader)
     {
         final List<T> found = new ArrayList<>();
@@ -117,7 +118,7 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
             final int state = counters.getCounterState(i);
             if (CountersReader.RECORD_UNUSED == state)
             {
-                break; // None was ever used behind it.
+                break; // No later counter has ever been used.
             }
 
             final T node =
@@ -139,19 +140,19 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
             CountersReader.MAX_KEY_LENGTH);
         final NodeCounter node = read(key, counters.getCounterRegistrationId(counterId));
 
-        // Its owner may free the counter, and another one take its place, while the key is read.
+        // The counter may have been freed and its slot reused while the key was being read.
         return null != node &&
             CountersReader.RECORD_ALLOCATED == counters.getCounterState(counterId) &&
             node.registrationId == counters.getCounterRegistrationId(counterId) ? node : null;
     }
 
     /**
-     * Picks a node.
+     * Selects a node by name.
      *
-     * @param nodes    to pick from.
-     * @param nodeName of the node, or null for the only one.
-     * @return the newest that has the name, or null when there is none.
-     * @throws NodeNotFoundException when no name was given and several are there.
+     * @param nodes    the candidates.
+     * @param nodeName the node's name, or null to select the only node.
+     * @return the newest counter with that name, or null if there is none.
+     * @throws NodeNotFoundException if no name was given and there are several nodes.
      */
     public static NodeCounter newest(final List<NodeCounter> nodes, final String nodeName)
     {

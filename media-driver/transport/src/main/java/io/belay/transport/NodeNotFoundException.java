@@ -1,7 +1,7 @@
 package io.belay.transport;
 
 /**
- * No node could be reached; the message says what to do.
+ * Thrown when no node could be reached. The message gives the remedy.
  */
 public final class NodeNotFoundException extends RuntimeException
 {
@@ -9,16 +9,16 @@ public final class NodeNotFoundException extends RuntimeException
 
     private final Reason reason;
 
-    /** What was missing. */
+    /** The reason that no node could be reached. */
     public enum Reason
     {
-        /** No media driver runs in the directory. */
+        /** No media driver is running in the directory. */
         NO_DRIVER,
-        /** No node with the name, or none at all, uses the driver. */
+        /** The named node does not use the driver, or no node does. */
         NO_NODE,
         /** Several nodes use the driver and none was named. */
         SEVERAL_NODES,
-        /** The node has announced itself but does not take requests. */
+        /** The node is advertised but does not accept requests. */
         NOT_LISTENING
     }
 
@@ -35,7 +35,7 @@ public final class NodeNotFoundException extends RuntimeException
     }
 
     /**
-     * @return what was missing.
+     * Returns the reason that no node could be reached.
      */
     public Reason reason()
     {

@@ -5,13 +5,13 @@ import java.util.Objects;
 import org.agrona.ErrorHandler;
 
 /**
- * How to find a node from another process of its machine.
+ * The parameters for finding a node from another process on the same machine.
  *
- * @param aeronDirectoryName of the media driver; null for Aeron's default. Unused when there are streams.
- * @param streams            of an Aeron client that exists already and stays open; null to make one.
- * @param nodeName           of the node; null for the only one.
- * @param timeoutNs          for all of the search, in nanoseconds.
- * @param errorHandler       of the Aeron client that is made; called by its conductor thread.
+ * @param aeronDirectoryName the media driver's directory, or null for Aeron's default. Ignored if streams are given.
+ * @param streams            an existing Aeron client, which is left open; or null to create one.
+ * @param nodeName           the node's name, or null for the only node.
+ * @param timeoutNs          the timeout of the whole search, in nanoseconds.
+ * @param errorHandler       the error handler of a newly created Aeron client, called on its conductor thread.
  */
 public record NodeSearch(
     String aeronDirectoryName,
@@ -20,7 +20,7 @@ public record NodeSearch(
     long timeoutNs,
     ErrorHandler errorHandler)
 {
-    /** Refuses what could never find anything. */
+    /** Checks that there is an error handler and that the timeout is positive. */
     public NodeSearch
     {
         Objects.requireNonNull(errorHandler, "errorHandler");

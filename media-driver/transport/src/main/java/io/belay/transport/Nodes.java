@@ -3,27 +3,27 @@ package io.belay.transport;
 import java.util.List;
 
 /**
- * The nodes that a client can reach: those of its machine, and others where it may.
+ * The nodes that a client can reach: those on its own machine and, if enabled, remote ones.
  */
 public interface Nodes extends AutoCloseable
 {
     /**
-     * @return one for each name that is shown now, the newest; a node that died may be among them for some seconds.
+     * Returns the newest advertisement of each node name. A node that has died may be included for some seconds.
      */
     List<NodeCounter> present();
 
     /**
-     * Opens streams to a node. Blocks for as long as that takes, and does not wait until the node listens.
+     * Opens streams to a node. Blocks until the driver has opened them, but does not wait for the node to subscribe.
      *
-     * @param node     to talk to.
-     * @param listener that hears when the node's responses come and go, while they are polled.
-     * @return the streams; the caller closes them.
-     * @throws TransportException when they cannot be opened.
+     * @param node     the node to connect to.
+     * @param listener notified during polling when the node's response stream becomes available or unavailable.
+     * @return the streams, which the caller must close.
+     * @throws TransportException if the streams cannot be opened.
      */
     NodeConnection open(NodeCounter node, SourceListener listener);
 
     /**
-     * @return longest message in bytes that can be claimed at each of them, also at those that are not open yet.
+     * Returns a limit in bytes on claimed messages that holds for every node, including those that are not connected yet.
      */
     default int claimLengthMax()
     {
@@ -31,12 +31,12 @@ public interface Nodes extends AutoCloseable
     }
 
     /**
-     * @return whether any node can still be reached: false for good once the media driver is lost.
+     * Returns whether nodes can still be reached. Once the media driver is lost, the result is permanently false.
      */
     boolean isDriverAlive();
 
     /**
-     * @return whether the media driver was lost because this process was paused.
+     * Returns whether the media driver was lost because this process was paused.
      */
     default boolean wasPaused()
     {

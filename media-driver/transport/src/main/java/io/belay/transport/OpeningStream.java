@@ -9,7 +9,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A stream over Aeron that its writer does not wait for: until the driver has opened it, nobody is there to receive.
+ * An outbound stream that is opened asynchronously. Until the driver has opened it, it behaves as if it had no receiver.
  */
 final class OpeningStream implements OutboundStream
 {

@@ -4,70 +4,94 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Messages that leave this process, in order. The network seam: Aeron, or a simulated network. Of one thread.
+ * An ordered stream of outgoing messages, over Aeron or a simulated network. Sending never blocks. Not thread-safe.
  * <p>
- * Back pressure is a value: {@code false} means that nothing was sent and the same call may be made in the next duty
- * cycle. A message that was accepted is in the stream's buffer, no more: a session that dies loses a suffix.
+ * Back pressure is signalled by the return value: {@code false} means that nothing was sent, and that the call may be retried in
+ * the next duty cycle. An accepted message has only been written to the stream's buffer. If the session ends, the most recent
+ * messages may be lost.
+ * <pre>{@code
+ * if (stream.claim(Long.BYTES))
+ * {
+ *     stream.buffer().putLong(stream.offset(), value);
+ *     stream.commit();
+ * }
+ * }</pre>
  */
 public interface OutboundStream extends AutoCloseable
 {
     /**
-     * Takes room for one message, to be written in place and then committed or aborted.
+     * Reserves space for one message, which the caller writes in place and then must {@link #commit()} or {@link #abort()}. Only
+     * one claim may be open at a time.
      *
-     * @param length of the message in bytes, at most {@link #claimLengthMax()}.
-     * @return false when there is no room now or nobody to receive it.
-     * @throws TransportException when the stream can never send again.
+     * @param length the length of the message in bytes, at most {@link #claimLengthMax()}.
+     * @return false if the stream is back pressured or has no receiver.
+     * @throws TransportException if the stream is permanently unusable.
+     * @throws IllegalArgumentException if the length is out of range.
+     * @throws IllegalStateException if a claim is already open.
      */
     boolean claim(int length);
 
     /**
-     * @return the buffer of the room claimed, valid until commit or abort.
+     * Returns the buffer that contains the claimed space. It belongs to the stream and is valid until commit or abort.
      */
     MutableDirectBuffer buffer();
 
     /**
-     * @return where in {@link #buffer()} the claimed room begins.
+     * Returns the offset of the claimed space in {@link #buffer()}.
      */
     int offset();
 
-    /** Sends what was written into the claimed room. */
+    /**
+     * Publishes the message that was written into the claimed space.
+     *
+     * @throws TransportException if the stream has been closed.
+     * @throws IllegalStateException if no claim is open.
+     */
     void commit();
 
-    /** Gives the claimed room back. */
+    /**
+     * Cancels the open claim. Receivers see no message.
+     *
+     * @throws TransportException if the stream has been closed.
+     * @throws IllegalStateException if no claim is open.
+     */
     void abort();
 
     /**
-     * Sends a copy of a message of any length up to {@link #messageLengthMax()}.
+     * Sends a copy of a message, fragmenting it if necessary.
      *
-     * @param buffer that holds it.
-     * @param offset where it begins.
-     * @param length of the message in bytes.
-     * @return false when there is no room now or nobody to receive it.
-     * @throws TransportException when the stream can never send again.
+     * @param buffer the buffer that contains the message. The caller may reuse it when this method returns.
+     * @param offset the offset of the message in the buffer.
+     * @param length the length of the message in bytes, at most {@link #messageLengthMax()}.
+     * @return false if the stream is back pressured or has no receiver.
+     * @throws TransportException if the stream is permanently unusable.
+     * @throws IllegalArgumentException if the length is out of range.
+     * @throws IllegalStateException if a claim is open.
      */
     boolean offer(DirectBuffer buffer, int offset, int length);
 
     /**
-     * @return longest message that can be claimed, in bytes.
+     * Returns the maximum length of a message for {@link #claim}, in bytes.
      */
     int claimLengthMax();
 
     /**
-     * @return longest message that can be offered, in bytes.
+     * Returns the maximum length of a message for {@link #offer}, in bytes.
      */
     int messageLengthMax();
 
     /**
-     * @return whether somebody receives. Of a stream with spies this stays true without a remote receiver: liveness of
-     * a peer comes from its messages.
+     * Returns whether the stream has a receiver. A stream with spies stays connected without a remote receiver, so the liveness
+     * of a peer must be judged from its messages.
      */
     boolean isConnected();
 
     /**
-     * @return number that the receivers see as the source of these messages.
+     * Returns the source id that receivers see for this stream's messages. Over Aeron it is the session id.
      */
     int sourceId();
 
+    /** Closes the stream, and aborts any open claim. */
     @Override
     void close();
 }

@@ -12,21 +12,22 @@ import io.aeron.exceptions.RegistrationException;
 import io.belay.support.thread.Interrupts;
 
 /**
- * Looks host names up for a media driver, which serves no client until that is done. A name service that works answers in some
- * milliseconds. When it is silent, the driver goes by what it has said last, and does not wait for it again and again.
+ * A caching name resolver for a media driver, which serves no client while it waits for a lookup. A healthy name service responds
+ * within milliseconds. If a lookup takes longer than 500 ms, the resolver returns the last known address, and does not wait for
+ * the same lookup again.
  */
 public final class PatientNames implements NameResolverAgent
 {
     private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A name service whose first server is dead takes half as long. */
+    /** How long {@link #open} retries. A lookup takes half as long if the first name server is down. */
     private static final long OPEN_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final KnownHost.Names names;
     private final Map<String, KnownHost> hosts = new ConcurrentHashMap<>();
 
-    /** By the name service of this machine. */
+    /** Creates a resolver that uses this machine's name service. */
     public PatientNames()
     {
         this(InetAddress::getByName);
@@ -44,12 +45,13 @@ public final class PatientNames implements NameResolverAgent
     }
 
     /**
-     * Opens a stream to a host that has an address. Such a driver refuses it as unknown until a slow name service has answered.
+     * Opens a stream, and retries while its host is unresolved. A driver with this resolver reports a host as unknown until a
+     * slow name service has responded.
      *
-     * @param opening of the stream.
-     * @param <T>     kind of stream.
+     * @param opening opens the stream.
+     * @param <T>     the type of the stream.
      * @return the stream.
-     * @throws RegistrationException when it is refused for another reason, or for good.
+     * @throws RegistrationException if the driver rejects the stream for another reason, or the retries time out.
      */
     public static <T> T open(final Supplier<T> opening)
     {

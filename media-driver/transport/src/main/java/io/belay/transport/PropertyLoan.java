@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Shows Aeron a set of system properties for as long as it starts, since it can be configured in full in no other way,
- * and puts back what was there before. So two drivers embedded in one process can differ.
+ * Sets system properties while Aeron starts, and restores their previous values afterwards. Some of Aeron's settings are
+ * available only as system properties, and this lets two embedded drivers in one process use different values.
  * <p>
- * The properties of a process are one for all its threads, so one loan runs at a time. Whoever starts a driver with none of them
- * lends nothing, and is not shown another's.
+ * System properties are global to the process, so only one task runs at a time. A caller that needs no properties should pass an
+ * empty map, so that it does not see those of another caller.
  */
 public final class PropertyLoan
 {
@@ -18,12 +18,12 @@ public final class PropertyLoan
     }
 
     /**
-     * Does something while properties are set.
+     * Runs a task with the given system properties set.
      *
-     * @param loan to set.
-     * @param task to do.
-     * @param <T>  type of its result.
-     * @return its result.
+     * @param loan the properties to set.
+     * @param task the task to run.
+     * @param <T>  the type of the task's result.
+     * @return the task's result.
      */
     public static synchronized <T> T whileLent(final Map<String, String> loan, final Supplier<T> task)
     {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import io.aeron.exceptions.AeronException;
 
 /**
- * The nodes of this machine, and those of others: which were named, or which the nodes of this machine have told. What was told
- * is kept, also when these are dead.
+ * The nodes on this machine, plus the remote nodes that are either configured or advertised by local nodes. An advertised remote
+ * node is remembered even after the local nodes have died.
  */
 public final class ReachableNodes implements Nodes
 {
@@ -20,14 +20,16 @@ public final class ReachableNodes implements Nodes
     private final Map<String, Place> places = new TreeMap<>();
     private long placeCount;
 
-    /** A node of another machine. It has no counter here, so that its number is below those of counters. */
+    /** A node on another machine. It has no local counter, so it is given a negative registration id. */
     private record Place(NodeCounter node, String endpoint, HostAddress address, boolean isNamed)
     {
     }
 
     /**
-     * @param local nodes of this machine; closed by this.
-     * @param named endpoints of nodes on other machines by their names, which count more than what is told.
+     * Creates the set of reachable nodes.
+     *
+     * @param local the nodes on this machine; closed with this object.
+     * @param named the configured endpoints of remote nodes by name. They take precedence over advertised endpoints.
      */
     public ReachableNodes(final DriverNodes local, final Map<String, String> named)
     {
@@ -56,7 +58,7 @@ public final class ReachableNodes implements Nodes
     }
 
     /**
-     * @return names and endpoints of the nodes of other machines, for people; empty when none is known.
+     * Returns the names and endpoints of the remote nodes for display, or an empty string if none is known.
      */
     public String remoteInWords()
     {
@@ -66,7 +68,7 @@ public final class ReachableNodes implements Nodes
             .map((place) -> "'" + place.node.nodeName() + "' at " + place.endpoint).toList());
     }
 
-    /** A node that is on this machine is reached there. */
+    /** Returns local and remote nodes. A node that is both is reached locally. */
     @Override
     public List<NodeCounter> present()
     {

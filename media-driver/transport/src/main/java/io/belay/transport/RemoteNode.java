@@ -10,31 +10,31 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * A node that takes appends of other machines. A node that knows it shows it to the clients of its driver, by a counter with
- * the name in its key and the endpoint as the last word of its label.
+ * A node that accepts appends from other machines. Each node that knows of it advertises it to the clients of its own driver,
+ * through a counter whose key contains the name and whose label ends with the endpoint.
  *
- * @param name     of the node.
- * @param endpoint host and UDP port where it hears clients of other machines.
+ * @param name     the node's name.
+ * @param endpoint the host and UDP port on which the node listens for remote clients.
  */
 public record RemoteNode(String name, String endpoint)
 {
-    /** Type id of the counter. */
+    /** The Aeron counter type id. */
     public static final int TYPE_ID = 7410;
-    /** Of what such clients ask. */
+    /** The stream id for the requests of remote clients. */
     public static final int REQUEST_STREAM_ID = 1005;
-    /** Of what they are answered, each at an endpoint of its own. */
+    /** The stream id for responses. Each remote client receives them at its own endpoint. */
     public static final int RESPONSE_STREAM_ID = 1006;
-    /** Of a datagram either way: no network divides it. */
+    /** The MTU in both directions, which is small enough to avoid IP fragmentation. */
     public static final int MTU_BYTES = 1408;
 
     private static final int NAME_OFFSET = 4;
     private static final int LABEL_LENGTH_MAX = CountersReader.MAX_LABEL_LENGTH;
 
     /**
-     * Shows the node to clients.
+     * Advertises the node to the clients of the local driver.
      *
-     * @param aeron client of the node that knows it.
-     * @return the counter; closing it hides the node from clients that come later.
+     * @param aeron the Aeron client of the advertising node.
+     * @return the counter; closing it hides the node from clients that connect later.
      */
     public Counter publish(final Aeron aeron)
     {
@@ -53,15 +53,14 @@ public record RemoteNode(String name, String endpoint)
     }
 
     /**
-     * @param counters of a driver.
-     * @return the nodes that are shown there.
+     * Returns the remote nodes that are advertised in a driver's counters.
      */
     static List<RemoteNode> find(final CountersReader counters)
     {
         return NodeCounter.readAll(counters, TYPE_ID, (counterId) -> read(counters, counterId));
     }
 
-    /** Its owner may free the counter meanwhile: returns null if it then describes no node. */
+    /** Reads one counter. Returns null if it does not describe a node, because it may be freed during the read. */
     private static RemoteNode read(final CountersReader counters, final int counterId)
     {
         final int keyOffset = CountersReader.metaDataOffset(counterId) + CountersReader.KEY_OFFSET;

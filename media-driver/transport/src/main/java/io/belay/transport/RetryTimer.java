@@ -3,8 +3,8 @@ package io.belay.transport;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a client sends a request that has not been answered. A new request is due at once, and stays due until a stream
- * accepts it. After that it is due once per interval, because a busy server drops requests. Not thread-safe.
+ * Decides when a client sends, or resends, a request that has no response yet. A new request is due immediately, and stays due
+ * until a stream accepts it. After that it is due once per interval, because a busy server drops requests. Not thread-safe.
  */
 public final class RetryTimer
 {
@@ -14,13 +14,13 @@ public final class RetryTimer
     private boolean isWaiting;
     private long dueNs;
 
-    /** Creates a timer with an interval of 100 ms, for requests that are cheap to answer twice. */
+    /** Creates a timer with an interval of 100 ms, for requests whose duplicates are cheap to serve. */
     public RetryTimer()
     {
         this(DEFAULT_INTERVAL_NS);
     }
 
-    /** @param intervalNs from one attempt to the next. */
+    /** Creates a timer with the given interval between attempts, in nanoseconds. */
     public RetryTimer(final long intervalNs)
     {
         this.intervalNs = intervalNs;
@@ -44,7 +44,7 @@ public final class RetryTimer
         dueAt(nowNs + intervalNs);
     }
 
-    /** Sets the time of the next attempt, whatever the interval. */
+    /** Sets the time of the next attempt, regardless of the interval. */
     public void dueAt(final long timeNs)
     {
         isWaiting = true;

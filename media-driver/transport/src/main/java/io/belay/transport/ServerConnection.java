@@ -5,9 +5,9 @@ import org.agrona.CloseHelper;
 /**
  * The two streams between a client and one server.
  *
- * @param requests      to the server.
- * @param replies       from the server.
- * @param replyEndpoint at which the replies arrive, for the client to name in its requests; empty for shared memory.
+ * @param requests      the stream to the server.
+ * @param replies       the stream from the server.
+ * @param replyEndpoint the endpoint at which replies arrive, which the client includes in its requests; empty for IPC.
  */
 public record ServerConnection(OutboundStream requests, InboundStream replies, String replyEndpoint) implements AutoCloseable
 {

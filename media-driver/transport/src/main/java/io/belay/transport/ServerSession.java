@@ -2,7 +2,10 @@ package io.belay.transport;
 
 import org.agrona.CloseHelper;
 
-/** One client in a {@link SessionTable}, with the stream that replies to it. A server extends it with what it owes the client. */
+/**
+ * One client in a {@link SessionTable}, with the stream for replies to it. A server extends this class with its per-client state,
+ * such as pending replies.
+ */
 public class ServerSession implements AutoCloseable
 {
     private final OutboundStream replies;
@@ -11,19 +14,19 @@ public class ServerSession implements AutoCloseable
     String endpoint;
     private long heardNs;
 
-    /** @param replies to the client; closed with the session. */
+    /** Creates a session that owns the given reply stream and closes it with the session. */
     public ServerSession(final OutboundStream replies)
     {
         this.replies = replies;
     }
 
-    /** Returns the id that the client has chosen; 0 if the session is known by its endpoint only. */
+    /** Returns the id that the client has chosen, or 0 if the session is identified only by its endpoint. */
     public final long id()
     {
         return id;
     }
 
-    /** Returns the address and port to which replies go; empty for a client on this machine. */
+    /** Returns the address and port to which replies are sent, or an empty string for a client on this machine. */
     public final String endpoint()
     {
         return endpoint;
@@ -48,9 +51,9 @@ public class ServerSession implements AutoCloseable
     }
 
     /**
-     * Decides whether {@link SessionTable#expire} closes the session. By default it does so after the timeout.
+     * Returns whether {@link SessionTable#expire} should close the session. By default it does so after the timeout.
      *
-     * @param isTimedOut whether the client has been silent for the table's timeout.
+     * @param isTimedOut whether the client has sent nothing for the table's timeout.
      */
     protected boolean isOver(final long nowNs, final boolean isTimedOut)
     {

@@ -8,13 +8,13 @@ import java.util.function.Function;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The sessions of one server. A client names an endpoint in its request, and the server opens a stream there for the replies.
- * The table limits the number of such streams, checks the endpoints, and closes the sessions of silent clients. A refused
- * client gets no reply; it repeats its request.
+ * The sessions of one server. A client includes an endpoint in its request, and the server opens a stream to it for the replies.
+ * The table limits the number of such streams, validates the endpoints, and closes the sessions of inactive clients. A rejected
+ * client gets no reply, and retries its request.
  * <p>
  * Not thread-safe. Only opening a session allocates.
  *
- * @param <S> the server's kind of session.
+ * @param <S> the server's session type.
  */
 public final class SessionTable<S extends ServerSession> implements AutoCloseable
 {
@@ -24,17 +24,19 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
     private final List<S> sessions = new ArrayList<>();
     private final Long2ObjectHashMap<S> byId = new Long2ObjectHashMap<>();
 
-    /** Creates a table that refuses unusable endpoints without reporting them. */
+    /** Creates a table that rejects unusable endpoints without reporting them. */
     public SessionTable(final int sessionsMax, final long timeoutNs)
     {
         this(sessionsMax, timeoutNs, (reason, cause) -> { });
     }
 
     /**
-     * @param sessionsMax   beyond which clients are refused.
-     * @param timeoutNs     of silence, after which a session expires.
-     * @param onBadEndpoint told why an endpoint was refused, in words that follow a name for the client, and the exception if
-     *                      its stream could not be opened, else null.
+     * Creates an empty table.
+     *
+     * @param sessionsMax   the number of sessions beyond which clients are rejected.
+     * @param timeoutNs     the period of inactivity after which a session expires.
+     * @param onBadEndpoint receives the reason that an endpoint was rejected, worded to follow the client's name; and the
+     *                      exception if the stream could not be opened, or else null.
      */
     public SessionTable(final int sessionsMax, final long timeoutNs, final BiConsumer<String, RuntimeException> onBadEndpoint)
     {
@@ -84,9 +86,9 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
     }
 
     /**
-     * Opens a session under an id that is not in use.
+     * Opens a session with an id that is not in use.
      *
-     * @param isLocal whether the request came through shared memory. Such a client names no endpoint, and all others must.
+     * @param isLocal whether the request arrived over IPC. Such a client must have an empty endpoint, and all others an address.
      * @param opener  as in {@link #findOrOpen}.
      * @return the session, or null if the client is refused.
      */
@@ -105,7 +107,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
 
     private S add(final String endpoint, final boolean isLocal, final long nowNs, final Function<String, S> opener)
     {
-        // A host name would make the driver wait for the name service, and other text could add parameters to the channel.
+        // A host name would make the driver wait for the name service, and other text could inject channel parameters.
         if (!(isLocal ? endpoint.isEmpty() : HostAddress.isNumeric(endpoint)))
         {
             onBadEndpoint.accept("asks for answers to '" + endpoint + "', which is no address", null);
@@ -128,7 +130,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         }
         catch (final RuntimeException ex)
         {
-            // If the handler of a request throws, the next poll delivers the same request, and no other client is served.
+            // Do not propagate. The next poll would deliver the same request again, and no other client would be served.
             onBadEndpoint.accept("cannot be answered at '" + endpoint + "': " + ex, ex);
             return null;
         }
@@ -146,7 +148,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         return sessions.get(index);
     }
 
-    /** Closes the sessions that are {@linkplain ServerSession#isOver over}. */
+    /** Closes the sessions that have {@linkplain ServerSession#isOver expired}. */
     public void expire(final long nowNs)
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
@@ -159,7 +161,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         }
     }
 
-    /** Closes a session of this table at once. */
+    /** Removes and closes a session immediately. */
     public void remove(final S session)
     {
         sessions.remove(session);

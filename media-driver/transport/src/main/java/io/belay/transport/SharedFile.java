@@ -15,7 +15,10 @@ import java.util.Set;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.SharedAccess;
 
-/** Files by which other processes show themselves, and which they delete and make again while somebody looks. */
+/**
+ * Creates and maps the files through which processes publish their state. The owner of such a file may delete and recreate it at
+ * any time while others are reading it.
+ */
 public final class SharedFile
 {
     private static final int PIECE_BYTES = 64 << 10;
@@ -25,13 +28,14 @@ public final class SharedFile
     }
 
     /**
-     * Makes a file of zeros in place of what was there; who has that mapped keeps it. The zeros are written before they are
-     * mapped: where there is no room that is an error with words, while a store to a mapped hole would end the process.
+     * Replaces a file with a new one that is filled with zeros, and maps it. Existing mappings of the old file stay valid. The
+     * zeros are written before mapping, so that a full file system causes an exception here, rather than SIGBUS on a later write
+     * to a sparse page.
      *
-     * @param file   of this process.
-     * @param length that it is to have.
-     * @return its mapping.
-     * @throws IOException when it cannot be written.
+     * @param file   the file that this process publishes.
+     * @param length its length in bytes.
+     * @return a writable mapping.
+     * @throws IOException if the file cannot be written.
      */
     public static MappedByteBuffer make(final Path file, final long length) throws IOException
     {
@@ -56,11 +60,11 @@ public final class SharedFile
     }
 
     /**
-     * Maps a file, to be read.
+     * Maps a file read-only.
      *
-     * @param file        of the other process.
-     * @param leastLength that it has when it is of use.
-     * @return null when there is none that this user may read, or none that is as long.
+     * @param file        the file that another process publishes.
+     * @param leastLength the minimum length of a usable file, in bytes.
+     * @return the mapping, or null if the file is missing, too short or not readable by this user.
      */
     public static MappedByteBuffer map(final Path file, final int leastLength)
     {
@@ -74,7 +78,7 @@ public final class SharedFile
         }
     }
 
-    /** The same for those who will write to it, though not through this mapping: they must know when they may not. */
+    /** Like {@link #map(Path, int)}, but throws unless this user may also write the file. The mapping is still read-only. */
     static MappedByteBuffer mapToJoin(final Path file, final int leastLength) throws AccessDeniedException
     {
         return map(file, leastLength, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
@@ -110,7 +114,7 @@ public final class SharedFile
                 throw new UncheckedIOException("cannot read " + file + ": " + ex.getMessage(), ex);
             }
 
-            return null; // Something else lies there, or on the way.
+            return null; // The path is not a regular file, or one of its parents is not a directory.
         }
     }
 

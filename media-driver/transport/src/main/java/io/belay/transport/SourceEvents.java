@@ -6,10 +6,10 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
- * What Aeron's conductor says about images, kept until the poller's thread hears it.
+ * Passes image availability events from Aeron's conductor thread to the thread that polls the stream.
  * <p>
- * The queue grows only when a source comes or goes, on the conductor's thread; asking it costs the poller one volatile
- * read and no allocation.
+ * Only the conductor thread allocates, and only when a source becomes available or unavailable. Checking for events costs the
+ * polling thread one volatile read.
  */
 final class SourceEvents
 {
@@ -29,13 +29,13 @@ final class SourceEvents
         this.listener = listener;
     }
 
-    /** Called by the conductor's thread. */
+    /** Queues an event. Called on the conductor thread. */
     void enqueue(final Image image, final boolean isAvailable)
     {
         queue.offer(new Event(image, isAvailable));
     }
 
-    /** Whether the listener was told of exactly this image: a session id alone may come back as another one. */
+    /** Returns whether this image was reported to the listener. Compares identity, because a session id can be reused. */
     boolean isKnown(final Image image)
     {
         for (final Image candidate : known)
@@ -54,7 +54,7 @@ final class SourceEvents
         return known.length;
     }
 
-    /** Tells what is queued; an event whose listener throws is told again. */
+    /** Delivers the queued events. If the listener throws, that event is delivered again by the next call. */
     void deliverAll(final ControlledFragmentAssembler assembler)
     {
         while (null != undelivered || null != (undelivered = queue.poll()))
@@ -75,7 +75,7 @@ final class SourceEvents
         }
     }
 
-    /** Nothing will be heard of any source any more: the subscription is closed, or the driver is lost. */
+    /** Reports all sources as unavailable, because the subscription is closed or the driver is lost. */
     void endAll()
     {
         while (known.length > 0)

@@ -1,35 +1,38 @@
 package io.belay.transport;
 
 /**
- * Is told when a sender's stream comes and goes. Called during {@link InboundStream#poll}, on the poller's thread.
+ * Is notified when a sender's stream becomes available or unavailable. The methods are called from {@link InboundStream#poll}, on
+ * the polling thread.
  */
 public interface SourceListener
 {
-    /** For streams whose messages say themselves who sends, and that it lives. */
+    /** A listener that does nothing, for protocols whose messages identify the sender and show its liveness. */
     SourceListener NONE = new SourceListener()
     {
         @Override
         public void onSourceAvailable(final int sourceId)
         {
-            // See above.
+            // Ignored.
         }
 
         @Override
         public void onSourceUnavailable(final int sourceId)
         {
-            // See above.
+            // Ignored.
         }
     };
 
     /**
-     * @param sourceId of the stream that can now be heard.
+     * Called when a source has become available, before its first message is delivered.
+     *
+     * @param sourceId identifies the sender's stream.
      */
     void onSourceAvailable(int sourceId);
 
     /**
-     * What was not polled from it before is lost.
+     * Called when a source has ended. Messages that had not been polled from it are lost.
      *
-     * @param sourceId of the stream that has ended.
+     * @param sourceId identifies the sender's stream.
      */
     void onSourceUnavailable(int sourceId);
 }

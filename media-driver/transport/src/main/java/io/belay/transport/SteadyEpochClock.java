@@ -6,12 +6,12 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Milliseconds since 1970 that go on evenly when the wall clock is set: by the monotonic clock, from where the wall
- * clock stood at first.
+ * An epoch clock that does not jump when the wall clock is set. It starts at the wall-clock time and advances with the monotonic
+ * clock. Thread-safe.
  * <p>
- * A driver and its clients tell each other in such milliseconds that they live, so each would take the other for dead
- * after a jump. Where the two clocks differ, this one nears the wall clock by a twentieth of the time that passes, so that
- * tools which ask the wall clock find the driver again. Safe from any thread.
+ * A driver and its clients exchange heartbeats in epoch milliseconds, so after a clock step each would consider the other dead.
+ * While the two clocks differ, this one slews towards the wall clock by 5% of the elapsed time, so that tools that use the wall
+ * clock eventually see the driver as alive again.
  */
 public final class SteadyEpochClock implements EpochClock
 {
@@ -23,7 +23,7 @@ public final class SteadyEpochClock implements EpochClock
     private long timeNs;
     private long readNs;
 
-    /** Of this machine. */
+    /** Creates a clock that is based on the system clocks. */
     public SteadyEpochClock()
     {
         this(SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);

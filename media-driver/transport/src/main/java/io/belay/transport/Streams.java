@@ -3,29 +3,30 @@ package io.belay.transport;
 import org.agrona.ErrorHandler;
 
 /**
- * Opens streams: over Aeron, or in memory for tests and simulation.
+ * A factory for streams, over Aeron or in memory for tests and simulation.
  * <p>
- * Opening may block for as long as the media driver takes to answer; it belongs to the start of an agent, or to a rare
- * event. Where others would have to wait meanwhile, a stream is opened {@link #outboundSoon soon}.
+ * Opening a stream may block until the media driver responds, so do it when an agent starts or on rare events. An agent that must
+ * keep serving others in the meantime uses {@link #outboundSoon}.
  */
 public interface Streams
 {
     /**
-     * Opens a stream that sends.
+     * Opens an outbound stream. Blocks until the media driver responds.
      *
-     * @param channel  as the node names it builds it.
-     * @param streamId within the channel.
-     * @return the stream; its caller closes it.
+     * @param channel  an Aeron channel URI; see {@link Channels}.
+     * @param streamId the stream id within the channel.
+     * @return the stream, which the caller must close.
      */
     OutboundStream outbound(String channel, int streamId);
 
     /**
-     * Opens a stream that sends, and does not wait for it: nobody receives until it is there.
+     * Opens an outbound stream asynchronously. Until it is open, the stream behaves as if it had no receiver. The default
+     * implementation calls {@link #outbound}.
      *
-     * @param channel   as the node names it builds it.
-     * @param streamId  within the channel.
-     * @param onRefusal told on the stream's thread when it cannot be opened; then nobody ever receives.
-     * @return the stream; its caller closes it.
+     * @param channel   an Aeron channel URI; see {@link Channels}.
+     * @param streamId  the stream id within the channel.
+     * @param onRefusal called on the thread that uses the stream if the driver rejects it. The stream then never connects.
+     * @return the stream, which the caller must close.
      */
     default OutboundStream outboundSoon(final String channel, final int streamId, final ErrorHandler onRefusal)
     {
@@ -33,13 +34,13 @@ public interface Streams
     }
 
     /**
-     * Opens a stream that receives from every source on the channel, or from the one whose session id the channel
-     * names.
+     * Opens an inbound stream, which receives from every source on the channel, or from only one if the channel specifies a
+     * session id. Blocks until the media driver responds.
      *
-     * @param channel  as the node names it builds it; a spy channel reads a publication of this machine at its source.
-     * @param streamId within the channel.
-     * @param listener that is told of sources; during poll, on the poller's thread.
-     * @return the stream; its caller closes it.
+     * @param channel  an Aeron channel URI; see {@link Channels}. A spy channel reads a local publication directly.
+     * @param streamId the stream id within the channel.
+     * @param listener notified of sources from within {@link InboundStream#poll}, on the polling thread.
+     * @return the stream, which the caller must close.
      */
     InboundStream inbound(String channel, int streamId, SourceListener listener);
 }

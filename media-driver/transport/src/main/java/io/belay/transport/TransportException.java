@@ -1,14 +1,14 @@
 package io.belay.transport;
 
 /**
- * A stream that can never be used again: closed, or at the end of its positions.
+ * Thrown when a stream cannot be opened, or is permanently unusable because it is closed or at its maximum position.
  */
 public final class TransportException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what happened, to which stream.
+     * Creates an exception whose message names the stream and the problem.
      */
     public TransportException(final String message)
     {
@@ -16,8 +16,7 @@ public final class TransportException extends RuntimeException
     }
 
     /**
-     * @param message what happened, to which stream.
-     * @param cause   of it.
+     * Creates an exception with a cause, whose message names the stream and the problem.
      */
     public TransportException(final String message, final Throwable cause)
     {

@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 
 /**
- * Ports of the loopback address for the nodes of a demo, a benchmark or a test, which must be told theirs.
+ * Allocates loopback ports for the nodes of a demo, benchmark or test, which need fixed ports in their configuration.
  * <p>
- * A port must stay free while its node is down. So the ports lie below those that Linux gives to sockets without one of their
- * own, and each process takes them from a block that no other process has. A TCP socket that is bound to the block's first
- * number, and never listens, holds the block until the process ends.
+ * A port must stay free while its node is down. The ports therefore lie below Linux's ephemeral port range, and each process
+ * takes them from a block that no other process uses. The process reserves its block until it exits, with a TCP socket that is
+ * bound to the block's first port and never listens.
  */
 public final class UdpPorts
 {
@@ -35,13 +35,13 @@ public final class UdpPorts
         holder = holdBlock();
     }
 
-    /** A port that is free now, another one with each call. */
+    /** Returns a port that is currently free. Successive calls return different ports. */
     public static int free()
     {
         return free(1);
     }
 
-    /** The first of so many ports in a row that are free now, others with each call. */
+    /** Returns the first of a range of consecutive ports that are currently free. Successive calls return different ranges. */
     public static synchronized int free(final int count)
     {
         if (null == ofThisProcess)

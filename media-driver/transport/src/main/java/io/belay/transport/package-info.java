@@ -1,15 +1,19 @@
 /**
- * Inbound and outbound streams: the seam between the engine and Aeron, and the one place that reads an offer's result.
+ * Inbound and outbound message streams: the interface between the engine and Aeron. Only this package interprets the result codes
+ * of an Aeron offer.
  * <p>
- * Where to begin: {@link io.belay.transport.OutboundStream} and {@link io.belay.transport.InboundStream} say what all else
- * relies on; {@link io.belay.transport.AeronStreams} opens them over Aeron; the test kit has others in memory. A server
- * keeps its clients in a {@link io.belay.transport.SessionTable}, and they reach it by {@link io.belay.transport.Connector}.
+ * Start with {@link io.belay.transport.OutboundStream} and {@link io.belay.transport.InboundStream}, which define the guarantees
+ * that the engine relies on. {@link io.belay.transport.AeronStreams} implements them over Aeron, and the test sources have
+ * in-memory implementations. A server tracks its clients in a {@link io.belay.transport.SessionTable}, and clients connect to it
+ * with {@link io.belay.transport.Connector}.
  * <p>
- * <b>A restarted node buries its predecessor</b> ({@code DriverClients}). The driver would keep a killed client's
- * subscriptions for ten seconds, and hold back every stream that they share. The new node holds the journal's lock, so the
- * old one is dead, and the driver is told so by that client's own close.
+ * <b>A restarted node closes its predecessor's Aeron client</b> ({@link io.belay.transport.DriverClients}). The driver would
+ * otherwise keep a killed client's subscriptions for ten seconds, and they would back pressure every stream that they share. The
+ * new node holds the journal's lock, which proves that the old one is dead, so it sends the close command on that client's
+ * behalf.
  * <p>
- * <b>A killed driver is buried, too</b> ({@code DriverTime}). Its clients would go by its last heartbeat for ten seconds. The
- * first one that sees its lock free writes in that place what a driver writes that ends in order, and all others read it.
+ * <b>Clients detect a killed driver immediately.</b> They would otherwise trust its last heartbeat for ten
+ * seconds. The first client that finds the driver's lock released overwrites the heartbeat with the value that a driver writes on
+ * a clean shutdown, and all other clients read that value.
  */
 package io.belay.transport;

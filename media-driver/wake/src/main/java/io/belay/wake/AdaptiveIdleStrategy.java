@@ -8,15 +8,18 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Yields through the gaps of live traffic and parks when there is none: for threads that share few cores. Of one thread.
+ * An idle strategy for threads that share few cores. It yields during the gaps in live traffic, and parks when traffic stops. Not
+ * thread-safe.
  * <p>
- * A yield costs about a microsecond when no other thread wants the core and hands the core over when one does; so a
- * thread that yields neither starves others nor misses a message. A millisecond of them outlasts the gaps of a stream
- * of 5,000 messages a second, whose answers would else each pay for a wake-up. It is a time and not a number of yields,
- * since what lies between two of them is a microsecond for an agent and five for a media driver. After that the parks
- * double up to a millisecond, which is what the first message after a silence pays at most and what makes an idle thread
- * all but free. That message may be a heartbeat, after which nothing comes, and heartbeats of several streams come in
- * bunches: so the yields last no longer than the traffic has lasted since the silence, but a tenth of their time at least.
+ * A yield costs about a microsecond if no other thread is runnable, and gives up the core otherwise. A yielding thread therefore
+ * neither starves others nor delays a message. Yielding lasts a millisecond, which bridges the gaps in a stream of 5,000 messages
+ * a second, each of which would otherwise incur a wake-up. The limit is a duration rather than a count, because the duty cycle
+ * between two yields takes one microsecond in an agent and five in a media driver.
+ * <p>
+ * After that the thread parks, doubling the time up to a millisecond. That bounds the delay of the first message after an idle
+ * period, and makes an idle thread almost free. That first message may be just a heartbeat, and the heartbeats of several streams
+ * arrive in bursts. The thread therefore yields only for as long as the traffic has lasted since the idle period, but for at
+ * least 100 microseconds.
  */
 public class AdaptiveIdleStrategy implements IdleStrategy
 {
@@ -35,7 +38,7 @@ public class AdaptiveIdleStrategy implements IdleStrategy
     private long yieldNs;
     private long parkNs;
 
-    /** Not idle. */
+    /** Creates a strategy in the busy state. */
     public AdaptiveIdleStrategy()
     {
         this(SystemNanoClock.INSTANCE, AdaptiveIdleStrategy::giveWay, LockSupport::parkNanos);

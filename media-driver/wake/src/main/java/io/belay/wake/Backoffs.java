@@ -4,8 +4,8 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The idle strategies of threads that poll. They differ in how long they stay on the CPU, and then all park for 50 microseconds
- * at first and a millisecond at most. Each call returns a new strategy, for one thread.
+ * Creates the idle strategies of polling threads. They differ in how long they spin or yield. After that they all park, for 50
+ * microseconds at first and a millisecond at most. Each call returns a new strategy, which is not thread-safe.
  */
 public final class Backoffs
 {
@@ -19,19 +19,19 @@ public final class Backoffs
     {
     }
 
-    /** For threads whose CPU time is capped. */
+    /** Returns a strategy that parks immediately, for threads under a CPU quota. */
     public static IdleStrategy parkAtOnce()
     {
         return new BackoffIdleStrategy(0, 0, PARK_NS_MIN, PARK_NS_MAX);
     }
 
-    /** For threads that follow a stream. */
+    /** Returns a strategy that spins and yields briefly, for threads that follow a stream. */
     public static IdleStrategy spinBriefly()
     {
         return new BackoffIdleStrategy(BRIEF_SPINS, BRIEF_YIELDS, PARK_NS_MIN, PARK_NS_MAX);
     }
 
-    /** For threads that wait for a response, which a park would delay. */
+    /** Returns a strategy that yields for a long time, for threads that await a response, which parking would delay. */
     public static IdleStrategy yieldLong()
     {
         return new BackoffIdleStrategy(0, LONG_YIELDS, PARK_NS_MIN, PARK_NS_MAX);

@@ -16,9 +16,11 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
- * What wakes a blocked thread: a connection, a byte on one, or a datagram on a channel that it watches. A Unix socket lies in
- * the driver's private directory: no port can come to be another program's, and containers that share only that directory
- * can use it.
+ * The wake-up signal on which a thread blocks. The thread is woken by a new connection to its Unix socket, by a byte on such a
+ * connection, or by a datagram on a watched channel.
+ * <p>
+ * The socket is in the driver's private directory. Unlike a port, it cannot be taken over by an unrelated program, and it works
+ * between containers that share only that directory.
  */
 final class Bell implements AutoCloseable
 {
@@ -30,7 +32,7 @@ final class Bell implements AutoCloseable
     private final Consumer<SelectionKey> hearing = this::hear;
     private boolean hasRung;
 
-    /** A connection whose byte has woken the thread and has not been read yet. */
+    /** A connection whose byte woke the thread and has not been read yet. */
     private SocketChannel unread;
 
     Bell(final Path path) throws IOException
@@ -54,25 +56,25 @@ final class Bell implements AutoCloseable
         selector = opened;
     }
 
-    /** Wakes the thread too when there is something to read. */
+    /** Also wakes the thread when the given channel is readable. */
     void watch(final SelectableChannel channel) throws ClosedChannelException
     {
         channel.register(selector, SelectionKey.OP_READ, null);
     }
 
-    /** Wakes the thread from another one of this process. */
+    /** Wakes the thread from another thread of the same process. */
     void ring()
     {
         selector.wakeup();
     }
 
-    /** Lets go of what was closed: until then a port stays taken. */
+    /** Deregisters closed channels from the selector. Their ports stay bound until then. */
     void forgetClosed() throws IOException
     {
         selector.selectNow(hearing);
     }
 
-    /** Blocks until it rings, a datagram comes, or the time is up. Returns whether something came. */
+    /** Blocks until a signal or a datagram arrives, or the timeout expires. Returns false on timeout. */
     boolean await(final long timeoutMs) throws IOException
     {
         hasRung = false;
@@ -86,7 +88,7 @@ final class Bell implements AutoCloseable
         hasRung = true;
         if (null == key.attachment())
         {
-            return; // A datagram: whoever reads it comes next.
+            return; // A watched channel is readable. The thread reads it in its next duty cycle.
         }
 
         try
@@ -113,8 +115,8 @@ final class Bell implements AutoCloseable
     }
 
     /**
-     * Reads the byte that last woke the thread, which is deferred so that the thread handles its messages first. Call it before
-     * the thread announces its next sleep: afterwards it could consume a new wake-up.
+     * Reads the byte that last woke the thread. The read is deferred so that the thread handles its messages first. Call this
+     * before the thread sets its asleep flag again, because afterwards it could consume a new wake-up.
      */
     void drain()
     {

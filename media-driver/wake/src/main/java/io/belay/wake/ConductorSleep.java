@@ -3,8 +3,8 @@ package io.belay.wake;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How the thread waits by which an Aeron client hears its driver: long as a rule, since it hardly ever hears anything, briefly
- * while a stream is being opened, which others wait for.
+ * The idle strategy of an Aeron client's conductor thread. It normally parks for a long time, because the driver rarely sends
+ * anything. It parks briefly while a stream is being opened, because another thread is waiting for the result.
  */
 public final class ConductorSleep extends TwoRateIdleStrategy
 {
@@ -15,14 +15,16 @@ public final class ConductorSleep extends TwoRateIdleStrategy
     private volatile Thread sleeper;
 
     /**
-     * @param longNs how long it sleeps while no stream is being opened.
+     * Creates the strategy.
+     *
+     * @param longNs the park time while no stream is being opened.
      */
     public ConductorSleep(final long longNs)
     {
         super(Math.min(BRIEF_NS, longNs), longNs);
     }
 
-    /** From any thread: a stream is being opened. */
+    /** Wakes the conductor and switches to short parks, because a stream is being opened. Any thread may call this. */
     public void beBrief()
     {
         openedNs = System.nanoTime();

@@ -7,17 +7,17 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Looks seldom while the group is at rest, for each look costs those who append more than it finds; and often while markets may
- * wait for it. Of one thread.
+ * The idle strategy of coordinators and their clients. It polls rarely while the coordinator cluster is idle, because each
+ * wake-up takes CPU time from appends. It polls often while markets may be waiting for a decision. Not thread-safe.
  */
 public final class CoordinatorIdleStrategy implements IdleStrategy
 {
     private static final long PARK_NS_MIN = 2_000_000;
     private static final long PARK_NS_MAX = 20_000_000;
     private static final long URGENT_PARK_NS = 1_000_000;
-    /** A member that is left alone seeks a leader for as long as it runs, and a node may ask in vain for as long. */
+    /** Limits frequent polling, because an isolated coordinator or a node without responses can stay urgent indefinitely. */
     private static final long URGENT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
-    /** Once there is a leader, many have something to ask. */
+    /** Frequent polling continues for this long afterwards, because many requests follow an election. */
     private static final long AFTERWARDS_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BooleanSupplier isUrgent;
@@ -27,7 +27,9 @@ public final class CoordinatorIdleStrategy implements IdleStrategy
     private long parkNs = PARK_NS_MIN;
 
     /**
-     * @param isUrgent whether something is sought: a leader, or an answer.
+     * Creates the strategy.
+     *
+     * @param isUrgent returns whether an election is in progress or a request is pending.
      */
     public CoordinatorIdleStrategy(final BooleanSupplier isUrgent)
     {

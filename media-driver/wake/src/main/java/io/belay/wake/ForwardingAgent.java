@@ -2,7 +2,7 @@ package io.belay.wake;
 
 import org.agrona.concurrent.Agent;
 
-/** An agent that decides when another one does its work, and shares the name, the start and the end of that one. */
+/** Base class for an agent that controls when a delegate does its work. Forwards the role name and the lifecycle callbacks. */
 public abstract class ForwardingAgent implements Agent
 {
     private final Agent delegate;

@@ -6,12 +6,13 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Puts off the sync of an owner's journal until the standby has said what it holds, where a client wants that word. A thread that
- * is in its sync cannot pass the word on, and it would come no sooner than DURABLE.
+ * Briefly delays the fsync of an owner's journal until the standby has reported that it received the entries, if a client wants
+ * early acknowledgements. The thread cannot forward that report while it is blocked in an fsync, so the early acknowledgement
+ * would otherwise arrive no sooner than the DURABLE outcome.
  */
 public final class HeldWait extends ForwardingAgent
 {
-    /** A standby that takes longer is far away or busy, and the own disk would be the last one. */
+    /** A standby that takes longer is distant or busy, and waiting more would make the local fsync the last to finish. */
     static final long WAIT_NS = 100_000;
 
     private final Agent journal;
@@ -19,17 +20,20 @@ public final class HeldWait extends ForwardingAgent
     private final LongSupplier standbyWords;
     private final Runnable yielding;
     private final NanoClock clock;
-    /** A standby of an earlier version never says it, and one that is far away not in time. */
+    /** Skips the wait for a standby that is too far away, or whose version sends no such reports. */
     private final WaitBackoff waits = new WaitBackoff();
     private boolean isWaiting;
     private long awaitedWords;
     private long sinceNs;
 
     /**
-     * @param journal      on the owner's thread. It syncs in the duty cycle after one in which it has said what it holds.
-     * @param ownWords     how often it has said that to this owner.
-     * @param standbyWords how often a standby has.
-     * @param yielding     lets others run for a moment.
+     * Wraps the journal agent.
+     *
+     * @param journal      the journal agent, which runs on the owner's thread. It fsyncs in the duty cycle after the one in which
+     *                     it reported receiving the entries.
+     * @param ownWords     the number of reports that the local journal has sent to this owner.
+     * @param standbyWords the number of reports that standbys have sent to this owner.
+     * @param yielding     yields the CPU.
      */
     public HeldWait(
         final Agent journal,

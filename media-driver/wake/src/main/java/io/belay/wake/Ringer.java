@@ -8,7 +8,7 @@ import java.nio.channels.SocketChannel;
 
 import org.agrona.CloseHelper;
 
-/** Rings the bells of others, over a connection to each that stays open. Of one thread. */
+/** Sends wake-up signals to other threads, over one persistent connection per thread. Not thread-safe. */
 final class Ringer implements AutoCloseable
 {
     private final WakeTable table;
@@ -23,7 +23,7 @@ final class Ringer implements AutoCloseable
         this.table = table;
     }
 
-    /** Frees the lines of threads that were killed awake: nobody rings for those. */
+    /** Frees the slots of threads that were killed while awake. They are never signalled, so no failed signal frees them. */
     static void freeTheDead(final WakeTable table)
     {
         for (int line = 0; line < WakeTable.LINES; line++)
@@ -51,7 +51,7 @@ final class Ringer implements AutoCloseable
         }
     }
 
-    /** Wakes those of the lines that are asleep. What they shall see was written before, with a full fence behind it. */
+    /** Wakes the sleeping threads among a bit set of slots. The caller must issue a full fence after writing its messages. */
     void wake(final long lines)
     {
         for (long left = lines; 0 != left; left &= left - 1)
@@ -69,23 +69,23 @@ final class Ringer implements AutoCloseable
         final long id = table.id(line);
         if (0 == id)
         {
-            return; // Its thread has ended.
+            return; // The thread has exited.
         }
 
         try
         {
             if (null == bells[line] || ids[line] != id)
             {
-                connect(line, id); // That rings, too.
+                connect(line, id); // Connecting also wakes the thread.
             }
             else
             {
-                bells[line].write(ring.clear()); // Never blocks: where there is no room it has rung enough.
+                bells[line].write(ring.clear()); // Never blocks. If the socket is full, a signal is already pending.
             }
         }
         catch (final IOException ex)
         {
-            table.free(line, id); // Whoever slept there is dead.
+            table.free(line, id); // The thread that owned the slot is dead.
             CloseHelper.quietClose(bells[line]);
             bells[line] = null;
         }
@@ -99,7 +99,7 @@ final class Ringer implements AutoCloseable
         bells[line].configureBlocking(false);
         if (!bells[line].connect(UnixDomainSocketAddress.of(table.bell(id))))
         {
-            ids[line] = 0; // So many wait there that it is awake.
+            ids[line] = 0; // The accept backlog is full, so the thread has already been woken.
         }
     }
 

@@ -12,8 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Makes a file in a media driver's directory accessible to everyone who may use that directory. Processes of several users meet
- * there, so access must not depend on the umask or the primary group of whichever created the file.
+ * Makes a file in a media driver's directory accessible to everyone who may use that directory. Processes of several users share
+ * it, so access must not depend on the umask or the primary group of the process that created the file.
  */
 public final class SharedAccess
 {
@@ -23,11 +23,11 @@ public final class SharedAccess
 
     /**
      * Gives a new file the group of its directory and the mode 660, plus the read and write access that the directory grants to
-     * other users. A change that the system refuses is skipped: a process that then cannot read the file reports it.
+     * other users. A change that the system refuses is skipped, and a process that cannot read the file reports that itself.
      * <p>
      * This opens and closes a regular file, so call it before locking the file.
      *
-     * @param file that this process has just created.
+     * @param file a file that this process has just created.
      */
     public static void grant(final Path file)
     {

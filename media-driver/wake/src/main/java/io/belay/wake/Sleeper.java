@@ -17,10 +17,24 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Blocks a thread that finds nothing to do until somebody has written for it, and wakes those for whom it has written itself:
- * at the end of a duty cycle, so that one bell is enough for all messages of the cycle.
+ * A blocking idle strategy. It blocks an idle thread until another thread, in any process that uses the same media driver,
+ * publishes a message for it. It also wakes the readers of the streams that its own thread has written. An agent does that at the
+ * end of a duty cycle, so that one wake-up signal covers all messages of the cycle.
  * <p>
- * Where that cannot be, since the table is full or there are no Unix sockets, it parks for short times. Of one thread.
+ * Streams that are opened through {@code AeronStreams.ofThread} report their reads and writes to the sleeper automatically:
+ * <pre>{@code
+ * try (Sleeper sleeper = Sleeper.ofAgent(Path.of(streams.directoryName()));
+ *     InboundStream in = streams.ofThread(sleeper).inbound("aeron:ipc", 7, SourceListener.NONE))
+ * {
+ *     while (isRunning())
+ *     {
+ *         sleeper.idle(in.poll(handler, 16));
+ *     }
+ * }
+ * }</pre>
+ * <p>
+ * A sleep lasts at most 20 ms. If the shared wake table is full or Unix sockets are unavailable, the thread uses short parks
+ * instead. Not thread-safe, except where stated.
  */
 public final class Sleeper implements IdleStrategy, AutoCloseable
 {
@@ -30,11 +44,14 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private static final long PARK_NS_MIN = 50_000;
     private static final long PARK_NS_MAX = 1_000_000;
     private static final long DEFER_NS = 100_000;
-    /** So many duty cycles the driver lets datagrams gather while more come: each cycle brings one or two. */
+    /**
+     * A driver thread notifies readers at least once in this many busy duty cycles. Until then it batches the datagrams, because
+     * each cycle receives only one or two.
+     */
     private static final int BUSY_MAX = 16;
     /**
-     * So often in a row is neither a timer nor chance. Messages that come about as often as a sleep ends are found by a thread
-     * that has just slept out, a moment before their bell.
+     * After finding work without a signal this many times in a row, the thread stops relying on signals. A few such events are
+     * normal: timers cause them, and so do messages that arrive just as a sleep times out.
      */
     private static final int UNANNOUNCED_MAX = 32;
     private static final long DISTRUST_NS = TimeUnit.SECONDS.toNanos(10);
@@ -46,7 +63,10 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private final long id;
     private final int line;
     private final Bell bell;
-    /** What this thread reads though no writer has said that it rings: one of an earlier version, or not yet. */
+    /**
+     * Routes that this thread reads and whose writer has not registered to send signals, either not yet or because its version
+     * does not support them.
+     */
     private final List<Route> silent;
     private final boolean isLodger;
     private final Predicate<Route> hasWriter;
@@ -66,7 +86,10 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     private long sleepMs;
     private long parkNs = PARK_NS_MIN;
 
-    /** A stream that this thread writes to. */
+    /**
+     * Identifies a stream in the wake table, which records the threads to wake when the stream is written. An instance that is
+     * passed to {@link Sleeper#wrote} must be used by one thread only.
+     */
     public static final class Route
     {
         private final int offset;
@@ -89,19 +112,37 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
             this.isFromNetwork = isFromNetwork;
         }
 
-        /** To threads of this machine, through shared memory. */
+        /**
+         * Returns the route of a stream that is read on this machine through shared memory.
+         *
+         * @param sessionId the Aeron session id.
+         * @param streamId  the Aeron stream id.
+         * @return a new route.
+         */
         public static Route toThreads(final int sessionId, final int streamId)
         {
             return new Route(WakeTable.route(sessionId, streamId), false, false);
         }
 
-        /** To other machines, by way of the driver, and to those that read it here before it leaves. */
+        /**
+         * Returns the route of a stream that the driver sends to other machines. Writing it wakes the driver and any spies.
+         *
+         * @param sessionId the Aeron session id.
+         * @param streamId  the Aeron stream id.
+         * @return a new route.
+         */
         public static Route toNetwork(final int sessionId, final int streamId)
         {
             return new Route(WakeTable.route(sessionId, streamId), true, false);
         }
 
-        /** What the driver has received, for those who read that. */
+        /**
+         * Returns the route of a stream that the driver receives from the network. The driver wakes its readers.
+         *
+         * @param sessionId the Aeron session id.
+         * @param streamId  the Aeron stream id.
+         * @return a new route.
+         */
         public static Route fromNetwork(final int sessionId, final int streamId)
         {
             return new Route(WakeTable.route(sessionId, ~streamId), false, true);
@@ -110,7 +151,8 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         /**
          * Returns the same route for a stream of a private driver, so that writing to it does not wake the machine's driver.
          *
-         * @param thread that runs the private driver; null for the machine's driver.
+         * @param thread the sleeper of the thread that runs the private driver, or null for the machine's driver.
+         * @return a new route.
          */
         public Route drivenBy(final Sleeper thread)
         {
@@ -142,10 +184,10 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     }
 
     /**
-     * For an agent, which ends each duty cycle by {@link #idle(int)}.
+     * Creates a sleeper for an agent, which calls {@link #idle(int)} after each duty cycle. Readers are woken at that point.
      *
-     * @param driverDirectory of the media driver that this thread and the others use.
-     * @return a sleeper for one thread.
+     * @param driverDirectory the directory of the media driver that this thread shares with the others.
+     * @return a sleeper for one thread, which the caller must close.
      */
     public static Sleeper ofAgent(final Path driverDirectory)
     {
@@ -153,10 +195,10 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     }
 
     /**
-     * For a thread that writes whenever it likes, and wakes the readers each time.
+     * Creates a sleeper for an application thread without a duty cycle. Readers are woken after each write.
      *
-     * @param driverDirectory of the media driver that this thread and the others use.
-     * @return a sleeper for one thread.
+     * @param driverDirectory the directory of the media driver that this thread shares with the others.
+     * @return a sleeper for one thread, which the caller must close.
      */
     public static Sleeper ofCaller(final Path driverDirectory)
     {
@@ -181,7 +223,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
         catch (final IOException | RuntimeException ignore)
         {
-            // It parks, and wakes others if it knows the table.
+            // Fall back to parking. The thread can still wake others if the table was opened.
         }
 
         CloseHelper.quietClose(bell);
@@ -194,23 +236,24 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     }
 
     /**
-     * For a second agent of this thread: the thread is woken for what that reads. What it writes is noted apart, and rung for by
-     * {@link #ring()}, so either agent may run on another thread for a while.
+     * Creates a sleeper for a second agent on the same thread. The thread is also woken for the streams that this agent reads.
+     * The agent's writes are tracked separately and signalled by its own {@link #ring()}, so either agent may temporarily run on
+     * another thread.
      *
-     * @return a sleeper that is never idle.
+     * @return a sleeper whose idle methods must not be called.
      */
     public Sleeper ofLodger()
     {
         return new Sleeper(ringsAtOnce, sleepMsMin, table, id, line, bell, this);
     }
 
-    /** Whether the driver sleeps, as it does where processor time is capped. */
+    /** Returns whether blocking is available and the driver's thread blocks too, as it does under a CPU quota. */
     boolean isBesideSleepers()
     {
         return null != bell && 0 != table.drivers();
     }
 
-    /** This thread moves what goes to other machines, and is woken for that. */
+    /** Registers this thread as one that runs the driver, so that it is woken when there is data to send to other machines. */
     public void movesNetwork()
     {
         if (null != bell)
@@ -220,7 +263,12 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** Wakes this thread too when there is something to read. */
+    /**
+     * Also wakes this thread when a channel is readable.
+     *
+     * @param channel a non-blocking channel, which the caller still owns.
+     * @throws ClosedChannelException if the channel is closed.
+     */
     public void watch(final SelectableChannel channel) throws ClosedChannelException
     {
         if (null != bell)
@@ -229,7 +277,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** Lets go of watched channels that were closed. */
+    /**
+     * Deregisters watched channels that have been closed, which releases their ports.
+     *
+     * @throws IOException if the selector fails.
+     */
     public void forgetClosed() throws IOException
     {
         if (null != bell)
@@ -238,23 +290,28 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** This thread reads a stream, and is woken for that from now on. Any thread may say so. */
+    /**
+     * Registers this thread as a reader of a stream, so that it is woken when the stream is written. Any thread may call this.
+     *
+     * @param route the stream's route.
+     */
     public void reads(final Route route)
     {
         if (null != bell)
         {
             table.addReader(route.offset, line);
             silent.add(route);
-            bell.ring(); // What came before that must be looked for.
+            bell.ring(); // Wake the thread to poll for messages that were published before the registration.
         }
     }
 
     /**
-     * Counts exactly: of one stream alone those of another one may be counted, too, as the table has no more room.
+     * Counts the threads that are registered as readers of two streams. Two routes are intersected because routes are hashed, so
+     * the readers of a single route could include those of an unrelated stream.
      *
-     * @param route of a stream.
-     * @param other of another one that the same threads read.
-     * @return how many threads are woken for both, 0 where none is, since all poll.
+     * @param route the route of a stream.
+     * @param other the route of another stream that the same threads read.
+     * @return the number of threads that are woken for both; 0 if threads poll instead of blocking.
      */
     public int readerCount(final Route route, final Route other)
     {
@@ -272,7 +329,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         return count;
     }
 
-    /** The stream has ended. Any thread may say so. */
+    /**
+     * Records that a stream has ended, so that it no longer keeps this thread's sleeps short. Any thread may call this.
+     *
+     * @param route the route that was passed to {@link #reads}.
+     */
     public void readsNoMore(final Route route)
     {
         silent.removeIf((each) -> each.offset == route.offset);
@@ -290,7 +351,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         return !silent.isEmpty();
     }
 
-    /** This thread will write a stream, and ring for that. */
+    /**
+     * Registers this thread as a writer that sends wake-up signals for a stream, which allows its readers to sleep longer.
+     *
+     * @param route the stream's route.
+     */
     public void writes(final Route route)
     {
         if (null != table)
@@ -299,7 +364,12 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** Something was written. Its readers are woken at the end of the duty cycle, or at once when this thread has none. */
+    /**
+     * Records a write to a stream. Its readers are woken at the end of the duty cycle, or immediately if this sleeper was created
+     * by {@link #ofCaller}.
+     *
+     * @param route the stream's route.
+     */
     public void wrote(final Route route)
     {
         if (!route.isNoted)
@@ -319,32 +389,37 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** Whether the next sleep goes on though callers write: their messages are to gather. */
+    /**
+     * Sets whether writes by {@linkplain #ofCaller application threads} leave this thread asleep, so that their messages
+     * accumulate into a batch. Agents still wake it.
+     *
+     * @param isToWait true to ignore application threads; false by default.
+     */
     public void letCallersWait(final boolean isToWait)
     {
         if (isDeaf != isToWait)
         {
-            lower(); // It is raised again as the other kind, and what came before that is looked for.
+            lower(); // The next idle call sets the flag in the new mode, and the thread polls once more.
             isDeaf = isToWait;
         }
     }
 
-    /** Something comes soon for which nobody rings: the next sleep is short. */
+    /** Shortens the next sleep, because an event without a wake-up signal is expected soon. */
     public void expects()
     {
         isExpecting = true;
     }
 
     /**
-     * Replaces the next sleep with a short park that nothing interrupts. For a thread that has received an unwanted datagram: a
-     * flood of them then wakes it once per park, not once per datagram.
+     * Replaces the next sleep with a short park that signals do not interrupt. Call this after receiving an unwanted datagram, so
+     * that a flood wakes the thread once per park rather than once per datagram.
      */
     public void deferWakeUps()
     {
         isDeferring = true;
     }
 
-    /** There was no room: it is the driver that makes some, when it is awake. */
+    /** Records that a write was back pressured, so that the machine's driver is woken to advance the flow control limit. */
     public void heldBack()
     {
         noteDriver(null);
@@ -354,7 +429,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** Wakes the driver of a stream, which must advance the stream's flow control limit. */
+    /**
+     * Wakes the driver of a stream, which must advance the stream's flow control limit.
+     *
+     * @param route the stream's route.
+     */
     public void needsDriver(final Route route)
     {
         noteDriver(route.driverThread);
@@ -377,7 +456,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    /** Whether this thread has left something for the driver since it rang last. */
+    /** Returns whether this thread has created work for the driver since the last {@link #ring()}. */
     public boolean hasWrittenForDriver()
     {
         boolean hasWritten = isDriverNeeded;
@@ -395,7 +474,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         return isDriverNeeded;
     }
 
-    /** Wakes those for whom something was written. */
+    /** Wakes the readers of all streams written since the last call, and the driver if it has work. Does not block. */
     public void ring()
     {
         if (null == table || (0 == writtenCount && !isDriverNeeded))
@@ -420,7 +499,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         busyCount = 0;
         isDriverNeeded = false;
         final long others = null == bell ? -1 : ~(1L << line);
-        ringer.wake(driverLines & others); // First, because its path is the longest.
+        ringer.wake(driverLines & others); // The driver is woken first, because the network path is the longest.
         driverLines = 0;
         ringer.wake(readers & others);
     }
@@ -451,18 +530,19 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     }
 
     /**
-     * As {@link #idle()}, for a thread that has something to do soon.
+     * Like {@link #idle()}, for a thread with a deadline.
      * <p>
-     * The first time it only raises the flag: what came before that must be looked for once more.
+     * The first call after work only sets the thread's asleep flag and returns, so that the caller polls once more for messages
+     * that were published before the flag was set. The next call blocks.
      *
-     * @param leftNs until then.
+     * @param leftNs the time until the deadline, in nanoseconds.
      */
     public void idle(final long leftNs)
     {
         ring();
         if (leftNs < SLEEP_NS_MIN)
         {
-            park(Math.min(leftNs, PARK_NS_MIN)); // A selector knows no shorter time, and what comes meanwhile is not heard.
+            park(Math.min(leftNs, PARK_NS_MIN)); // A selector cannot wait less than 1 ms. Signals do not end a park.
         }
         else if (isDeferring)
         {
@@ -548,6 +628,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         return "wake";
     }
 
+    /** Releases this thread's slot in the wake table and closes its sockets. */
     @Override
     public void close()
     {

@@ -4,7 +4,7 @@ import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** For a thread that has little to do: parks briefly while work is expected, and for longer otherwise. Not thread-safe. */
+/** An idle strategy for a mostly idle thread. It parks briefly while work is expected, and longer otherwise. Not thread-safe. */
 public abstract class TwoRateIdleStrategy implements IdleStrategy
 {
     private final long briefNs;
@@ -18,7 +18,7 @@ public abstract class TwoRateIdleStrategy implements IdleStrategy
     }
 
     /**
-     * Called before each park, on the thread that parks.
+     * Returns whether the next park should be brief. Called before each park, on the thread that parks.
      *
      * @param parkNumber 1 for the first park after work.
      */

@@ -1,24 +1,26 @@
 package io.belay.wake;
 
 /**
- * Decides whether a short wait is worth its time. After each wait that brought nothing, twice as many are skipped; after one that
- * paid off, none. Not thread-safe.
+ * Decides whether a short yielding wait is worthwhile, with exponential backoff. Each failed wait doubles the number of waits
+ * that are skipped, and a successful wait resets it to zero. Not thread-safe.
  * <p>
- * A waiting thread yields. If all CPUs are busy, that gives a whole time slice to another thread, such as a compiler. The awaited
- * event has happened by then, but the wait has cost as much as dozens of waits gain, so it counts as a failure.
+ * If all CPUs are busy, a yield gives a whole time slice to another thread, such as a compiler. The awaited event has happened by
+ * then, but the wait has cost as much as dozens of waits gain, so it counts as a failure.
  */
 public final class WaitBackoff
 {
-    /** Less than a time slice, and more than those take who are waited for. */
+    /** A wait of this length counts as late. It is less than a time slice, and more than the awaited events normally take. */
     public static final long LATE_NS = 500_000;
-    /** For so much of a late wait one is left out. */
+    /** After a late wait, one wait is skipped for each such interval that it took. */
     static final long SKIP_NS = 50_000;
     private static final int SKIPS_MAX = 255;
 
     private int skips;
     private int skipsLeft;
 
-    /** Asked once for each occasion. How a wait has ended is told before the next one. */
+    /**
+     * Returns whether to wait this time. Call it once per opportunity, and report each wait to {@link #ended} before the next.
+     */
     public boolean isToWait()
     {
         final boolean isToWait = 0 == skipsLeft;
@@ -28,8 +30,10 @@ public final class WaitBackoff
     }
 
     /**
-     * @param hasPaid whether what was waited for has come.
-     * @param tookNs  since the thread last knew that it had not.
+     * Records the result of a wait.
+     *
+     * @param hasPaid whether the awaited event happened.
+     * @param tookNs  the duration of the wait.
      */
     public void ended(final boolean hasPaid, final long tookNs)
     {

@@ -4,7 +4,10 @@ import java.util.concurrent.locks.LockSupport;
 
 import org.agrona.concurrent.IdleStrategy;
 
-/** Sleeps beside a media driver that sleeps, and else polls. In both cases it wakes those who sleep. Of one thread. */
+/**
+ * An idle strategy that blocks if the media driver's thread does, and polls otherwise. In both cases it wakes the sleeping
+ * readers of the streams that its thread has written. Not thread-safe.
+ */
 public final class WakeIdleStrategy implements IdleStrategy
 {
     private static final long PARK_NS = 50_000;
@@ -14,9 +17,11 @@ public final class WakeIdleStrategy implements IdleStrategy
     private final boolean maySleep;
 
     /**
-     * @param sleeper  of the thread.
-     * @param polling  how it waits when it does not sleep.
-     * @param maySleep whether it ever does.
+     * Creates the strategy.
+     *
+     * @param sleeper  the thread's sleeper.
+     * @param polling  the strategy to use when the thread does not block.
+     * @param maySleep false if the thread must never block.
      */
     public WakeIdleStrategy(final Sleeper sleeper, final IdleStrategy polling, final boolean maySleep)
     {
@@ -51,9 +56,9 @@ public final class WakeIdleStrategy implements IdleStrategy
     }
 
     /**
-     * Waits for one who has something to do soon.
+     * Idles a thread that has a deadline.
      *
-     * @param leftNs until then.
+     * @param leftNs the time until the deadline, in nanoseconds.
      */
     public void idle(final long leftNs)
     {

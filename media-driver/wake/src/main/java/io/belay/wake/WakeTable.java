@@ -15,18 +15,19 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Who sleeps, and who reads which stream: a file in the media driver's directory that all its clients share. All zeros is an
- * empty table.
+ * Records which threads are asleep and which streams they read. It is a file in the media driver's directory that all clients of
+ * the driver map. A file of zeros is an empty table.
  * <pre>
- *   0                64                          64 + 64 * 64
+ *   0                64                          64 + 63 * 64
  *  +----------------+----------+----------+- - -+---------------------+- - -
- *  | driver's lines | line 0   | line 1   |     | readers of route 0  |
+ *  | driver's slots | slot 0   | slot 1   |     | readers of route 0  |
  *  +----------------+----------+----------+- - -+---------------------+- - -
  *
- *  line:  int64 id of its bell, 0 while it is free | int32: 0 awake, 1 asleep, 2 asleep and woken by agents only
+ *  slot:  int64 id of its wake-up signal, 0 if free | int32: 0 awake, 1 asleep, 2 asleep and woken by agents only
  * </pre>
- * Readers and the driver's lines are sets of lines, a bit each; the last bit of a route says that its writer rings. A route is
- * the hash of a session and a stream: two that share one cost a bell too many.
+ * Each thread occupies one slot. The driver's slots and the readers of a route are bit sets of slots. The highest bit of a route
+ * means that its writer sends signals. A route is a hash of the session id and the stream id, so a collision only causes a
+ * spurious wake-up.
  */
 final class WakeTable
 {
@@ -48,10 +49,10 @@ final class WakeTable
     private WakeTable(final Path directory, final MappedByteBuffer mapping)
     {
         this.directory = directory;
-        buffer = new UnsafeBuffer(mapping); // Let go by the collector: threads may ring as long as they live.
+        buffer = new UnsafeBuffer(mapping); // Unmapped only by garbage collection, because other threads may still use it.
     }
 
-    /** Opens the table of a driver; whoever comes first makes it. */
+    /** Maps the table of a driver, and creates it if it does not exist. */
     static WakeTable open(final Path directory) throws IOException
     {
         final Path file = directory.resolve(FILE_NAME);
@@ -78,7 +79,7 @@ final class WakeTable
         }
     }
 
-    /** It is whole from the moment that it has its name. */
+    /** Creates the file atomically, so that no process sees it incomplete. */
     private static void make(final Path file) throws IOException
     {
         final Path unfinished = file.resolveSibling(FILE_NAME + "." + randomId());
@@ -90,7 +91,7 @@ final class WakeTable
         }
         catch (final FileAlreadyExistsException ignore)
         {
-            // Another process was quicker.
+            // Another process created it first.
         }
         finally
         {
@@ -103,13 +104,13 @@ final class WakeTable
         return Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
-    /** Where the bell of an id is. */
+    /** Returns the path of the Unix socket of a wake-up signal. */
     Path bell(final long id)
     {
         return directory.resolve("belay-wake." + Long.toHexString(id));
     }
 
-    /** Takes a line for a bell. -1 when all are taken. */
+    /** Allocates a slot for a wake-up signal. Returns -1 if all slots are in use. */
     int take(final long id)
     {
         for (int line = 0; line < LINES; line++)
@@ -126,7 +127,7 @@ final class WakeTable
         return -1;
     }
 
-    /** Frees the line of a bell, if it still has it, and takes the bell away. */
+    /** Frees a slot and deletes its socket, if the slot still belongs to the given id. */
     void free(final int line, final long id)
     {
         if (buffer.compareAndSetLong(offset(line), id, 0))
@@ -143,11 +144,11 @@ final class WakeTable
         }
         catch (final IOException ignore)
         {
-            // It goes with the driver's directory.
+            // The socket is deleted with the driver's directory.
         }
     }
 
-    /** What an earlier holder of the line has read. */
+    /** Removes the registrations of the slot's previous owner. */
     private void forget(final int line)
     {
         remove(0, line);
@@ -175,7 +176,7 @@ final class WakeTable
         }
     }
 
-    /** The thread of a line moves what goes to other machines. */
+    /** Registers the thread of a slot as one that runs the driver. */
     void addDriver(final int line)
     {
         add(0, line);
@@ -223,13 +224,13 @@ final class WakeTable
         return 0 != buffer.getIntVolatile(offset(line) + ASLEEP_OFFSET);
     }
 
-    /** Seen by all before anything that the caller reads next. */
+    /** Sets the asleep flag with a volatile write, which is visible to other threads before the caller's next read. */
     void sleep(final int line, final boolean isForAgentsOnly)
     {
         buffer.putIntVolatile(offset(line) + ASLEEP_OFFSET, isForAgentsOnly ? FOR_AGENTS : FOR_ALL);
     }
 
-    /** Returns whether the line was asleep, and is to be woken by this one; then the caller has to ring. */
+    /** Clears the asleep flag if this kind of caller may wake the thread. If it returns true, the caller must send the signal. */
     boolean wake(final int line, final boolean isAgent)
     {
         final int offset = offset(line) + ASLEEP_OFFSET;

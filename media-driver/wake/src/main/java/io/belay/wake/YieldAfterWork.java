@@ -3,8 +3,9 @@ package io.belay.wake;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Keeps a thread awake for a moment after work, where more has come by then of late: falling asleep and being woken takes longer
- * than the answer of a standby, or the next append of a client that has just had its outcome.
+ * Keeps a thread yielding for a short time after work, as long as more work has recently tended to arrive within that time.
+ * Blocking and being woken takes longer than a standby's acknowledgement, or than the next append of a client that has just
+ * received its outcome.
  */
 public final class YieldAfterWork
 {
@@ -19,7 +20,9 @@ public final class YieldAfterWork
     private long waitedNs;
 
     /**
-     * @param yielding lets others run for a moment.
+     * Creates the policy.
+     *
+     * @param yielding yields the CPU.
      */
     public YieldAfterWork(final NanoClock clock, final Runnable yielding)
     {
@@ -27,7 +30,9 @@ public final class YieldAfterWork
         this.yielding = yielding;
     }
 
-    /** Answers what to tell the idle strategy of a duty cycle: its work, or 1 while the thread is to stay awake. */
+    /**
+     * Returns the work count to pass to the idle strategy after a duty cycle: the actual count, or 1 to keep the thread awake.
+     */
     public int after(final int work)
     {
         if (isWaiting && (work > 0 || waitedNs >= WAIT_NS))
@@ -45,7 +50,7 @@ public final class YieldAfterWork
         if (isWaiting)
         {
             yielding.run();
-            waitedNs = clock.nanoTime() - sinceNs; // Not later: the work that ends a wait may be a sync.
+            waitedNs = clock.nanoTime() - sinceNs; // Measured here, because the work that ends the wait may include an fsync.
         }
 
         return isWaiting ? 1 : work;

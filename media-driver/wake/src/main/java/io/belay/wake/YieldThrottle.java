@@ -5,14 +5,14 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Yields between pieces of background work, because on few cores a client or a node is often woken on this thread's core. Next to
- * a thread that never blocks, each yield would cost a time slice, so a late return suspends yielding for a while.
- * Not thread-safe.
+ * Yields between pieces of background work, because on a machine with few cores a client or a node is often woken on this
+ * thread's core. If the core is shared with a thread that never blocks, each yield costs a time slice, so a slow yield suspends
+ * yielding for a while. Not thread-safe.
  */
 public final class YieldThrottle
 {
     static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** So late returns take a tenth of the time at the most. */
+    /** Yielding is suspended for this multiple of a slow yield's duration, so slow yields take at most a tenth of the time. */
     static final int PAUSE_FACTOR = 9;
 
     private final Runnable yielding;

@@ -1,20 +1,23 @@
 /**
- * How threads wait: idle strategies, and the policies that decide when a yield pays off. Their constants were tuned by
- * measurement. The classes that driver settings name stay in {@code io.belay.driver}, and take their policy from here.
+ * Idle strategies, and the policies that decide when yielding is worthwhile. Their constants were tuned by measurement. The
+ * classes that driver settings refer to are in {@code io.belay.driver}, and delegate to this package.
  * <p>
- * Where CPU time is capped, polling uses up the cap and then all threads stall. There, threads block when they find nothing, and
- * are woken by the thread that writes for them, in whichever process that is.
+ * Under a CPU quota, polling exhausts the quota and all threads are then throttled. In that environment a thread blocks when it
+ * has no work, and is woken by the thread that publishes a message for it, which may be in another process.
  * <p>
- * Where to begin: {@link io.belay.wake.Sleeper} is the idle strategy of such a thread, and notes what it writes.
+ * Start with {@link io.belay.wake.Sleeper}, which is the idle strategy of such a thread and tracks the streams that it writes.
  * <pre>
- *   writer's thread                  table in shared memory               reader's thread
- *   message into a log               route of the stream: who reads it    registers with the stream's route
- *   end of the duty cycle: fence     line of a reader: asleep?            raises its flag, looks once more
- *   lowers the flag, rings   ──────► bell, a Unix socket         ───────► blocks on the bell
+ *  writing thread                   wake table in shared memory       reading thread
+ *  publishes a message              route of a stream: its readers    registers with the stream's route
+ *  end of duty cycle: full fence    slot of a reader: asleep flag     sets its flag, polls once more
+ *  clears the flag, notifies  ───►  wake-up signal (Unix socket) ───► blocks on the signal
  * </pre>
- * Either the reader sees the message when it looks once more, or the writer sees the flag: each writes first, then reads, with
- * a full fence between. Whoever lowers the flag rings, so one bell rings once. A sleep is bounded, so that a ringer which
- * died between the two costs milliseconds, and so does what nobody rings for: timers, room in a log, clients of an earlier
- * version. A reader that keeps finding such work parks briefly in place of blocking.
+ * No wake-up is lost: either the reader's last poll sees the message, or the writer sees the flag, because each side writes first
+ * and then reads, with a full fence in between. Only the thread that clears the flag sends the signal, so each sleep gets at most
+ * one.
+ * <p>
+ * Every sleep has a timeout. A writer that dies between clearing the flag and signalling therefore costs only milliseconds, and
+ * so do events that have no signal: timers, the end of back pressure, and messages from clients that do not use the wake table. A
+ * reader that repeatedly finds such work switches from blocking to short parks.
  */
 package io.belay.wake;
