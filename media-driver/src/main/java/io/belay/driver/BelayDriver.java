@@ -294,7 +294,7 @@ public final class BelayDriver implements AutoCloseable
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new DriverRefusedException("the configuration is not valid: " + ex.getMessage(), ex);
+            throw new DriverRefusedException("the media driver's configuration is not valid: " + ex.getMessage(), ex);
         }
     }
 
@@ -364,15 +364,15 @@ public final class BelayDriver implements AutoCloseable
         }
         catch (final AeronException | IllegalArgumentException ex)
         {
-            throw new DriverRefusedException("Aeron refuses this configuration: " + ex.getMessage(), ex);
+            throw new DriverRefusedException("Aeron rejected the configuration: " + ex.getMessage(), ex);
         }
     }
 
     private static DriverRefusedException gone(final Path directory)
     {
-        return new DriverRefusedException("the directory " + directory + " was deleted while this driver ran, so no program " +
-            "could find it any more: start it again. systemd deletes what a user has in /dev/shm when that logs out, unless it " +
-            "is a system user or 'loginctl enable-linger' was run for it");
+        return new DriverRefusedException("the directory " + directory + " was deleted while the media driver was running, so " +
+            "new clients cannot find it: restart the driver. systemd deletes a user's files in /dev/shm at logout, unless the " +
+            "user is a system user or 'loginctl enable-linger' was run for that user");
     }
 
     private static boolean isWoken(final DriverConfig config)

@@ -162,8 +162,8 @@ public final class DriverConfig
         {
             if (LinkConfig.isMeantBy(setting.key()) && !LinkConfig.KEYS.contains(setting.key()))
             {
-                throw new DriverRefusedException("unknown key '" + setting.key() + "' (" + setting.origin() + "); those of " +
-                    "links are " + String.join(", ", LinkConfig.KEYS));
+                throw new DriverRefusedException("unknown key '" + setting.key() + "' (" + setting.origin() +
+                    "); the encryption settings are " + String.join(", ", LinkConfig.KEYS));
             }
         }
 

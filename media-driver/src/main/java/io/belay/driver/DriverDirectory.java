@@ -90,9 +90,10 @@ final class DriverDirectory
         if (pid >= 0)
         {
             throw new DriverRefusedException(
-                "a media driver with pid " + pid + " is alive in " + path +
-                ": use it, stop it, or " + CHOOSE_ANOTHER + ". If it is inside a node (belay.driver.embedded), start no " +
-                "'belay driver' there, and give other nodes directories of their own: they would stand still with that node");
+                "a media driver with pid " + pid + " is running in " + path +
+                ": use it, stop it, or " + CHOOSE_ANOTHER + ". If the driver is embedded in a node (belay.driver.embedded), do " +
+                "not start 'belay driver' there, and give other nodes their own directories, because they would stall whenever " +
+                "that node does");
         }
     }
 
@@ -174,7 +175,7 @@ final class DriverDirectory
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("cannot close " + path + " to other users", ex);
+            throw new UncheckedIOException("cannot restrict the permissions of " + path, ex);
         }
     }
 
@@ -194,13 +195,13 @@ final class DriverDirectory
         }
         catch (final AeronException ex)
         {
-            throw new DriverRefusedException(path + " was made by another generation of Aeron: stop its driver, " +
+            throw new DriverRefusedException(path + " was created by an incompatible version of Aeron: stop its driver, " +
                 "delete the directory, or " + CHOOSE_ANOTHER, ex);
         }
         catch (final IOException | UncheckedIOException ex)
         {
             throw new DriverRefusedException(
-                "cannot see whether a driver lives in " + path + ": " + ex.getMessage(), ex);
+                "cannot determine whether a media driver is running in " + path + ": " + ex.getMessage(), ex);
         }
     }
 
@@ -214,7 +215,7 @@ final class DriverDirectory
         }
         catch (final AccessDeniedException ex)
         {
-            throw new DriverRefusedException("no permission to look for a media driver in " + path + ", which belongs to " +
+            throw new DriverRefusedException("no permission to check for a media driver in " + path + ", which belongs to " +
                 SharedFile.ownerOf(path) + ": run this as that user, or name another directory", ex);
         }
         catch (final IOException ignore)
@@ -271,7 +272,7 @@ final class DriverDirectory
         }
         catch (final IOException | UnsupportedOperationException ex)
         {
-            throw new DriverRefusedException("cannot see whom " + path + " belongs to: " + ex.getMessage(), ex);
+            throw new DriverRefusedException("cannot determine the owner of " + path + ": " + ex.getMessage(), ex);
         }
     }
 
@@ -299,8 +300,9 @@ final class DriverDirectory
                 .findFirst();
             if (stranger.isPresent())
             {
-                throw new DriverRefusedException(path + " holds files that no driver made, as " + stranger.get() +
-                    ", and a driver deletes its directory: " + CHOOSE_ANOTHER);
+                throw new DriverRefusedException(path + " contains files that no media driver created, such as " +
+                    stranger.get() +
+                    ", and the driver would delete them: " + CHOOSE_ANOTHER);
             }
         }
         catch (final IOException | UncheckedIOException ex)

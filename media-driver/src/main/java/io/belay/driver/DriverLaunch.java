@@ -77,14 +77,14 @@ public final class DriverLaunch
     {
         if (null != context.resolverInterface())
         {
-            throw new DriverRefusedException("Aeron's name resolver between drivers cannot be sealed: remove " +
+            throw new DriverRefusedException("Aeron's name resolver between drivers does not support encryption: remove " +
                 Configuration.RESOLVER_INTERFACE_PROP_NAME + ", or " + LinkConfig.FILE_KEY);
         }
 
         if (context.mtuLength() > Datagram.MTU_MAX)
         {
-            throw new DriverRefusedException(Configuration.MTU_LENGTH_PROP_NAME + "=" + context.mtuLength() + " leaves no room " +
-                "for the seal: set " + Datagram.MTU_MAX + " at most");
+            throw new DriverRefusedException(Configuration.MTU_LENGTH_PROP_NAME + "=" + context.mtuLength() + " is too large " +
+                "for encrypted datagrams: set it to at most " + Datagram.MTU_MAX);
         }
     }
 

@@ -82,7 +82,7 @@ record DriverNeeds(
         catch (final IllegalArgumentException ex)
         {
             throw new IllegalArgumentException(
-                mode + " is none of " + Arrays.toString(ThreadingMode.values()) + ", in capitals", ex);
+                mode + " is not one of " + Arrays.toString(ThreadingMode.values()) + "; the value must be in upper case", ex);
         }
     }
 

@@ -55,7 +55,7 @@ public final class DriverScheduling
             compiler = Stream.of(CompilerPriority.values())
                 .filter((each) -> each.name().equals(setting.value().toUpperCase(Locale.ROOT)))
                 .findFirst()
-                .orElseThrow(() -> new DriverRefusedException(setting + " is none of auto, idle, normal"));
+                .orElseThrow(() -> new DriverRefusedException(setting + " is not one of auto, idle, normal"));
         }
         else
         {

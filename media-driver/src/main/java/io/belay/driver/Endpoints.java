@@ -75,8 +75,9 @@ final class Endpoints
     {
         if (null != link && channel.isChannelSendTimestampEnabled())
         {
-            throw new InvalidChannelException("a media driver with a secret cannot write timestamps into what it has sealed: " +
-                "remove " + CommonContext.CHANNEL_SEND_TIMESTAMP_OFFSET_PARAM_NAME + " from " + channel.originalUriString());
+            throw new InvalidChannelException("a media driver with a secret cannot write send timestamps into encrypted " +
+                "datagrams: remove " + CommonContext.CHANNEL_SEND_TIMESTAMP_OFFSET_PARAM_NAME + " from " +
+                channel.originalUriString());
         }
 
         return new Sending(channel, status, context);
@@ -152,8 +153,8 @@ final class Endpoints
             if (!isMtuReported)
             {
                 isMtuReported = true;
-                errorHandler.onError(new AeronException("a stream to " + originalUriString() + " stands still, for its " +
-                    "datagrams are too long to be sealed: give it an mtu of " + Datagram.MTU_MAX + " at most"));
+                errorHandler.onError(new AeronException("a stream to " + originalUriString() + " is stalled because its " +
+                    "datagrams are too long to be encrypted: set its mtu to at most " + Datagram.MTU_MAX));
             }
         }
 

@@ -12,6 +12,6 @@ public record Finding(boolean refused, String what, String mend)
     @Override
     public String toString()
     {
-        return what + "\n  mend: " + mend;
+        return what + "\n  fix: " + mend;
     }
 }

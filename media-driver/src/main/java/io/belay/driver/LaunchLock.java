@@ -54,7 +54,8 @@ final class LaunchLock
                 if (null == lock)
                 {
                     throw new DriverRefusedException("another process has been starting a media driver in " + directory +
-                        " for 30 s: see what holds it up ('fuser " + path + "' names it), or " + DriverDirectory.CHOOSE_ANOTHER);
+                        " for 30 s: find out why it is blocked ('fuser " + path + "' shows its pid), or " +
+                        DriverDirectory.CHOOSE_ANOTHER);
                 }
 
                 if (isStill(path, lock.channel()))
@@ -67,7 +68,7 @@ final class LaunchLock
         }
         catch (final IOException ex)
         {
-            throw new DriverRefusedException("cannot make " + path + ": " + ex.getMessage(), ex);
+            throw new DriverRefusedException("cannot create " + path + ": " + ex.getMessage(), ex);
         }
     }
 

@@ -272,8 +272,8 @@ public final class Link implements AutoCloseable
         }
 
         isFileRefused = null != refusal;
-        changes.accept(isFileRefused ? refusal + ". Until then the media driver goes on as before: it " + keyring :
-            file + " was read again: the media driver " + keyring);
+        changes.accept(isFileRefused ? refusal + ". Until then the media driver keeps its previous secrets: it " + keyring :
+            file + " was reloaded: the media driver " + keyring);
         if (!isFileRefused)
         {
             forbiddenStreams.clear();

@@ -90,8 +90,8 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     {
         if (null == secretFile && Mode.SEALED == mode)
         {
-            throw new DriverRefusedException(MODE_KEY + "=sealed, but there is nothing to seal with: set " + FILE_KEY +
-                " to a file that 'belay link new' has written");
+            throw new DriverRefusedException(MODE_KEY + "=sealed requires a secret file: set " + FILE_KEY +
+                " to a file written by 'belay link new'");
         }
     }
 
@@ -108,8 +108,8 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
         {
             if (SecretFile.holdsSecret(values.apply(key)))
             {
-                throw new IllegalArgumentException("'" + key + "' is set to a secret itself: keep that in a file of its own, " +
-                    "and name the file in " + FILE_KEY);
+                throw new IllegalArgumentException("'" + key + "' is set to a secret: store the secret in a separate file, and " +
+                    "name that file in " + FILE_KEY);
             }
         }
 

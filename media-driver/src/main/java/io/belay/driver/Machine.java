@@ -57,7 +57,7 @@ public record Machine(
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("cannot look at the machine: " + ex.getMessage(), ex);
+            throw new UncheckedIOException("cannot determine the resources of this machine: " + ex.getMessage(), ex);
         }
     }
 

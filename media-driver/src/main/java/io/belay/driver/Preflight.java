@@ -23,7 +23,7 @@ public final class Preflight
     private static final int CORES_BESIDE_SPINNERS = 2;
     private static final long MIB = 1 << 20;
     private static final String KEYS = "driver settings";
-    private static final String KEYS_WANTED = "fit, and in effect";
+    private static final String KEYS_WANTED = "valid and effective";
     /** The directory settings that Belay's driver always uses, regardless of the configuration. */
     private static final Map<String, String> HELD_BY_KEY = Map.of(
         Configuration.DIR_DELETE_ON_START_PROP_NAME, "true",
@@ -67,7 +67,7 @@ public final class Preflight
         preflight.checkKeys();
         if (preflight.checks.stream().noneMatch((check) -> KEYS.equals(check.name())))
         {
-            preflight.checks.add(Check.of(KEYS, "fit", KEYS_WANTED));
+            preflight.checks.add(Check.of(KEYS, "valid", KEYS_WANTED));
         }
 
         return preflight;
@@ -91,7 +91,7 @@ public final class Preflight
     {
         final Check check = Check.of("driver threads", needs.mode().name(), "any but INVOKER");
         checks.add(needs.mode() != ThreadingMode.INVOKER ? check : check.failure(
-            "aeron.threading.mode=INVOKER gives the driver no thread, so nothing would move",
+            "aeron.threading.mode=INVOKER gives the driver no thread, so no message would be delivered",
             "choose SHARED, SHARED_NETWORK or DEDICATED"));
     }
 
@@ -102,10 +102,10 @@ public final class Preflight
         final int cores = machine.cores() + new DriverScheduling(config).reservedCpuCount(needs.mode());
         final Check check = Check.of("cores", Integer.toString(cores), required + " or more");
         checks.add(cores >= required ? check : check.failure(
-            "the driver's " + String.join(" and ", needs.spinningThreads()) + " would spin and so keep " +
-                spinning + " of " + cores + " cores; with the processes that use it " + required +
-                " are needed, and with fewer a round trip of 10 µs becomes 2 ms",
-            "--profile dev, or an idle strategy that yields (io.belay.driver.YieldThenPark), or --force"));
+            "the driver's " + String.join(" and ", needs.spinningThreads()) + " would busy-spin and occupy " +
+                spinning + " of " + cores + " cores; the driver and its clients need " + required + ", and with fewer a round " +
+                "trip of 10 µs takes 2 ms",
+            "use --profile dev, an idle strategy that yields (io.belay.driver.YieldThenPark), or --force"));
     }
 
     private void checkSpace()
@@ -119,9 +119,9 @@ public final class Preflight
             check = check.ending(
                 refused ? Check.Result.FAILURE : Check.Result.WARNING,
                 mib(machine.freeBytes()) + " MiB are free on " + machine.mountPoint() + ", but " +
-                    (refused ? "four streams take " + mib(requiredBytes) :
-                        "sixteen streams take " + mib(advisedBytes)) +
-                    " MiB; a driver that runs out dies of a bus error",
+                    (refused ? "four streams need " + mib(requiredBytes) :
+                        "sixteen streams need " + mib(advisedBytes)) +
+                    " MiB; a driver that runs out of space crashes with a bus error (SIGBUS)",
                 spaceMend(advisedBytes));
             if ("tmpfs".equals(machine.fileSystem()))
             {
@@ -137,14 +137,15 @@ public final class Preflight
         final Check check = Check.of("aeron.dir", "on " + machine.fileSystem(), "on tmpfs");
         if (!machine.isFileSystemKnown())
         {
-            checks.add(Check.unknown(check.name(), check.wanted(), "Java cannot tell the file system of " + config.directory()));
+            checks.add(Check.unknown(check.name(), check.wanted(), "Java cannot identify the file system of " +
+                config.directory()));
         }
         else
         {
             checks.add(MEMORY_FILE_SYSTEMS.contains(machine.fileSystem()) ? check : check.warning(
                 config.directory() + " is on " + machine.fileSystem() +
-                    ", so the kernel writes messages to a disk and stalls on it now and then",
-                "aeron.dir (--dir) below /dev/shm, or mount -t tmpfs -o size=1g tmpfs " + config.directory()));
+                    ", so the kernel writes messages to disk, which causes occasional stalls",
+                "put aeron.dir (--dir) under /dev/shm, or run: mount -t tmpfs -o size=1g tmpfs " + config.directory()));
         }
     }
 
@@ -158,10 +159,11 @@ public final class Preflight
         if ("tmpfs".equals(machine.fileSystem()))
         {
             return "mount -o " + remount(bytes) + " " + machine.mountPoint() +
-                " (a container: --shm-size), or smaller terms: aeron.term.buffer.length, aeron.ipc.term.buffer.length";
+                " (for a container: --shm-size), or use smaller term buffers: aeron.term.buffer.length, " +
+                "aeron.ipc.term.buffer.length";
         }
 
-        return "free " + mib(bytes) + " MiB there, or aeron.dir (--dir) on another file system";
+        return "free " + mib(bytes) + " MiB there, or put aeron.dir (--dir) on another file system";
     }
 
     private void checkSockets()
@@ -198,18 +200,18 @@ public final class Preflight
             return wantedBytes;
         }
 
-        final String what = key + " wants " + wantedBytes + " bytes, but the kernel gives a socket " + allowedBytes;
+        final String what = key + " requests " + wantedBytes + " bytes, but the kernel limits a socket buffer to " + allowedBytes;
         final String mend = "sysctl -w " + sysctl + "=" + wantedBytes;
         final Check lacking = check.mendedBy("sysctl", "-w", sysctl + "=" + wantedBytes);
         if (isFromLenientProfile(key))
         {
-            checks.add(lacking.warning(what + "; going on with that, which costs throughput", mend));
+            checks.add(lacking.warning(what + "; using that limit, which reduces throughput", mend));
             lower(key, allowedBytes);
 
             return allowedBytes;
         }
 
-        checks.add(lacking.failure(what + ", and drops what does not fit", mend));
+        checks.add(lacking.failure(what + " and drops datagrams that do not fit", mend));
 
         return wantedBytes;
     }
@@ -219,8 +221,8 @@ public final class Preflight
         if (limitBytes > 0 && bytes > limitBytes)
         {
             checks.add(ofKey(key).failure(
-                key + "=" + bytes + " does not fit " + limitKey + "=" + limitBytes,
-                "a smaller " + key + ", or more of the other"));
+                key + "=" + bytes + " exceeds " + limitKey + "=" + limitBytes,
+                "reduce " + key + ", or raise the limit"));
         }
     }
 
@@ -243,13 +245,13 @@ public final class Preflight
             if (key.startsWith("aeron."))
             {
                 checks.add(ofKey(key).warning(
-                    config.setting(key) + " is not a key of this Aeron and changes nothing",
+                    config.setting(key) + " is unknown to this version of Aeron and has no effect",
                     null == nearest ? "remove it" : "did you mean " + nearest + "?"));
             }
             else if (Spelling.isTypo(key, nearest))
             {
                 checks.add(ofKey(key).failure(
-                    config.setting(key) + " is nobody's key", "did you mean " + nearest + "? Or --force"));
+                    config.setting(key) + " is an unknown key", "did you mean " + nearest + "? Otherwise use --force"));
             }
         }
 
@@ -267,27 +269,27 @@ public final class Preflight
         else if (!setting.value().equals(HELD_BY_KEY.getOrDefault(key, setting.value())))
         {
             checks.add(ofKey(key).warning(
-                setting + " changes nothing: a driver takes no directory from a living one, replaces what a dead one " +
-                    "left there, and removes its own",
+                setting + " has no effect: the driver never takes over the directory of a running driver, always replaces that " +
+                    "of a dead one, and deletes its own at shutdown",
                 "remove it"));
         }
         else if (key.equals(CommonContext.DRIVER_TIMEOUT_PROP_NAME) && !"10000".equals(setting.value()))
         {
             checks.add(ofKey(key).warning(
-                setting + " changes nothing in a driver: its clients wait so long",
-                "set it there; for a node it is belay.driver.timeout"));
+                setting + " has no effect in a driver: it is the time that clients wait for the driver",
+                "set it in the clients; for a node, set belay.driver.timeout"));
         }
         else if (AeronKeys.isTooLate(key, setting.value()))
         {
             checks.add(ofKey(key).warning(
-                setting + " changes nothing: Aeron reads it once in a process, and has",
-                "a process of its own for this driver, or -D" + key + "=" + setting.value() + " for java itself"));
+                setting + " has no effect: Aeron reads this key once per process, and has already read it",
+                "run this driver in its own process, or pass -D" + key + "=" + setting.value() + " to the JVM"));
         }
         else if (isOfAbsentThread(setting))
         {
             checks.add(ofKey(key).warning(
-                setting + " changes nothing: with aeron.threading.mode=" + needs.mode() + " there is no such thread",
-                "another mode, or the idle strategy of " + String.join(", ", DriverNeeds.threads(needs.mode()))));
+                setting + " has no effect: with aeron.threading.mode=" + needs.mode() + " there is no such thread",
+                "choose another mode, or set the idle strategy of " + String.join(", ", DriverNeeds.threads(needs.mode()))));
         }
     }
 

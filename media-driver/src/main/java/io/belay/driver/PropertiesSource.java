@@ -33,7 +33,7 @@ public final class PropertiesSource
             final InputStream bundled = bundled(name);
             if (bundled == null)
             {
-                throw new DriverRefusedException("no such file, and nothing bundled has that name: " + name);
+                throw new DriverRefusedException("no such file or bundled resource: " + name);
             }
 
             try (bundled)
@@ -54,7 +54,7 @@ public final class PropertiesSource
         {
             if (in == null)
             {
-                throw new IllegalStateException("the jar lacks its own resource " + name);
+                throw new IllegalStateException("the jar is missing the resource " + name);
             }
 
             return PropertyFile.read(in);

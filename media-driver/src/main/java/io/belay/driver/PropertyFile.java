@@ -127,7 +127,8 @@ public final class PropertyFile
             {
                 if (LONG_WORD.matcher(line).matches())
                 {
-                    throw new IllegalArgumentException("line " + number + " is no setting. If this is a secret file, name it " +
+                    throw new IllegalArgumentException("line " + number + " is not a setting. If this is a secret file, name " +
+                        "it " +
                         "in " + LinkConfig.FILE_KEY);
                 }
 
@@ -143,8 +144,8 @@ public final class PropertyFile
         final String line = withoutComment(PlainText.stripped(lines[index++]));
         if (SecretFile.holdsSecret(line))
         {
-            throw new IllegalArgumentException("line " + index + " holds a secret: keep that in a file of its own, and name " +
-                "the file in " + LinkConfig.FILE_KEY);
+            throw new IllegalArgumentException("line " + index + " contains a secret: store the secret in a separate file, and " +
+                "name that file in " + LinkConfig.FILE_KEY);
         }
 
         return line;
@@ -170,8 +171,8 @@ public final class PropertyFile
             final String next = nextLine();
             if (ASSIGNMENT.matcher(next).lookingAt())
             {
-                throw refusal(index - 1, "ends with a backslash, so that the next line would be a part of its value; " +
-                    "remove it");
+                throw refusal(index - 1, "ends with a backslash, which would make the next line part of its value; remove the " +
+                    "backslash");
             }
 
             line = line.substring(0, line.length() - 1) + next;
@@ -195,7 +196,7 @@ public final class PropertyFile
     {
         if (line.indexOf(REPLACEMENT) >= 0)
         {
-            throw refusal(number, "is not text in UTF-8; save the file in UTF-8");
+            throw refusal(number, "is not valid UTF-8; save the file in UTF-8");
         }
 
         checkEscapes(line, number);
@@ -206,7 +207,7 @@ public final class PropertyFile
         }
         catch (final IOException ex)
         {
-            throw new IllegalStateException("a text cannot fail", ex);
+            throw new IllegalStateException("unexpected I/O error while reading a string", ex);
         }
 
         one.forEach((key, value) -> properties.put(PlainText.stripped((String)key), PlainText.of((String)value)));
@@ -222,7 +223,7 @@ public final class PropertyFile
             final char c = line.charAt(i + 1);
             if (!isEscape || (Character.isLetterOrDigit(c) && "utnrf".indexOf(c) < 0))
             {
-                throw refusal(number, "has a backslash that means nothing before '" + c +
+                throw refusal(number, "has an invalid escape: a backslash before '" + c +
                     "'; write \\\\ for a backslash, or / in a path");
             }
         }

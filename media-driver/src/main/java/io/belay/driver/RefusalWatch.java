@@ -51,8 +51,8 @@ public final class RefusalWatch
         Cause(final Refusal refusal, final String what, final String why)
         {
             this.refusal = refusal;
-            trouble = "datagrams are refused that " + what + ": " + why;
-            end = "no more datagrams come that " + what;
+            trouble = "rejecting datagrams that " + what + ": " + why;
+            end = "no longer receiving datagrams that " + what;
             count = counts.applyAsLong(refusal);
         }
 
@@ -89,15 +89,16 @@ public final class RefusalWatch
         this.counts = counts;
         this.listener = listener;
         causes.add(hasSecretFile ?
-            new Cause(Refusal.FOREIGN, "are sealed with another secret", "their sender has another secret file or " +
+            new Cause(Refusal.FOREIGN, "are encrypted with an unknown secret", "the sender has a different secret file or " +
                 LinkConfig.CLUSTER_KEY + ", or was revoked; 'belay link check' shows the ids to compare") :
-            new Cause(Refusal.FOREIGN, "cannot be read", "their sender may seal, and this media driver has no " +
+            new Cause(Refusal.FOREIGN, "cannot be parsed", "the sender may be encrypting, and this media driver has no " +
                 LinkConfig.FILE_KEY));
-        causes.add(new Cause(Refusal.PLAIN, "are not sealed", "their sender lacks " + LinkConfig.FILE_KEY + ", or is no member"));
-        causes.add(new Cause(Refusal.STALE, "are more than 5 minutes from this machine's time", "set the clocks of both " +
-            "machines, or somebody repeats old datagrams"));
-        causes.add(new Cause(Refusal.REPEATED, "have come before", "the network or somebody repeats them, or their sender was " +
-            "resumed from an image, and its media driver must be started again"));
+        causes.add(new Cause(Refusal.PLAIN, "are not encrypted", "the sender has no " + LinkConfig.FILE_KEY + ", or is not " +
+            "part of the cluster"));
+        causes.add(new Cause(Refusal.STALE, "are timestamped more than 5 minutes from this machine's time", "synchronize the " +
+            "clocks of both machines; if they agree, old datagrams are being replayed"));
+        causes.add(new Cause(Refusal.REPEATED, "are duplicates", "the network or an attacker is replaying them, or the sender " +
+            "was resumed from a machine image and its media driver must be restarted"));
         causes.add(new Cause(Refusal.FORBIDDEN, "exceed the role of their secret", "the media driver's log names the secret; " +
             "correct the client, or its role in the secret file"));
     }

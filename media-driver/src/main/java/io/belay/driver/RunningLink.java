@@ -40,9 +40,10 @@ final class RunningLink
         final boolean isPlainRefused = Secret.PLAIN == sealingId && (isHidden || LinkConfig.Mode.SEALED == link.mode());
         if (isPlainRefused || (!isHidden && !new SecretFile(link).read().takes(sealingId)))
         {
-            throw new DriverRefusedException("the media driver in " + directory + (Secret.PLAIN == sealingId ? " does not seal" :
-                " seals with secret " + Secret.nameOf(sealingId) + ", which is not in " + file) + ", and this program " +
-                "would speak through it: give both the same " + LinkConfig.FILE_KEY + ", or name another driver");
+            throw new DriverRefusedException("the media driver in " + directory + (Secret.PLAIN == sealingId ?
+                " does not encrypt" :
+                " encrypts with secret " + Secret.nameOf(sealingId) + ", which is not in " + file) + ", and this program would " +
+                "send through it: give both the same " + LinkConfig.FILE_KEY + ", or name another driver");
         }
     }
 }

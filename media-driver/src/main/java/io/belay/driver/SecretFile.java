@@ -48,7 +48,7 @@ public final class SecretFile
     /** A longer first word is assumed to be a secret rather than a misspelled role. */
     private static final int ROLE_LENGTH_MAX = 16;
     private static final String PLAIN = "plain";
-    private static final String REMEDY = "make a secret with 'belay link new'";
+    private static final String REMEDY = "generate a secret with 'belay link new'";
     private static final int SECRET_BYTES_MIN = 32;
     private static final int LINES_MAX = 256;
     private static final int FILE_BYTES_MAX = 64 * 1024;
@@ -137,7 +137,7 @@ public final class SecretFile
             final String line = lines.get(number - 1);
             if (!line.isEmpty() && !PLAIN.equalsIgnoreCase(line) && !holdsSecret(line))
             {
-                warnings.add(this + " has a secret in line " + number + " that 'belay link new' did not make. Unless it is " +
+                warnings.add(this + " has a secret in line " + number + " that 'belay link new' did not generate. Unless it is " +
                     "random, it can be guessed from one recorded datagram: replace it");
             }
         }
@@ -171,25 +171,26 @@ public final class SecretFile
             final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
             if (!attributes.isRegularFile() || attributes.size() > FILE_BYTES_MAX)
             {
-                throw refusal("is no ordinary file of some lines: name one that 'belay link new' has written", null);
+                throw refusal("is not a regular file, or is too large: use a file written by 'belay link new'", null);
             }
 
             if (isOpenToAll(attributes))
             {
-                throw refusal("is open to all users of this machine: run 'chmod o= " + file + "'", null);
+                throw refusal("is accessible to all users of this machine: run 'chmod o= " + file + "'", null);
             }
 
             return PropertyFile.decode(Files.readAllBytes(file));
         }
         catch (final NoSuchFileException ex)
         {
-            throw refusal("is not there: copy it from another machine of the cluster. Only if none has one yet, make it with " +
+            throw refusal("does not exist: copy it from another machine of the cluster. Only if no machine has one yet, create " +
+                "it with " +
                 "'belay link new > " + file + "'", ex);
         }
         catch (final AccessDeniedException ex)
         {
-            throw refusal("cannot be read by user " + System.getProperty("user.name") + ": give it to that user, or to its " +
-                "group with mode 640", ex);
+            throw refusal("cannot be read by user " + System.getProperty("user.name") + ": make that user its owner, or give " +
+                "it that user's group and mode 640", ex);
         }
         catch (final IOException ex)
         {
@@ -211,9 +212,9 @@ public final class SecretFile
                 final Integer earlier = numberById.put(null == secret ? Secret.PLAIN : secret.id(), number);
                 if (null != earlier)
                 {
-                    throw refusal("has line " + earlier + " again in line " + number + (null == secret ||
+                    throw refusal("repeats line " + earlier + " in line " + number + (null == secret ||
                         lastWord(line).equals(lastWord(lines.get(earlier - 1))) ? ": remove one" :
-                        ", as far as their ids go: " + REMEDY), null);
+                        " (the secrets differ, but their ids collide): " + REMEDY), null);
                 }
 
                 Optional.ofNullable(secret).ifPresent(secrets::add);
@@ -252,9 +253,9 @@ public final class SecretFile
         if (null == role || words.length > 3)
         {
             // The message does not quote the first word, because it may be a secret.
-            throw refusal((null == role && words[0].length() <= ROLE_LENGTH_MAX ? "has an unknown role" : "has blanks") +
+            throw refusal((null == role && words[0].length() <= ROLE_LENGTH_MAX ? "has an unknown role" : "has white space") +
                 " in line " + number + ", which is not of the form [ROLE [NAME]] SECRET: the roles " +
-                "are node, append and read. Make a line with 'belay link new --role ROLE --name NAME'", null);
+                "are node, append and read. Generate a line with 'belay link new --role ROLE --name NAME'", null);
         }
 
         final String name = 3 == words.length ? words[1] : "";
@@ -270,7 +271,7 @@ public final class SecretFile
     {
         if (!line.chars().allMatch((c) -> c > ' ' && c <= '~'))
         {
-            throw refusal("has blanks in line " + number + ", or what is no ASCII text: " + REMEDY, null);
+            throw refusal("has white space or non-ASCII characters in line " + number + ": " + REMEDY, null);
         }
 
         if (line.length() < SECRET_BYTES_MIN)
@@ -280,7 +281,8 @@ public final class SecretFile
 
         if (line.contains(PREFIX) && !MADE_HERE.matcher(line).matches())
         {
-            throw refusal("has more or less in line " + number + " than 'belay link new' has written: copy the line again", null);
+            throw refusal("has a truncated or altered secret in line " + number + ": copy the line again, exactly as 'belay " +
+                "link new' wrote it", null);
         }
 
         return line.getBytes(US_ASCII);
@@ -295,14 +297,14 @@ public final class SecretFile
 
         if (ids.size() > LINES_MAX)
         {
-            throw refusal("has more than " + LINES_MAX + " secrets: remove those that nobody seals with any more", null);
+            throw refusal("has more than " + LINES_MAX + " secrets: remove those that are no longer in use", null);
         }
 
         final boolean sealsFirst = Secret.PLAIN != ids.get(0);
         if (!sealsFirst && LinkConfig.Mode.SEALED == config.mode())
         {
-            throw refusal("begins with '" + PLAIN + "', which seals nothing, beside " + LinkConfig.MODE_KEY + "=sealed: put a " +
-                "secret first, or leave that setting out until all drivers have one", null);
+            throw refusal("begins with '" + PLAIN + "', which disables encryption, although " + LinkConfig.MODE_KEY +
+                "=sealed requires it: put a secret first, or omit that setting until all drivers have a secret", null);
         }
 
         if (sealsFirst && secrets.get(0).isClient() &&

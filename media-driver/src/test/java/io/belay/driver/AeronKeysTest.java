@@ -61,8 +61,8 @@ class AeronKeysTest
             final Callable<?> effect =
                 (Callable<?>)fresh.loadClass(Effect.class.getName()).getConstructor().newInstance();
 
-            assertEquals("true 7000000 aeron.CubicCongestionControl.initialRtt=8ms (-D) changes nothing: Aeron reads it " +
-                "once in a process, and has", effect.call());
+            assertEquals("true 7000000 aeron.CubicCongestionControl.initialRtt=8ms (-D) has no effect: Aeron reads this key " +
+                "once per process, and has already read it", effect.call());
         }
     }
 

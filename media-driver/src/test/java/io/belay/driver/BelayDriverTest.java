@@ -198,7 +198,7 @@ class BelayDriverTest
 
         final DriverRefusedException ex = assertThrows(
             DriverRefusedException.class, () -> BelayDriver.launch(spinning, Machines.withCores(2), () -> {}));
-        assertTrue(ex.getMessage().contains("receiver would spin"), ex.getMessage());
+        assertTrue(ex.getMessage().contains("receiver would busy-spin"), ex.getMessage());
         assertFalse(Files.exists(Path.of(config.directory())));
     }
 

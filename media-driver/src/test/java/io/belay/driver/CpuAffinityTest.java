@@ -34,7 +34,7 @@ class CpuAffinityTest
         "belay.cpu.driver.sender|4294967296|is not the number of one CPU",
         "belay.cpu.driver.sender|99999|CPU 99999 does not exist or is offline; choose one of 0",
         "belay.cpu.driver.sendr|0|is not a valid key",
-        "belay.compiler.priority|low|is none of auto, idle, normal"})
+        "belay.compiler.priority|low|is not one of auto, idle, normal"})
     void shouldRefuseToLaunchEvenIfForced(final String key, final String value, final String reason)
     {
         final DriverConfig config = DriverConfig.embedded().with(key, value, "a.properties").withForce(true);

@@ -224,7 +224,7 @@ class DriverDirectoryTest
         Files.write(folder.resolve("cnc.dat"), bytes);
 
         final Exception ex = assertThrows(DriverRefusedException.class, new DriverDirectory(folder)::requireFree);
-        assertTrue(ex.getMessage().contains("another generation"), ex.getMessage());
+        assertTrue(ex.getMessage().contains("an incompatible version"), ex.getMessage());
     }
 
     /** As a driver leaves it that is killed. */

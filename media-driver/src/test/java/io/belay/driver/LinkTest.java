@@ -57,12 +57,13 @@ class LinkTest
 
         assertSame(first, link.keyring());
         assertEquals(2, said.size(), said::toString);
-        assertTrue(said.get(0).contains("less than 32 bytes") && said.get(0).endsWith("as before: it " + first), said::toString);
-        assertTrue(said.get(1).contains("is not there"), said::toString);
+        assertTrue(said.get(0).contains("less than 32 bytes") && said.get(0).endsWith("keeps its previous secrets: it " + first),
+            said::toString);
+        assertTrue(said.get(1).contains("does not exist"), said::toString);
 
         SecretFiles.write(file, secret);
         look(2);
-        assertTrue(said.get(2).endsWith("was read again: the media driver " + first), said::toString);
+        assertTrue(said.get(2).endsWith("was reloaded: the media driver " + first), said::toString);
     }
 
     @Test

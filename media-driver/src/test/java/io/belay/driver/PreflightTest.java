@@ -23,7 +23,7 @@ class PreflightTest
         assertTrue(finding.refused());
         assertTrue(finding.what().contains("sender and receiver"), finding.what());
         assertTrue(finding.what().contains("2 of 3 cores"), finding.what());
-        assertTrue(finding.what().contains("4 are needed"), finding.what());
+        assertTrue(finding.what().contains("its clients need 4,"), finding.what());
     }
 
     @Test
@@ -65,7 +65,7 @@ class PreflightTest
 
         assertTrue(finding.refused());
         assertTrue(
-            finding.what().startsWith("64 MiB are free on /dev/shm, but four streams take 205 MiB"), finding.what());
+            finding.what().startsWith("64 MiB are free on /dev/shm, but four streams need 205 MiB"), finding.what());
         assertTrue(finding.mend().startsWith("mount -o remount,size=781m /dev/shm"), finding.mend());
     }
 
@@ -198,7 +198,7 @@ class PreflightTest
         final Finding finding = only(check(config, Machines.ample()));
 
         assertTrue(finding.refused());
-        assertEquals("did you mean aeron.threading.mode? Or --force", finding.mend());
+        assertEquals("did you mean aeron.threading.mode? Otherwise use --force", finding.mend());
         for (final String value : List.of("of a class for Aeron", "on"))
         {
             assertEquals(List.of(), check(
@@ -208,9 +208,9 @@ class PreflightTest
 
     @ParameterizedTest
     @CsvSource({
-        "aeron.dir.delete.on.start,false,changes nothing: a driver takes no directory from a living one",
-        "aeron.driver.timeout,5000,changes nothing in a driver",
-        "aeron.sender.idle.strategy,noop,changes nothing: with aeron.threading.mode=SHARED",
+        "aeron.dir.delete.on.start,false,has no effect: the driver never takes over the directory of a running driver",
+        "aeron.driver.timeout,5000,has no effect in a driver",
+        "aeron.sender.idle.strategy,noop,has no effect: with aeron.threading.mode=SHARED",
         "aeron.term.buffer.sparse.file,yes,is read as false"})
     void shouldSayWhenAKeyHasNoEffect(final String key, final String value, final String why)
     {

@@ -45,7 +45,7 @@ class PropertyFileTest
     @Test
     void shouldRefuseABackslashThatJavaWouldDrop()
     {
-        assertEquals("line 2, 'belay.dir=C:\\belay\\alpha', has a backslash that means nothing before 'b'; " +
+        assertEquals("line 2, 'belay.dir=C:\\belay\\alpha', has an invalid escape: a backslash before 'b'; " +
             "write \\\\ for a backslash, or / in a path", refusal("a=1\nbelay.dir=C:\\belay\\alpha\n"));
         assertTrue(refusal("belay.dir=D:\\users").contains("before 'u'"));
         assertTrue(refusal("belay.dir=D:\\\\a\\1").contains("before '1'"));
@@ -54,8 +54,8 @@ class PropertyFileTest
     @Test
     void shouldRefuseToSwallowTheNextKey()
     {
-        assertEquals("line 1, 'belay.dir=C:\\\\data\\', ends with a backslash, so that the next line would be a part of " +
-            "its value; remove it", refusal("belay.dir=C:\\\\data\\\nbelay.node=alpha\n"));
+        assertEquals("line 1, 'belay.dir=C:\\\\data\\', ends with a backslash, which would make the next line part of its " +
+            "value; remove the backslash", refusal("belay.dir=C:\\\\data\\\nbelay.node=alpha\n"));
     }
 
     @Test
@@ -63,7 +63,7 @@ class PropertyFileTest
     {
         final byte[] latin = "# für alle\r\nbelay.dir=/data/Müller".getBytes(StandardCharsets.ISO_8859_1);
         final String message = assertThrows(IllegalArgumentException.class, () -> read(latin)).getMessage();
-        assertEquals("line 2, 'belay.dir=/data/M\uFFFDller', is not text in UTF-8; save the file in UTF-8", message);
+        assertEquals("line 2, 'belay.dir=/data/M\uFFFDller', is not valid UTF-8; save the file in UTF-8", message);
 
         final byte[] onlyInAComment = "# für alle\nbelay.w=2 # für alle\n".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(Map.of("belay.w", "2"), read(onlyInAComment));

@@ -56,9 +56,10 @@ class RefusalWatchTest implements RefusalWatch.Listener
         pass(RefusalWatch.SECONDS_TO_END - 1, 0);
         pass(30, 10);
         assertEquals(1, said.size(), said::toString);
-        assertTrue(said.get(0).contains("sealed with another secret"), said::toString);
+        assertTrue(said.get(0).contains("encrypted with an unknown secret"), said::toString);
 
         pass(30, 0);
-        assertEquals(List.of("no more datagrams come that are sealed with another secret"), said.subList(1, said.size()));
+        assertEquals(List.of("no longer receiving datagrams that are encrypted with an unknown secret"), said.subList(1,
+            said.size()));
     }
 }

@@ -113,12 +113,12 @@ class SealedStreamsTest
     @Test
     void shouldRefuseToStartWhereSomethingWouldStayPlain()
     {
-        assertRefused("nothing to seal with", () -> start(DriverConfig.embedded().with("belay.link", "sealed", "test")));
+        assertRefused("requires a secret file", () -> start(DriverConfig.embedded().with("belay.link", "sealed", "test")));
         assertRefused("unknown key 'belay.link.secretfile'",
             () -> start(DriverConfig.embedded().with("belay.link.secretfile", "/etc/belay/secret", "test")));
         assertRefused("name resolver between drivers", () -> start(config().withForce(true)
             .with("aeron.driver.resolver.name", "a", "test").with("aeron.driver.resolver.interface", "127.0.0.1:0", "test")));
-        assertRefused("65440 at most", () -> start(config().with("aeron.mtu.length", "65472", "test")));
+        assertRefused("at most 65440", () -> start(config().with("aeron.mtu.length", "65472", "test")));
     }
 
     @Test
@@ -138,12 +138,12 @@ class SealedStreamsTest
         final String sealed = start(config()).context().aeronDirectoryName();
         final LinkConfig other = SecretFiles.write(folder.resolve("other"), SecretFile.newSecret());
 
-        assertRefused("does not seal", () -> BelayDriver.launchWhereNoneRuns(plain, link));
+        assertRefused("does not encrypt", () -> BelayDriver.launchWhereNoneRuns(plain, link));
         assertRefused("which is not in " + other.secretFile(), () -> BelayDriver.launchWhereNoneRuns(sealed, other));
         final LinkConfig between = SecretFiles.write(
             other.secretFile().resolveSibling("between"), SecretFile.newSecret(), "plain");
         assertNull(BelayDriver.launchWhereNoneRuns(plain, between));
-        assertRefused("does not seal",
+        assertRefused("does not encrypt",
             () -> BelayDriver.launchWhereNoneRuns(plain, new LinkConfig(LinkConfig.Mode.SEALED, between.secretFile(), "")));
         assertNull(BelayDriver.launchWhereNoneRuns(sealed, link));
         assertNull(BelayDriver.launchWhereNoneRuns(sealed, LinkConfig.PLAIN));

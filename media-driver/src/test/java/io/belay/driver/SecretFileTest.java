@@ -53,14 +53,14 @@ class SecretFileTest
     @Test
     void shouldRefuseWhatIsNoPrivateFile() throws IOException
     {
-        assertRefused(LinkConfig.of(file), "is not there", "belay link new > " + file);
-        assertRefused(LinkConfig.of(folder), "is no ordinary file", "belay link new");
-        assertRefused(LinkConfig.of(Path.of("/dev/zero")), "is no ordinary file", "belay link new");
+        assertRefused(LinkConfig.of(file), "does not exist", "belay link new > " + file);
+        assertRefused(LinkConfig.of(folder), "is not a regular file", "belay link new");
+        assertRefused(LinkConfig.of(Path.of("/dev/zero")), "is not a regular file", "belay link new");
         for (final String mode : List.of("rw----r--", "rw-----w-"))
         {
             final LinkConfig config = SecretFiles.write(file, secret);
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
-            assertRefused(config, "is open to all users", "chmod o= " + file);
+            assertRefused(config, "is accessible to all users", "chmod o= " + file);
         }
     }
 
@@ -71,10 +71,13 @@ class SecretFileTest
         assertRefused(SecretFiles.write(file, "# soon", " "), "is empty", "belay link new");
         assertRefused(SecretFiles.write(file, other, secret.substring(13, 44)), "has a secret of less than 32 bytes in line 2",
             "belay link new");
-        assertRefused(SecretFiles.write(file, secret.substring(0, 70)), "has more or less in line 1", "copy the line again");
-        assertRefused(SecretFiles.write(file, secret + other), "has more or less in line 1", "copy the line again");
-        assertRefused(SecretFiles.write(file, secret + " " + other), "has blanks in line 1", "belay link new");
-        assertRefused(SecretFiles.write(file, "\u00e4".repeat(40).getBytes(ISO_8859_1)), "has blanks", "no ASCII text");
+        assertRefused(SecretFiles.write(file, secret.substring(0, 70)), "has a truncated or altered secret in line 1",
+            "copy the line again");
+        assertRefused(SecretFiles.write(file, secret + other), "has a truncated or altered secret in line 1",
+            "copy the line again");
+        assertRefused(SecretFiles.write(file, secret + " " + other), "has white space in line 1", "belay link new");
+        assertRefused(SecretFiles.write(file, "\u00e4".repeat(40).getBytes(ISO_8859_1)), "has white space",
+            "non-ASCII characters");
         assertRefused(SecretFiles.write(file, IntStream.range(0, 257).mapToObj((i) -> "x".repeat(32) + i).toArray(String[]::new)),
             "has more than 256", "remove");
     }
@@ -84,14 +87,14 @@ class SecretFileTest
     {
         for (final String line : List.of(secret + " read risk", "read risk desk " + secret))
         {
-            assertRefused(SecretFiles.write(file, other, line), "has blanks in line 2", "[ROLE [NAME]] SECRET");
+            assertRefused(SecretFiles.write(file, other, line), "has white space in line 2", "[ROLE [NAME]] SECRET");
         }
 
         assertRefused(SecretFiles.write(file, "reader risk " + secret), "has an unknown role in line 1", "node, append and read");
         assertRefused(SecretFiles.write(file, "read " + secret + " risk"), "has an invalid name in line 1", "precedes");
         assertRefused(SecretFiles.write(file, other, "read risk"), "has a secret of less than 32 bytes", "belay link new");
         assertRefused(SecretFiles.write(file, other, "read plain"), "has a secret of less than 32 bytes", "belay link new");
-        assertRefused(SecretFiles.write(file, secret, "read risk " + secret), "has line 1 again in line 2", "remove one");
+        assertRefused(SecretFiles.write(file, secret, "read risk " + secret), "repeats line 1 in line 2", "remove one");
     }
 
     @Test
@@ -140,8 +143,8 @@ class SecretFileTest
     @Test
     void shouldRefuseALineTwice() throws IOException
     {
-        assertRefused(SecretFiles.write(file, secret, other, "", secret), "has line 1 again in line 4", "remove one");
-        assertRefused(SecretFiles.write(file, secret, "plain", "PLAIN"), "has line 2 again in line 3", "remove one");
+        assertRefused(SecretFiles.write(file, secret, other, "", secret), "repeats line 1 in line 4", "remove one");
+        assertRefused(SecretFiles.write(file, secret, "plain", "PLAIN"), "repeats line 2 in line 3", "remove one");
     }
 
     @Test

@@ -191,8 +191,8 @@ class BelayTest
         System.setProperty("aeron.dir", folder.toString());
         try
         {
-            assertRefusal(ExitCodes.PRECONDITION, "another generation of Aeron", "read", "--from", "127.0.0.1:40500");
-            assertRefusal(ExitCodes.PRECONDITION, "another generation of Aeron",
+            assertRefusal(ExitCodes.PRECONDITION, "an incompatible version of Aeron", "read", "--from", "127.0.0.1:40500");
+            assertRefusal(ExitCodes.PRECONDITION, "an incompatible version of Aeron",
                 "append", "--market", "A", "--to", "beta=127.0.0.1:20125");
         }
         finally

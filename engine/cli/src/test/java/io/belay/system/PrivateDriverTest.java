@@ -88,7 +88,7 @@ class PrivateDriverTest
     }
 
     @ParameterizedTest
-    @CsvSource({"older driver,does not publish its settings", "missing file,is not there", "other file,the same file", "none,"})
+    @CsvSource({"older driver,does not publish its settings", "missing file,does not exist", "other file,the same file", "none,"})
     void shouldEncryptWhenOnlyTheMachinesDriverIsGivenTheSecret(final String obstacle, final String reason) throws IOException
     {
         prepare(FRUGAL);

@@ -150,7 +150,7 @@ class ProcessTest
         IoUtil.delete(new File(aeronDirectory), false);
         assertEquals(6, driver.awaitExit(), driver::output);
         assertTrue(driver.output().contains(
-            "belay driver: the directory " + aeronDirectory + " was deleted while this driver ran"), driver::output);
+            "belay driver: the directory " + aeronDirectory + " was deleted while the media driver was running"), driver::output);
 
         belay("driver", "--dir", aeronDirectory).awaitLine("READY");
         node.awaitLines("READY", 2);

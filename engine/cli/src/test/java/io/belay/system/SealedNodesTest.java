@@ -139,8 +139,8 @@ class SealedNodesTest
         machines.writeSecrets(BETA, next);
         final RunningNode alpha = machines.start(ALPHA);
         final RunningNode beta = machines.start(BETA);
-        awaitStatus(alpha, "datagrams are refused that are sealed with another secret");
-        awaitStatus(beta, "datagrams are refused that are sealed with another secret");
+        awaitStatus(alpha, "rejecting datagrams that are encrypted with an unknown secret");
+        awaitStatus(beta, "rejecting datagrams that are encrypted with an unknown secret");
         assertTrue(status(alpha).contains("links encrypted with " + idOf(ALPHA) + "  refused: plain 0  foreign "), status(alpha));
         assertNotEquals(idOf(ALPHA), idOf(BETA));
 
@@ -157,8 +157,8 @@ class SealedNodesTest
         final RunningNode beta = machines.start(BETA, LinkConfig.FILE_KEY, machines.secretFile(ALPHA).toString());
 
         assertTrue(beta.err().contains("was started without it, and does not encrypt"), beta::err);
-        awaitStatus(alpha, "datagrams are refused that are not sealed");
-        awaitStatus(beta, "their sender may seal");
+        awaitStatus(alpha, "rejecting datagrams that are not encrypted");
+        awaitStatus(beta, "the sender may be encrypting");
     }
 
     /** A node only shows that address to its clients: nothing is sent there. */
@@ -187,7 +187,7 @@ class SealedNodesTest
         final CommandRun check = CommandRun.of("link", "check", machines.secretFile(ALPHA).toString());
 
         assertTrue(alpha.err().contains("WARNING belay.link=sealed, but the secret file has the line 'plain'"), alpha::err);
-        assertTrue(alpha.err().contains("in line 1 that 'belay link new' did not make"), alpha::err);
+        assertTrue(alpha.err().contains("in line 1 that 'belay link new' did not generate"), alpha::err);
         assertTrue(0 == check.code() && check.err().contains("WARNING the secret file"), check::toString);
     }
 

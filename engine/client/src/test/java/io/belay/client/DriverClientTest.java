@@ -97,7 +97,8 @@ class DriverClientTest
             failure(BelayException.Code.NO_NODE, context().node("beta").connectTimeoutNs(50_000_000));
 
         assertTrue(ex.getMessage().contains("beta"), ex.getMessage());
-        assertTrue(ex.getMessage().endsWith(". Appends can go through alpha, too: any node leads to the owner of a market"),
+        assertTrue(ex.getMessage().endsWith(". Appends can go through alpha, too: any node redirects a client to the owner of " +
+            "a market"),
             ex.getMessage());
     }
 

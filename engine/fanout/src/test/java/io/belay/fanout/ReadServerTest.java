@@ -476,7 +476,7 @@ class ReadServerTest
         for (final String endpoint : List.of("some.host:1", "10.0.0.1:1|mtu=64", "10.0.0.1", ""))
         {
             run(reader(new BelayReader.Context(), endpoint), 20);
-            assertTrue(errors.remove(0).getMessage().contains("no address"));
+            assertTrue(errors.remove(0).getMessage().contains("not a valid address"));
             errors.clear();
         }
 

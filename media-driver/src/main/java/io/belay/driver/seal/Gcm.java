@@ -28,7 +28,7 @@ final class Gcm
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("this Java lacks AES-GCM", ex);
+            throw new IllegalStateException("this JVM does not support AES-GCM", ex);
         }
     }
 
@@ -42,7 +42,7 @@ final class Gcm
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("a datagram cannot be sealed, so it is not sent", ex);
+            throw new IllegalStateException("encryption of a datagram failed, so it was not sent", ex);
         }
     }
 
@@ -62,7 +62,7 @@ final class Gcm
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("a datagram cannot be opened", ex);
+            throw new IllegalStateException("decryption of a datagram failed", ex);
         }
     }
 

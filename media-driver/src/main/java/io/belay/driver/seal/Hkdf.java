@@ -43,7 +43,7 @@ final class Hkdf
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("this Java lacks " + HMAC, ex);
+            throw new IllegalStateException("this JVM does not support " + HMAC, ex);
         }
     }
 }

@@ -178,7 +178,7 @@ final class AeronOutboundStream implements OutboundStream
         if (length < 0 || length > lengthMax)
         {
             throw new IllegalArgumentException(
-                "message of " + length + " bytes is not within 0 and " + lengthMax + " on " + name());
+                "message of " + length + " bytes is outside the range 0 to " + lengthMax + " on " + name());
         }
     }
 
@@ -219,7 +219,7 @@ final class AeronOutboundStream implements OutboundStream
         }
         if (Publication.MAX_POSITION_EXCEEDED == result)
         {
-            throw new TransportException(name() + " has come to its last position");
+            throw new TransportException(name() + " has reached its maximum position");
         }
 
         if (publication.position() > startPosition)

@@ -207,12 +207,12 @@ public final class Channels
     {
         if (mtuBytes <= HEADER_BYTES || mtuBytes > IPC_MTU_BYTES || 0 != mtuBytes % HEADER_BYTES)
         {
-            throw new IllegalArgumentException("MTU of " + mtuBytes + " bytes is no multiple of " + HEADER_BYTES +
+            throw new IllegalArgumentException("MTU of " + mtuBytes + " bytes is not a multiple of " + HEADER_BYTES +
                 " up to " + IPC_MTU_BYTES);
         }
         if (!BitUtil.isPowerOfTwo(termBytes) || termBytes < TERM_BYTES_MIN || termBytes > TERM_BYTES_MAX)
         {
-            throw new IllegalArgumentException("term of " + termBytes + " bytes is no power of two from " +
+            throw new IllegalArgumentException("term length of " + termBytes + " bytes is not a power of two from " +
                 TERM_BYTES_MIN + " to " + TERM_BYTES_MAX);
         }
     }

@@ -57,7 +57,7 @@ public final class DriverLife
             final LifeLocks.Held lock = LOCKS.tryHold(path, LOOK_NS_MAX);
             if (null == lock)
             {
-                throw new IOException("another driver has it");
+                throw new IOException("another driver holds the lock");
             }
 
             return lock;

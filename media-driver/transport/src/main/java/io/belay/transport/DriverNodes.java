@@ -221,13 +221,14 @@ public final class DriverNodes implements Nodes
         if (null != connection)
         {
             return new NodeNotFoundException(Reason.NOT_LISTENING, "node '" + connection.node().nodeName() +
-                "' has announced itself in " + directory() + " but takes no requests: it is starting, or has just" +
-                " died; look at 'belay status' and connect again");
+                "' is registered in " + directory() + " but does not accept requests: it is starting, or has just died; check " +
+                "'belay status' and connect again");
         }
 
         return new NodeNotFoundException(Reason.NO_NODE, (null == search.nodeName() ? "no node uses" : "node '" +
             search.nodeName() + "' does not use") + " the media driver in " + directory() +
-            "; it may still be starting. Else start it with 'belay node FILE', or name the driver's directory that it uses" +
+            "; it may still be starting. Otherwise start it with 'belay node FILE', or specify the directory of the driver " +
+            "that it uses" +
             others());
     }
 
@@ -237,7 +238,8 @@ public final class DriverNodes implements Nodes
         final List<String> names = present().stream().map(NodeCounter::nodeName).toList();
 
         return names.isEmpty() ? "" :
-            ". Appends can go through " + String.join(" or ", names) + ", too: any node leads to the owner of a market";
+            ". Appends can go through " + String.join(" or ", names) + ", too: any node redirects a client to the owner of a " +
+            "market";
     }
 
     /**
@@ -280,7 +282,7 @@ public final class DriverNodes implements Nodes
     private static String noDriver(final String directory)
     {
         return "no media driver runs in " + directory +
-            "; start one with 'belay driver', or name the directory of the one that the node uses. A node with " +
-            "belay.driver.embedded brings its own: start that node";
+            "; start one with 'belay driver', or specify the directory of the driver that the node uses. A node with " +
+            "belay.driver.embedded runs its own driver: start that node";
     }
 }

@@ -78,7 +78,7 @@ public final class HostAddress
         final InetAddress address = known.find(0, LOOK_INTERVAL_NS);
         if (null == address)
         {
-            throw new TransportException("no address is known for host '" + host + "' now");
+            throw new TransportException("no address is known for host '" + host + "' yet");
         }
 
         return inWords(address) + ':' + port;

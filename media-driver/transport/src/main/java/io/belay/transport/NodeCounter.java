@@ -169,7 +169,7 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
         if (names.size() > 1)
         {
             throw new NodeNotFoundException(NodeNotFoundException.Reason.SEVERAL_NODES,
-                "several nodes use the media driver: " + String.join(", ", names) + "; name the one you mean");
+                "several nodes use the media driver: " + String.join(", ", names) + "; specify one by name");
         }
 
         return newest;
@@ -182,7 +182,7 @@ public record NodeCounter(int nodeId, int appendStreamId, String nodeName, long 
         if (0 == name.length || name.length > NAME_LENGTH_MAX)
         {
             throw new IllegalArgumentException("node name '" + nodeName + "' has " + name.length +
-                " bytes, not 1 to " + NAME_LENGTH_MAX);
+                " bytes, but must have 1 to " + NAME_LENGTH_MAX);
         }
         key.putInt(0, nodeId, LITTLE_ENDIAN);
         key.putInt(STREAM_OFFSET, appendStreamId, LITTLE_ENDIAN);

@@ -42,7 +42,7 @@ public record RemoteNode(String name, String endpoint)
         final byte[] label = ("belay-node " + name + " for other machines: " + endpoint).getBytes(UTF_8);
         if (bytes.length > CountersReader.MAX_KEY_LENGTH - NAME_OFFSET || label.length > LABEL_LENGTH_MAX)
         {
-            throw new IllegalArgumentException("node '" + name + "' at " + endpoint + " has too long a name");
+            throw new IllegalArgumentException("the name of node '" + name + "' at " + endpoint + " is too long");
         }
 
         final UnsafeBuffer key = new UnsafeBuffer(new byte[NAME_OFFSET + bytes.length]);

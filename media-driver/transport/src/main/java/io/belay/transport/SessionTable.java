@@ -110,7 +110,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         // A host name would make the driver wait for the name service, and other text could inject channel parameters.
         if (!(isLocal ? endpoint.isEmpty() : HostAddress.isNumeric(endpoint)))
         {
-            onBadEndpoint.accept("asks for answers to '" + endpoint + "', which is no address", null);
+            onBadEndpoint.accept("requests replies at '" + endpoint + "', which is not a valid address", null);
             return null;
         }
 
@@ -131,7 +131,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         catch (final RuntimeException ex)
         {
             // Do not propagate. The next poll would deliver the same request again, and no other client would be served.
-            onBadEndpoint.accept("cannot be answered at '" + endpoint + "': " + ex, ex);
+            onBadEndpoint.accept("cannot be sent replies at '" + endpoint + "': " + ex, ex);
             return null;
         }
     }

@@ -127,7 +127,7 @@ public final class SharedFile
         }
         catch (final IOException ex)
         {
-            return "somebody else";
+            return "another user";
         }
     }
 }

@@ -66,8 +66,8 @@ public final class UdpPorts
             }
         }
 
-        throw new TransportException("too few of the " + BLOCK_LENGTH + " UDP ports from " + holder.getLocalPort() +
-            " on are free on loopback: end the programs that use them");
+        throw new TransportException("too few of the " + BLOCK_LENGTH + " UDP ports starting at " + holder.getLocalPort() +
+            " are free on loopback: stop the programs that use them");
     }
 
     void release()
@@ -94,7 +94,8 @@ public final class UdpPorts
             }
         }
 
-        throw new TransportException("no block of ports from " + FIRST + " on can be had on loopback, where " + BLOCK_COUNT +
+        throw new TransportException("no block of ports starting at " + FIRST + " is available on loopback, where at most " +
+            BLOCK_COUNT +
             " demos, benchmarks and tests can run at once: " + refusal.getMessage(), refusal);
     }
 

@@ -68,7 +68,7 @@ class SessionTableTest
         {
             assertNull(table.findOrOpen(endpoint, 0, this::open));
             assertNull(table.open(1, endpoint, false, 0, this::open));
-            assertEquals(Collections.nCopies(2, "asks for answers to '" + endpoint + "', which is no address"), reasons);
+            assertEquals(Collections.nCopies(2, "requests replies at '" + endpoint + "', which is not a valid address"), reasons);
             reasons.clear();
         }
 
@@ -105,7 +105,7 @@ class SessionTableTest
         {
             throw new IllegalStateException("no route");
         }));
-        assertEquals(List.of("cannot be answered at '127.0.0.1:1': java.lang.IllegalStateException: no route"), reasons);
+        assertEquals(List.of("cannot be sent replies at '127.0.0.1:1': java.lang.IllegalStateException: no route"), reasons);
         assertEquals(0, table.size());
         assertNull(table.find(1));
         assertNotNull(table.open(1, A, false, 0, this::open));

@@ -83,7 +83,7 @@ class DoctorCommandTest
         assertEquals(
             List.of(), out.lines().filter((line) -> line.length() > 80 && !line.contains(directory.toString())).toList());
         assertTrue(out.matches("(?s)CHECK +IS +WANTED +RESULT\n.*\nswappiness +60 +10 or less, or no swap +WARNING\n.*" +
-            "\nFAILURE driver settings: aeron.rcv.initial.window.length=3145728 does not fit.*" +
+            "\nFAILURE driver settings: aeron.rcv.initial.window.length=3145728 exceeds.*" +
             "\n  fix:  sysctl -w vm.swappiness=10\n.*\nunknown governor: .*, failure 1\n"), out);
     }
 

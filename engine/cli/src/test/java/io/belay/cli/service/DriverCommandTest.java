@@ -107,7 +107,7 @@ class DriverCommandTest
         final Path printed = Files.writeString(folder.resolve("printed.properties"), first);
         assertEquals(0, execute("--print-config", printed.toString()));
         assertEquals(withoutOrigin(first), withoutOrigin(out.toString()));
-        assertFalse(err.toString().contains("changes nothing"), err::toString);
+        assertFalse(err.toString().contains("has no effect"), err::toString);
 
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV)
             .withFile(printed.toString()).withDirectory(folder.resolve("driver").toString());
