@@ -76,7 +76,7 @@ public final class DriverConfig
     public DriverConfig with(final String key, final String value, final String origin)
     {
         final SortedMap<String, DriverSetting> next = new TreeMap<>(settings);
-        final String text = PlainText.of(value);
+        final String text = LinkConfig.canonicalValue(key, PlainText.of(value));
         if (text.isEmpty())
         {
             next.remove(key);

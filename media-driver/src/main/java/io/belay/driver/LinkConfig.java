@@ -37,12 +37,18 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     /** The keys of all encryption settings. */
     public static final List<String> KEYS = List.of(MODE_KEY, FILE_KEY, CLUSTER_KEY);
 
+    /** How messages refer to {@link Mode#SEALED}, since the user may have written either value. */
+    static final String ENCRYPTED_SETTING = MODE_KEY + "=encrypted (or sealed)";
+
     /** The protection that the operator requires for traffic between machines. */
     public enum Mode
     {
         /** Not specified. The secret file alone determines encryption, and a node warns if its links are unprotected. */
         UNSAID,
-        /** Encryption is required. A driver or node that would send plaintext refuses to start. */
+        /**
+         * Encryption is required. A driver or node that would send plaintext refuses to start. The setting accepts both
+         * {@code encrypted} and {@code sealed} for this mode.
+         */
         SEALED,
         /** The network itself is trusted, because it is isolated or protected by WireGuard or IPsec. */
         NETWORK
@@ -90,7 +96,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     {
         if (null == secretFile && Mode.SEALED == mode)
         {
-            throw new DriverRefusedException(MODE_KEY + "=sealed requires a secret file: set " + FILE_KEY +
+            throw new DriverRefusedException(ENCRYPTED_SETTING + " requires a secret file: set " + FILE_KEY +
                 " to a file written by 'belay link new'");
         }
     }
@@ -129,6 +135,19 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
         }
     }
 
+    /**
+     * Replaces the alias {@code belay.link=encrypted} with {@code sealed}. Settings are stored in that form, so that both values
+     * compare as equal, and so that listings show the value that scripts and earlier releases understand.
+     *
+     * @param key   the key of any setting.
+     * @param value its value.
+     * @return {@code sealed} for the alias, in any case; otherwise the value unchanged.
+     */
+    public static String canonicalValue(final String key, final String value)
+    {
+        return MODE_KEY.equals(key) && "encrypted".equals(value.toLowerCase(Locale.ROOT)) ? "sealed" : value;
+    }
+
     /** Returns the name of the environment variable that corresponds to a key. */
     public static String variableOf(final String key)
     {
@@ -143,12 +162,13 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
 
     private static Mode mode(final String text)
     {
-        return switch (text.toLowerCase(Locale.ROOT))
+        return switch (canonicalValue(MODE_KEY, text).toLowerCase(Locale.ROOT))
         {
             case "" -> Mode.UNSAID;
             case "sealed" -> Mode.SEALED;
             case "network" -> Mode.NETWORK;
-            default -> throw new IllegalArgumentException("'" + MODE_KEY + "=" + text + "' is neither sealed nor network");
+            default -> throw new IllegalArgumentException(
+                "'" + MODE_KEY + "=" + text + "' is not valid: use encrypted (or sealed), or network");
         };
     }
 

@@ -33,8 +33,8 @@ import io.belay.support.text.PlainText;
 public final class SecretFile
 {
     /** The warning for a driver that accepts plaintext although its configuration requires encryption. */
-    public static final String PLAIN_BESIDE_SEALED = LinkConfig.MODE_KEY + "=sealed, but the secret file has the line 'plain': " +
-        "anyone who reaches the ports can read and write without a secret. Remove that line once all drivers encrypt";
+    public static final String PLAIN_BESIDE_SEALED = LinkConfig.ENCRYPTED_SETTING + ", but the secret file has the line " +
+        "'plain': anyone who reaches the ports can read and write without a secret. Remove that line once all drivers encrypt";
 
     /** Makes a secret recognizable, so that it is kept out of messages if it was pasted in the wrong place. */
     private static final String PREFIX = "belay-secret-";
@@ -303,8 +303,8 @@ public final class SecretFile
         final boolean sealsFirst = Secret.PLAIN != ids.get(0);
         if (!sealsFirst && LinkConfig.Mode.SEALED == config.mode())
         {
-            throw refusal("begins with '" + PLAIN + "', which disables encryption, although " + LinkConfig.MODE_KEY +
-                "=sealed requires it: put a secret first, or omit that setting until all drivers have a secret", null);
+            throw refusal("begins with '" + PLAIN + "', which disables encryption, although " + LinkConfig.ENCRYPTED_SETTING +
+                " requires it: put a secret first, or omit that setting until all drivers have a secret", null);
         }
 
         if (sealsFirst && secrets.get(0).isClient() &&

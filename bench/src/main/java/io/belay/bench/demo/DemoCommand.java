@@ -99,7 +99,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         "meanwhile, each of which must get every frame once and in order. Default: ${DEFAULT-VALUE}.")
     private int readers;
 
-    @Option(names = "--sealed", description = "Each node has a driver of its own, which seals its links. Afterwards a reader " +
+    @Option(names = {"--encrypted", "--sealed"},
+        description = "Each node has a driver of its own, which seals its links. Afterwards a reader " +
         "with a wrong secret must hear nothing, and one with the right secret all, while that is replaced. Then a reader " +
         "with the role 'read' reads, cannot append, and is revoked while trading continues.")
     private boolean sealed;
@@ -263,7 +264,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
 
         if (sealed && (killOwner || killStandby))
         {
-            throw wrong("--sealed excludes --kill-owner and --kill-standby: the sample trading process stays with one driver");
+            throw wrong("--encrypted excludes --kill-owner and --kill-standby: the sample trading process stays with one driver");
         }
 
         final Fault fault = killOwner ? Fault.KILL_OWNER : killStandby ? Fault.KILL_STANDBY : Fault.NONE;

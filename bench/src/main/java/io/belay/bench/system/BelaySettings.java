@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import io.belay.bench.load.ChildResult;
 import io.belay.driver.DriverProfile;
+import io.belay.driver.LinkConfig;
 
 import static io.belay.bench.process.LocalCluster.EMBEDDED;
 
@@ -63,7 +64,8 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
         for (final String line : nodeLines)
         {
             final int split = line.indexOf('=');
-            map.put(split < 0 ? line : line.substring(0, split), split < 0 ? "" : line.substring(split + 1));
+            final String key = split < 0 ? line : line.substring(0, split);
+            map.put(key, split < 0 ? "" : LinkConfig.canonicalValue(key, line.substring(split + 1)));
         }
 
         return map;

@@ -127,6 +127,17 @@ class DemoTest
     }
 
     @Test
+    void shouldAcceptEncryptedAsAnAliasOfSealed()
+    {
+        assertEquals(2, demo("--kill-owner", "--sealed"));
+        final String refusal = err.toString();
+        assertTrue(refusal.contains("--encrypted excludes --kill-owner and --kill-standby"), refusal);
+
+        assertEquals(2, demo("--kill-owner", "--encrypted"));
+        assertEquals(refusal + refusal, err.toString());
+    }
+
+    @Test
     void shouldNameTheOptionsThatTheOtherDemosExclude()
     {
         final String cold = directory.resolve("cold").toString();
@@ -138,7 +149,7 @@ class DemoTest
         assertEquals(2, demo("--kv", "--kill-owner"));
 
         for (final String words : List.of("--cold excludes --pull:", "--cold excludes --kill-owner and --count:",
-            "--rate is 100 to", "--pull excludes --sealed:", "--kv excludes --kill-owner:"))
+            "--rate is 100 to", "--pull excludes --encrypted:", "--kv excludes --kill-owner:"))
         {
             assertTrue(err.toString().contains(words), err::toString);
         }

@@ -186,7 +186,8 @@ class SealedNodesTest
         final RunningNode alpha = machines.start(ALPHA, "belay.link", "sealed");
         final CommandRun check = CommandRun.of("link", "check", machines.secretFile(ALPHA).toString());
 
-        assertTrue(alpha.err().contains("WARNING belay.link=sealed, but the secret file has the line 'plain'"), alpha::err);
+        assertTrue(alpha.err().contains("WARNING belay.link=encrypted (or sealed), but the secret file has the line 'plain'"),
+            alpha::err);
         assertTrue(alpha.err().contains("in line 1 that 'belay link new' did not generate"), alpha::err);
         assertTrue(0 == check.code() && check.err().contains("WARNING the secret file"), check::toString);
     }

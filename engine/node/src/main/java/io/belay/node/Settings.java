@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 
 import io.belay.driver.AeronKeys;
 import io.belay.driver.DriverSetting;
+import io.belay.driver.LinkConfig;
 import io.belay.driver.PropertyFile;
 import io.belay.node.config.Durations;
 import io.belay.node.config.UnknownKeys;
@@ -196,7 +197,8 @@ public final class Settings
 
     private void add(final String key, final String value, final String origin)
     {
-        (key.startsWith(AERON_PREFIX) ? aeron : values).put(key, new DriverSetting(key, PlainText.of(value), origin));
+        final String canonical = LinkConfig.canonicalValue(key, PlainText.of(value));
+        (key.startsWith(AERON_PREFIX) ? aeron : values).put(key, new DriverSetting(key, canonical, origin));
     }
 
     /** Maps {@code BELAY_DIR} to {@code belay.dir}, and {@code BELAY_AERON_DIR} to {@code aeron.dir}. */

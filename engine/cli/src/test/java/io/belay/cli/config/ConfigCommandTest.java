@@ -111,6 +111,26 @@ class ConfigCommandTest
     }
 
     @Test
+    void shouldFindNoDifferenceBetweenEncryptedAndSealed() throws IOException
+    {
+        final String secret = "belay.link.secret.file=/s ";
+
+        assertEquals(List.of(), differences(0, secret + "belay.link=Encrypted", secret + "belay.link=sealed"));
+        assertEquals(
+            List.of("belay.link may differ"), differences(0, secret + "belay.link=encrypted", secret + "belay.link=network"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node", "coordinator", "driver"})
+    void shouldPrintEncryptedAsSealed(final String command) throws IOException
+    {
+        final String file = file("alias", "belay.link=encrypted", "belay.link.secret.file=/s", "belay.node=alpha", "belay.dir=/a",
+            "belay.coordination.members=a@h:1,b@h:11,c@h:21", "belay.coordination.member=a", "belay.coordination.directory=/c");
+
+        assertHas("belay.link=sealed #", assertEnds(0, command, "--print-config", file).out());
+    }
+
+    @Test
     void shouldEndWithOneOnlyWhereTheFilesMustAgree() throws IOException
     {
         assertEquals(
