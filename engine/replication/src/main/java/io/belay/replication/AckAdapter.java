@@ -21,7 +21,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Decodes what replicas send to an owner.
+ * Decodes the messages that replicas send to an owner, and dispatches them.
  */
 final class AckAdapter implements MessageHandler
 {
@@ -138,8 +138,8 @@ final class AckAdapter implements MessageHandler
     }
 
     /**
-     * A replica sends an entry that the own journal has lost; false when it cannot be taken now, and must be handed
-     * over again.
+     * Handles an entry that the standby sends back because the local journal has lost it. Returns false under back pressure, in
+     * which case the message must be delivered again.
      */
     private boolean onTailEntry(final DirectBuffer buffer, final int offset, final int length)
     {

@@ -1,12 +1,16 @@
 package io.belay.replication;
 
 /**
- * By this the snapshots' thread has the owner's agent renew the ceilings of markets that are open and quiet. It writes no entry
- * itself, and neither waits for the other: reminders that the owner has not seen yet count as one.
+ * A flag through which the snapshot agent's thread asks the owner agent to renew the clock ceilings of markets that are open but
+ * idle. The snapshot agent writes no entry itself, and neither thread blocks. Requests that the owner agent has not yet polled
+ * are coalesced into one.
  */
 public final class CeilingReminder
 {
-    /** A small part of the second that a ceiling has left when it is due, since the thread may be parked for a while. */
+    /**
+     * A ceiling has one second left when its renewal becomes due. The interval is a small fraction of that, because the thread
+     * may be parked for a while.
+     */
     private static final long INTERVAL_NS = 200_000_000L;
 
     private volatile boolean isGiven;
@@ -17,7 +21,10 @@ public final class CeilingReminder
         nextNs = nowNs;
     }
 
-    /** Of the snapshots' thread, each duty cycle. It is no work: a thread that only reminds should park. */
+    /**
+     * Requests a renewal if the interval has elapsed. The snapshot agent calls this in every duty cycle, and does not count it as
+     * work, so that an otherwise idle thread can park.
+     */
     public void remind(final long nowNs)
     {
         if (nowNs - nextNs >= 0)
@@ -27,7 +34,7 @@ public final class CeilingReminder
         }
     }
 
-    /** Of the owner's thread: whether it was reminded since it last asked. */
+    /** Returns whether a renewal was requested since the previous call. Must be called on the owner agent's thread. */
     boolean take()
     {
         if (!isGiven)

@@ -29,7 +29,7 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes what clients send to their node.
+ * Decodes the messages that clients send to their node, and dispatches them.
  */
 final class ClientAdapter implements MessageHandler
 {
@@ -66,7 +66,7 @@ final class ClientAdapter implements MessageHandler
         snapshots = taker;
     }
 
-    /** Clients of other machines are taken from now on. */
+    /** Starts accepting sessions from clients on other machines. */
     void takeRemote()
     {
         isRemoteTaken = true;
@@ -149,13 +149,16 @@ final class ClientAdapter implements MessageHandler
         return isTaken;
     }
 
-    /** Returns how many appends batches have brought beyond one per message. */
+    /** Returns the number of appends received in batches, not counting the first append of each batch. */
     long extraAppendCount()
     {
         return extraAppendCount;
     }
 
-    /** The leading fields of a newer OpenSession stand where they always did: enough to tell its sender. */
+    /**
+     * Rejects an OpenSession of a newer schema version. Its leading fields are at the same offsets in every version, which is
+     * enough to address the response.
+     */
     private void onNewerVersion(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
         header.wrap(buffer, offset);
@@ -186,7 +189,10 @@ final class ClientAdapter implements MessageHandler
         return true;
     }
 
-    /** Only a whole address is given to the driver: it would wait for a name, and other text could be more than an endpoint. */
+    /**
+     * Opens a session for a remote client. Only a numeric address and port are passed to the media driver: a host name would
+     * block the driver on name resolution, and arbitrary text could inject channel parameters.
+     */
     private boolean onOpenRemoteSession(final DirectBuffer buffer, final int offset, final int sourceId)
     {
         openRemoteSession.wrapAndApplyHeader(buffer, offset, header);

@@ -6,40 +6,47 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * Where a replica stores what it is sent. The default is the node's journal; an embedder may put another one in its
- * place. Of one thread, the journal agent's.
+ * The storage to which a replica writes the entries that it receives from owners. A node uses {@link JournalFrameSink}, which
+ * writes to its journal; code that embeds {@link Replication} may supply another implementation.
  * <p>
- * An exception of any method is answered with SERVER_INTERNAL to the owner of the markets concerned, and ends their
- * sessions: nothing is acknowledged that was not applied and synced. The node lives on.
+ * Implementations need not be thread-safe: the journal agent calls all methods on its own thread, and may be blocked by disk I/O.
+ * <p>
+ * If a write or an fsync throws, the replica responds with SERVER_INTERNAL to the owners of the affected markets and ends their
+ * replication sessions. An entry is never acknowledged unless it was both applied and fsynced. The node keeps running.
  */
 public interface FrameSink
 {
     /**
-     * @return id of the storage, for the owner to count replicas by. A storage that lost its content has another one.
+     * Returns the id by which an owner distinguishes replicas when it counts acknowledgements.
+     *
+     * @return the id of this storage. A storage that has lost its content must return a different id than before.
      */
     long journalId();
 
     /**
-     * What is held of a market: its last numbers and its chain of epochs. Kept up by {@link #apply}.
+     * Returns the state of a market's log in this storage: its last position and txid, and its epoch chain. {@link #apply} must
+     * keep the returned object up to date.
      *
-     * @param marketId of the market.
-     * @return its history, empty when nothing is held.
+     * @param marketId the id of the market.
+     * @return the market's history, which is empty if no entry is stored; never null.
      */
     MarketHistory history(long marketId);
 
     /**
-     * Stores one entry, already checked, the next one of its market. It need not be durable on return.
+     * Stores one entry. The caller has verified the entry, and that it is the next one in its market's log. The entry need not be
+     * durable until {@link #sync} returns.
      *
-     * @param buffer that holds the entry, valid during the call only.
-     * @param offset where it begins.
-     * @param length of the entry in bytes.
+     * @param buffer the buffer that contains the entry. The caller owns it, and it is valid only during the call.
+     * @param offset the offset of the entry in the buffer, in bytes.
+     * @param length the length of the entry in bytes.
      */
     void apply(DirectBuffer buffer, int offset, int length);
 
     /**
-     * Stores the next frames of a market, as {@link #apply} does for each. If it throws, the first frames may have been stored.
+     * Stores the next frames of a market. The default implementation calls {@link #apply} for each frame. If this method throws,
+     * a prefix of the frames may have been stored.
      *
-     * @param batch already checked, valid during the call only.
+     * @param batch the frames, which the caller has verified. The caller owns the batch, and it is valid only during the call.
      */
     default void applyBatch(final FrameBatch batch)
     {
@@ -50,29 +57,37 @@ public interface FrameSink
         }
     }
 
-    /** Returns when all that was applied is durable. */
+    /** Blocks until all entries that have been applied are fsynced. */
     void sync();
 
     /**
-     * Reads back what is stored, for an owner whose own journal has lost it.
+     * Opens a reader of the stored entries, so that they can be sent to an owner whose journal has lost them. The reader may also
+     * return entries of other markets, and superseded entries.
      *
-     * @param marketId     of the entries wanted; others may be handed over with them, superseded ones too.
-     * @param fromPosition first one wanted.
-     * @return a reader that stands at that entry or before it.
+     * @param marketId     the id of the market whose entries are needed.
+     * @param fromPosition the position of the first entry that is needed.
+     * @return a reader positioned at or before that entry. The caller closes it.
      */
     JournalReader newReader(long marketId, long fromPosition);
 
     /**
-     * @return longest entry in bytes that {@link #apply} takes.
+     * Returns the maximum length of an entry.
+     *
+     * @return the length in bytes of the longest entry that {@link #apply} accepts.
      */
     int entryLengthMax();
 
     /**
-     * @return whether nothing can be stored any more until the node was restarted.
+     * Returns whether the storage has failed permanently.
+     *
+     * @return true if nothing more can be stored until the node is restarted.
      */
     boolean isFailed();
 
-    /** Does work that was deferred so that it would not delay an acknowledgement. Calling it is optional. */
+    /**
+     * Performs work that was deferred so that it would not delay an acknowledgement. The journal agent calls this method when it
+     * is idle, but implementations must not rely on that. The default implementation does nothing.
+     */
     default void onIdle()
     {
     }

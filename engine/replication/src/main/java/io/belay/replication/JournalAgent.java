@@ -19,14 +19,15 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 
 /**
- * Polls what owners send, stores it, makes it durable once per poll, acknowledges. The same on owner and standby.
+ * The replica side of a node: polls the entries that owners send, stores them, fsyncs once per poll, and acknowledges them. The
+ * agent behaves identically on the owner's node and on the standby's node.
  * <p>
- * It has a thread of its own in production: a sync blocks.
+ * The agent blocks in fsync, so it needs its own thread unless the node runs in a low-CPU profile.
  */
 public final class JournalAgent implements Agent
 {
     private static final int POLL_LIMIT = 256;
-    /** Of one sync, while there is more than one poll brings: it takes hardly longer for them. */
+    /** Limit on the messages polled from one stream per fsync under a backlog. A larger group hardly makes the fsync slower. */
     private static final int SYNC_LIMIT = 2048;
 
     private final ReplicaCore core;
@@ -39,7 +40,9 @@ public final class JournalAgent implements Agent
     private final FrameSink sink;
     private boolean isSyncDue;
 
-    /** One stream of owners, with its place in the numbers of sources. */
+    /**
+     * One inbound WAL stream. The stream's index forms the upper half of its source ids, which makes them unique across streams.
+     */
     private final class Inbound implements MessageHandler, SourceListener
     {
         private final long base;
@@ -61,7 +64,7 @@ public final class JournalAgent implements Agent
         @Override
         public void onSourceAvailable(final int sourceId)
         {
-            // A source counts from its first MarketOpen on.
+            // A source is registered by its first MarketOpen.
         }
 
         @Override
@@ -77,7 +80,7 @@ public final class JournalAgent implements Agent
     }
 
     /**
-     * @param instance random number of this start of the node.
+     * @param instance a random number that identifies this incarnation of the node.
      */
     public JournalAgent(
         final int nodeId,
@@ -94,13 +97,16 @@ public final class JournalAgent implements Agent
         adapter = new WalAdapter(core, errorHandler);
     }
 
-    /** A market that this node stores. Before the agent starts. */
+    /** Adds a market that this node may replicate. Must be called before the agent starts. */
     public ReplicaView addMarket(final MarketDefinition market)
     {
         return new ReplicaView(core.add(market.marketId(), market.name(), market.ownerNodeId()));
     }
 
-    /** A stream of owners: the network, or the node's own publication. Before the agent starts. */
+    /**
+     * Adds an inbound WAL stream, either from the network or from this node's own publication. Must be called before the agent
+     * starts.
+     */
     public void addInbound(final Function<SourceListener, InboundStream> opener)
     {
         final Inbound inbound = new Inbound(inbounds.size());
@@ -108,32 +114,38 @@ public final class JournalAgent implements Agent
         inbounds.add(inbound);
     }
 
-    /** The stream on which acks go to a node. Before the agent starts; closed by the agent. */
+    /**
+     * Adds the stream on which acknowledgements are sent to a node. Must be called before the agent starts. The agent closes the
+     * stream.
+     */
     public void addAckStream(final int ownerNodeId, final OutboundStream stream)
     {
         acks.add(ownerNodeId, stream);
         outbounds.add(stream);
     }
 
-    /** How many messages could not be read. */
+    /** Returns the number of malformed messages received. */
     public long defectCount()
     {
         return core.defectCount();
     }
 
-    /** How often this journal has told the owner of its own node that it holds entries. */
+    /** Returns the number of early acknowledgements that this journal has sent to the local owner agent. */
     public long ownHeldCount()
     {
         return acks.ownHeldCount();
     }
 
-    /** How often another node was heard; it may wrap. */
+    /** Returns the number of heartbeats received from another node. The counter may wrap. */
     public int heardCount(final int nodeId)
     {
         return core.heardCount(nodeId);
     }
 
-    /** What is said to be held is synced in the next duty cycle: in between the owners are woken for that word. */
+    /**
+     * Runs one duty cycle. If it sends early acknowledgements, the fsync is deferred to the next duty cycle, so that the owners
+     * are woken for those acknowledgements before this thread blocks.
+     */
     @Override
     public int doWork()
     {
@@ -175,7 +187,10 @@ public final class JournalAgent implements Agent
         return work;
     }
 
-    /** A poll stops at the end of an Aeron term, so one short poll does not mean that the stream is empty. */
+    /**
+     * Polls one stream until it is empty or the limit is reached. A poll stops at the end of an Aeron term buffer, so one short
+     * poll does not prove that the stream is empty.
+     */
     private int poll(final Inbound inbound)
     {
         final int shortPollsMax = inbound.stream.stopsAtEndOfTerm() ? 2 : 1;
@@ -198,7 +213,7 @@ public final class JournalAgent implements Agent
     {
         if (isSyncDue)
         {
-            core.endOfPoll(); // Only death keeps a journal from storing what it holds.
+            core.endOfPoll(); // Entries that were acknowledged early must be fsynced unless the process crashes.
         }
 
         core.close();

@@ -9,7 +9,7 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * Stores in the node's journal.
+ * A {@link FrameSink} that writes to the node's journal. Not thread-safe.
  */
 public final class JournalFrameSink implements FrameSink
 {
@@ -24,7 +24,7 @@ public final class JournalFrameSink implements FrameSink
     }
 
     /**
-     * @param listener told of each entry that was appended, durable or not; its answer does not matter.
+     * @param listener called for each entry once it is appended, before the fsync. Its return value is ignored.
      */
     public JournalFrameSink(final Journal journal, final EntryHandler listener)
     {
@@ -93,7 +93,7 @@ public final class JournalFrameSink implements FrameSink
         }
     }
 
-    /** Of the entries appended since this was made, without what the journal wraps them in. */
+    /** Returns the total length of the entries appended through this sink, excluding the journal's record headers. */
     public long appliedBytes()
     {
         return appliedBytes;

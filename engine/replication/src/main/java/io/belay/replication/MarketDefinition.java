@@ -5,19 +5,22 @@ import io.belay.journal.MarketHistory;
 import io.belay.sbe.wal.Alone;
 
 /**
- * Who keeps a market.
+ * The placement and failover policy of a market. Instances are immutable and thread-safe, and no method blocks.
+ * <p>
+ * To <em>run degraded</em> means to acknowledge appends at W=1, without a standby.
  *
- * @param name          of the market.
- * @param marketId      derived from it.
- * @param ownerNodeId   the node that numbers its frames.
- * @param standbyNodeId the node that holds the second copy, or shall hold it again when W is 1; 0 for nobody.
- * @param w             on how many disks a frame must be before its append is acknowledged: 1 or 2.
- * @param degradeAfterNs how long the standby may be away before the owner goes on alone; 0 when it never may, so that
- *                      the standby is the one that may.
- * @param failoverAfterNs how long the owner may be silent before the standby goes on alone by itself; 0 when an operator
- *                      has to promote it.
- * @param replaceAfterNs how long the node of the second copy may be away, while the market goes on alone, before another one
- *                      takes its place; 0 when an operator has to assign it.
+ * @param name            the name of the market.
+ * @param marketId        the id of the market, which is derived from its name.
+ * @param ownerNodeId     the id of the owner, the node that assigns txids to the market's frames.
+ * @param standbyNodeId   the id of the standby or, if W is 1, of the node that is to become the standby once it has caught up;
+ *                        {@link #NOBODY} if there is none.
+ * @param w               the number of replicas that must fsync a frame before its append is acknowledged: 1 or 2.
+ * @param degradeAfterNs  how long the standby may be unavailable before the owner runs degraded, in nanoseconds; 0 if the owner
+ *                        must never do so, in which case the standby holds the degraded-mode permit.
+ * @param failoverAfterNs how long the owner may be unresponsive before the standby takes over automatically and runs degraded, in
+ *                        nanoseconds; 0 if an operator must promote the standby.
+ * @param replaceAfterNs  how long the standby may be unavailable while the market runs degraded before another node replaces it,
+ *                        in nanoseconds; 0 if an operator must assign the replacement.
  */
 public record MarketDefinition(
     String name,
@@ -29,17 +32,35 @@ public record MarketDefinition(
     long failoverAfterNs,
     long replaceAfterNs)
 {
-    /** In place of the id of a node. */
+    /** The node id that stands for no node. */
     public static final int NOBODY = 0;
 
-    /** A market that stops when its standby is lost. */
+    /**
+     * Defines a market that stops accepting appends when its standby is lost, and has no automatic failover or standby
+     * replacement.
+     *
+     * @param name          the name of the market.
+     * @param marketId      the id of the market, which is derived from its name.
+     * @param ownerNodeId   the id of the owner.
+     * @param standbyNodeId the id of the standby, or {@link #NOBODY}.
+     * @param w             the number of replicas that must fsync a frame: 1 or 2.
+     */
     public MarketDefinition(
         final String name, final long marketId, final int ownerNodeId, final int standbyNodeId, final int w)
     {
         this(name, marketId, ownerNodeId, standbyNodeId, w, 0);
     }
 
-    /** A market whose standby is promoted by an operator. */
+    /**
+     * Defines a market without automatic failover or standby replacement.
+     *
+     * @param name           the name of the market.
+     * @param marketId       the id of the market, which is derived from its name.
+     * @param ownerNodeId    the id of the owner.
+     * @param standbyNodeId  the id of the standby, or {@link #NOBODY}.
+     * @param w              the number of replicas that must fsync a frame: 1 or 2.
+     * @param degradeAfterNs how long the standby may be unavailable before the owner runs degraded, in nanoseconds; 0 for never.
+     */
     public MarketDefinition(
         final String name,
         final long marketId,
@@ -52,8 +73,11 @@ public record MarketDefinition(
     }
 
     /**
-     * Who keeps the market by a journal: its newest established epoch wins over the configuration, which seeds an empty
-     * one. The history is null when the journal has none.
+     * Returns this definition with the placement that a journal records. The configured placement applies only to a market
+     * without epochs. Otherwise the newest established epoch decides, or the newest epoch if none is established.
+     *
+     * @param history the market's history in the journal, or null if the journal has none.
+     * @return a definition with that epoch's owner, standby and W, or this definition if there is no epoch.
      */
     public MarketDefinition keptAs(final MarketHistory history)
     {
@@ -70,7 +94,12 @@ public record MarketDefinition(
             failoverAfterNs, replaceAfterNs);
     }
 
-    /** Whether a journal with these epochs says the same of who keeps the market. */
+    /**
+     * Returns whether a journal records the same placement as this definition.
+     *
+     * @param chain the market's epoch chain in the journal.
+     * @return true if the chain is empty, or if the epoch that {@link #keptAs} would use has the same owner, standby and W.
+     */
     public boolean isKeptAs(final EpochChain chain)
     {
         final int newest = decisive(chain);
@@ -84,13 +113,22 @@ public record MarketDefinition(
         return chain.newestEstablished() < 0 ? chain.size() - 1 : chain.newestEstablished();
     }
 
-    /** Whether the owner goes on alone when its standby is lost. */
+    /**
+     * Returns whether the owner runs degraded when its standby is lost.
+     *
+     * @return true if {@link #degradeAfterNs} is positive.
+     */
     public boolean degrades()
     {
         return degradeAfterNs > 0;
     }
 
-    /** Who may go on alone while both disks are there: each of the nodes would, when an arbiter lets it. */
+    /**
+     * Returns which node holds the degraded-mode permit while the market has two replicas.
+     *
+     * @return {@code STANDBY} if the owner never degrades, {@code OWNER} if it degrades and there is no automatic failover, or
+     *         {@code ARBITER} if both are configured, in which case the arbiter grants the permit to one of the two nodes.
+     */
     public Alone alone()
     {
         return !degrades() ? Alone.STANDBY : 0 == failoverAfterNs ? Alone.OWNER : Alone.ARBITER;

@@ -38,12 +38,12 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Takes appends, numbers them, writes each once to its WAL stream, counts acks, answers. Reads a disk only to bring a
- * standby up that fell behind.
+ * The owner side of a node: accepts appends, assigns their txids, writes each entry once to its WAL stream, counts
+ * acknowledgements and sends outcomes. The agent reads the journal only to catch up a lagging standby.
  */
 public final class OwnerAgent implements Agent
 {
-    /** Of one duty cycle. */
+    /** Maximum number of client messages polled from one stream in a duty cycle. */
     public static final int APPEND_LIMIT = 64;
 
     private static final int ACK_LIMIT = 64;
@@ -74,7 +74,10 @@ public final class OwnerAgent implements Agent
     private boolean takesRequests = true;
     private long requestCount;
     private boolean isQueuedFirst;
-    /** Stays so when a step throws: then half of it was done, and nothing that is known here can be promised. */
+    /**
+     * Remains true if a duty cycle throws. The agent's state may then be half updated, so the agent must not acknowledge anything
+     * more.
+     */
     private boolean isInStep;
 
     private final class ClientSources implements SourceListener
@@ -89,7 +92,7 @@ public final class OwnerAgent implements Agent
         @Override
         public void onSourceAvailable(final int sourceId)
         {
-            // A client counts from its OpenSession on.
+            // A client is registered by its OpenSession.
         }
 
         @Override
@@ -100,8 +103,8 @@ public final class OwnerAgent implements Agent
     }
 
     /**
-     * @param instance random number of this start of the node.
-     * @param journal  the own one, read to bring a standby up to it.
+     * @param instance a random number that identifies this incarnation of the node.
+     * @param journal  the local journal, which is read to catch up standbys.
      */
     public OwnerAgent(
         final OwnerConfig config,
@@ -132,31 +135,37 @@ public final class OwnerAgent implements Agent
         remoteRequests = new RemoteRequestFilter(clientAdapter, sessions, defects);
     }
 
-    /** Who decides which node goes on alone, where either may. Before the markets. */
+    /**
+     * Sets the arbiter that grants the degraded-mode permit where either node may request it. Must be called before markets are
+     * added.
+     */
     public void arbiter(final Arbiter arbiter)
     {
         node.arbiter = arbiter;
     }
 
-    /** Before the agent starts. */
+    /** Sets the event listener. Must be called before the agent starts. */
     public void events(final OwnerEvents events)
     {
         node.events = events;
     }
 
-    /** Call this before the agent starts. */
+    /** Sets the authoriser of operator commands. Must be called before the agent starts. */
     public void authoriser(final CommandAuthoriser authoriser)
     {
         node.authoriser = authoriser;
     }
 
-    /** A node of the cluster, to be named to clients that look for an owner. Before the agent starts. */
+    /** Adds a node of the cluster, so that clients can be redirected to it by name. Must be called before the agent starts. */
     public void addNode(final int nodeId, final String name)
     {
         nodes.add(nodeId, name);
     }
 
-    /** A WAL stream to the own journal and one node, 0 for nobody. Before the markets and the start; closed by the agent. */
+    /**
+     * Adds a WAL stream to the local journal and one standby, or to the local journal only if the node id is 0. Must be called
+     * before markets are added. The agent closes the stream.
+     */
     public void addLink(final int standbyNodeId, final String standbyName, final OutboundStream stream)
     {
         final WalPublisher publisher = new WalPublisher(node, stream);
@@ -166,20 +175,23 @@ public final class OwnerAgent implements Agent
         outStreams.add(stream);
     }
 
-    /** A stream to another node's owner agent. Before the agent starts; closed by the agent. */
+    /** Adds a stream to another node's owner agent. Must be called before the agent starts. The agent closes the stream. */
     public void addPeer(final int nodeId, final OutboundStream stream)
     {
         nodes.connect(nodeId, stream);
         outStreams.add(stream);
     }
 
-    /** A stream of other nodes' owner agents. Before the agent starts; closed by the agent. */
+    /** Adds a stream from other nodes' owner agents. Must be called before the agent starts. The agent closes the stream. */
     public void addPeerStream(final InboundStream stream)
     {
         peerStreams.add(stream);
     }
 
-    /** A market that this node keeps, or may come to keep. After the links and peers, before the agent starts. */
+    /**
+     * Adds a market that this node replicates, or may replicate later. Must be called after links and peers are added, and before
+     * the agent starts.
+     */
     public OwnerView addMarket(final MarketDefinition definition, final MarketHistory history)
     {
         final OwnerMarket market = markets.add(definition, history);
@@ -188,19 +200,22 @@ public final class OwnerAgent implements Agent
         return new OwnerView(market);
     }
 
-    /** Before the agent starts; closed by the agent. */
+    /** Adds a stream of acknowledgements from replicas. Must be called before the agent starts. The agent closes the stream. */
     public void addAckStream(final InboundStream stream)
     {
         ackStreams.add(stream);
     }
 
-    /** The stream of the clients' requests. Before the agent starts; closed by the agent. */
+    /** Opens the stream of requests from local clients. Must be called before the agent starts. The agent closes the stream. */
     public void appendStream(final Function<SourceListener, InboundStream> opener)
     {
         appendStream = opener.apply(new ClientSources(false));
     }
 
-    /** The stream of requests of clients on other machines, which are answered by streams to an address and port. As above. */
+    /**
+     * Opens the stream of requests from remote clients, whose response streams are opened by address and port. Must be called
+     * before the agent starts. The agent closes the streams.
+     */
     public void remoteAppendStream(
         final Function<SourceListener, InboundStream> opener, final Function<String, OutboundStream> answers)
     {
@@ -212,7 +227,10 @@ public final class OwnerAgent implements Agent
         }
     }
 
-    /** Who stores the snapshots of this node's clients, and reminds of ceilings. Before the agents start. */
+    /**
+     * Connects the agent that stores clients' snapshots and triggers the renewal of clock ceilings. Must be called before either
+     * agent starts.
+     */
     public void snapshots(final SnapshotAgent agent)
     {
         snapshots = new OwnerSnapshots(markets, sessions, agent.desk(), agent.errands());
@@ -220,25 +238,25 @@ public final class OwnerAgent implements Agent
         agent.reminder(reminder);
     }
 
-    /** For whoever stands in for the snapshots' agent, where a node has none. */
+    /** Returns the timer for ceiling renewals, which the caller must drive if the node has no snapshot agent. */
     public CeilingReminder reminder()
     {
         return reminder;
     }
 
-    /** From any thread: the other nodes are to go on without this one, which is about to be closed. */
+    /** Begins a graceful shutdown: asks the other nodes to continue without this one. Thread-safe. */
     public void leave()
     {
         markets.departure.begin();
     }
 
-    /** For any thread: whether nobody needs this node any more. */
+    /** Returns whether the graceful shutdown has finished, so that the node can be closed. Thread-safe. */
     public boolean hasLeft()
     {
         return markets.departure.isOver();
     }
 
-    /** For any thread: whether another node's absence is planned. */
+    /** Returns whether another node has announced a graceful shutdown. Thread-safe. */
     public boolean hasAnnouncedStop(final int nodeId)
     {
         return links.hasAnnouncedStop(nodeId);
@@ -249,43 +267,43 @@ public final class OwnerAgent implements Agent
         return sessions.size();
     }
 
-    /** Whether messages of clients are taken; else they gather in their stream. */
+    /** Enables or disables the polling of client requests. While it is disabled, requests accumulate in their stream. */
     public void takesRequests(final boolean isToTake)
     {
         takesRequests = isToTake;
     }
 
-    /** How many appends await their outcome. */
+    /** Returns the number of appends that await their outcome. */
     public int awaitedCount()
     {
         return sessions.awaitedCount();
     }
 
-    /** Returns how many requests of clients were taken; each append of a batch counts. */
+    /** Returns the number of client requests received. Each append of a batch counts as one request. */
     public long requestCount()
     {
         return requestCount + clientAdapter.extraAppendCount();
     }
 
-    /** How often a standby has said that it holds entries. */
+    /** Returns the number of early acknowledgements received from standbys. */
     public long standbyHeldCount()
     {
         return ackAdapter.standbyHeldCount();
     }
 
-    /** How many appends were refused. */
+    /** Returns the number of refused appends. */
     public long refusedCount()
     {
         return sessions.refusedCount();
     }
 
-    /** How many of them for one reason. */
+    /** Returns the number of appends that were refused with the given code. */
     public long refusedCount(final RefusalCode code)
     {
         return sessions.refusedCount(code);
     }
 
-    /** How many messages could not be read. */
+    /** Returns the number of malformed or invalid messages received. */
     public long defectCount()
     {
         return defects.count();
@@ -309,7 +327,8 @@ public final class OwnerAgent implements Agent
     private int step()
     {
         int work = 0;
-        // A slow cycle asks again for each market that opens. If it read fewer answers, they would bury the heartbeats.
+        // In a slow duty cycle, every opening market repeats its request. The limit grows with their number, because a backlog of
+        // responses would otherwise delay the heartbeats behind it.
         final int answerLimit = ACK_LIMIT + 2 * markets.unsettledCount();
         for (int i = ackStreams.size() - 1; i >= 0; i--)
         {
@@ -321,7 +340,7 @@ public final class OwnerAgent implements Agent
             work += peerStreams.get(i).poll(peerAdapter, ACK_LIMIT);
         }
 
-        // Room in a saturated WAL stream goes to heartbeats first, then alternately to queued appends and to new requests.
+        // Space in a saturated WAL stream goes to heartbeats first, then alternately to queued appends and to new requests.
         links.retryHeartbeats();
         isQueuedFirst = !isQueuedFirst;
         work += isQueuedFirst ? clients.admitQueued() : 0;
@@ -337,13 +356,13 @@ public final class OwnerAgent implements Agent
         return work + (null == snapshots ? 0 : snapshots.work()) + pass(node.nanoTime());
     }
 
-    /** Does what time asks for. */
+    /** Runs the timers and the pending work of sessions, commands, markets and catch-up. */
     private int pass(final long nowNs)
     {
         final int work = sessions.step(nowNs);
         if (nowNs - nextLookNs >= 0)
         {
-            // On time however late the last look was, but never twice for one pause of this thread.
+            // Keep a fixed rate even if a check runs late, but do not make up for checks missed while this thread was paused.
             final long lookNs = node.config().heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT;
             nextLookNs = nowNs - nextLookNs < lookNs ? nextLookNs + lookNs : nowNs + lookNs;
             markets.look(nowNs);
@@ -352,7 +371,7 @@ public final class OwnerAgent implements Agent
         if (nowNs - nextHeartbeatNs >= 0)
         {
             nextHeartbeatNs = nowNs + node.config().heartbeatIntervalNs();
-            markets.beat(nowNs); // No work: a thread that only beats should park.
+            markets.beat(nowNs); // Not counted as work, so that an otherwise idle thread can park.
             links.beat(nowNs);
         }
 
@@ -362,7 +381,10 @@ public final class OwnerAgent implements Agent
         return work + renewed + markets.step(nowNs) + links.catchUp();
     }
 
-    /** Takes leave of the clients; when a step has failed without a word, as a process that dies. */
+    /**
+     * Closes all sessions and streams. Clients are notified unless a duty cycle has failed; in that case the node must look to
+     * them as if it had crashed.
+     */
     @Override
     public void onClose()
     {

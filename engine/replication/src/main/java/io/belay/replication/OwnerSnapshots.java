@@ -16,7 +16,8 @@ import io.belay.sbe.client.SnapshotPutDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * The owner agent's share in snapshots: hands their parts on, sends the answers, runs errands. It never waits for them.
+ * The owner agent's part in snapshot handling: forwards upload chunks to the snapshot agent, relays its responses to clients, and
+ * runs its tasks. Never blocks on the snapshot agent.
  */
 final class OwnerSnapshots
 {
@@ -41,10 +42,13 @@ final class OwnerSnapshots
         this.sessions = sessions;
         this.desk = desk;
         this.asked = asked;
-        sessions.onClosed(desk::onSessionClosed); // Without room there, its silence will tell.
+        sessions.onClosed(desk::onSessionClosed); // If the queue is full, the upload's idle timeout cleans up instead.
     }
 
-    /** A part of a client's snapshot. What is committed by now is told before it, since the client may know. */
+    /**
+     * Forwards a chunk of a client's snapshot. The committed txid is published first, because the client may already have seen
+     * that commit and the snapshot agent checks the snapshot's txid against it.
+     */
     void onPut(final DirectBuffer buffer, final int offset, final int length)
     {
         put.wrapAndApplyHeader(buffer, offset, header);
@@ -78,7 +82,7 @@ final class OwnerSnapshots
         return work;
     }
 
-    /** An answer to a client that is gone has nowhere to go. */
+    /** Relays a response to a client, or discards it if the client has disconnected. Returns false under back pressure. */
     private boolean onReply(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
     {
         final ClientSession session = sessions.get(sessionId);
@@ -107,8 +111,11 @@ final class OwnerSnapshots
     }
 
     /**
-     * A mark of an epoch that is over may be superseded: then another one is written. A market that is not live is told
-     * later, and nobody waits for that: its standby may need this very snapshot before it can be live.
+     * Writes a SnapshotMark, and returns true once it is committed. A mark from an earlier epoch may have been superseded, so it
+     * is written again in a new epoch.
+     * <p>
+     * If the market is not live, the task is completed at once and the mark is written later. The upload must not wait, because
+     * the standby may need this very snapshot before the market can become live.
      */
     private static boolean announce(final OwnerMarket market, final SnapshotErrand errand)
     {

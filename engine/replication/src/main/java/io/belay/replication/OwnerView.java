@@ -8,7 +8,7 @@ import io.belay.replication.term.SpareCheck;
 import io.belay.wire.Epoch;
 
 /**
- * What can be seen of one market at its owner. For the owner agent's thread.
+ * A read-only view of the owner-side state of one market. Must be used on the owner agent's thread.
  */
 public final class OwnerView
 {
@@ -24,7 +24,7 @@ public final class OwnerView
         return market.log().marketId();
     }
 
-    /** Whether this node owns the market, or is about to. */
+    /** Returns whether this node owns the market or is becoming its owner. */
     public boolean isOwner()
     {
         return market.isOwner();
@@ -35,19 +35,22 @@ public final class OwnerView
         return market.w();
     }
 
-    /** The node that owns the market, as far as this one knows. */
+    /** Returns the market's owner, as far as this node knows. */
     public int ownerNodeId()
     {
         return market.ownerNodeId();
     }
 
-    /** Whether this node is a spare for the market. It sends requests only while it is polled. */
+    /** Returns the check of whether this node is a spare for the market. The check sends requests only while it is polled. */
     public SpareCheck spareCheck()
     {
         return market.spare;
     }
 
-    /** The epochs to report with {@link #state}. An owner knows that its epoch is established before its journal does. */
+    /**
+     * Returns the epoch chain to report with {@link #state}. An active owner reports its own chain, because it learns that its
+     * epoch is established before its journal does.
+     */
     public EpochChain chain()
     {
         return switch (state())
@@ -57,7 +60,7 @@ public final class OwnerView
         };
     }
 
-    /** The node that made the newest established epoch; 0 for nobody. */
+    /** Returns the node that created the newest established epoch, or 0 if there is none. */
     public int establishedNodeId()
     {
         final EpochChain chain = market.place().chain();
@@ -76,57 +79,57 @@ public final class OwnerView
         return market.epoch();
     }
 
-    /** Of the last entry written. */
+    /** Returns the position of the last entry written. */
     public long position()
     {
         return market.log().lastPosition();
     }
 
-    /** Of the last frame numbered. */
+    /** Returns the txid of the last frame written. */
     public long txid()
     {
         return market.log().lastTxid();
     }
 
-    /** The highest one that is durable on W disks. */
+    /** Returns the highest txid that is fsynced at W replicas. */
     public long committedTxid()
     {
         return market.log().committedTxid();
     }
 
-    /** What the own journal has acknowledged in this term. */
+    /** Returns the position that the local journal has acknowledged in this term. */
     public long ownPosition()
     {
         return market.quorum.own().ackedPosition;
     }
 
-    /** What the standby has acknowledged in this session. */
+    /** Returns the position that the standby has acknowledged in its current session. */
     public long standbyPosition()
     {
         return null == market.quorum.standby() ? 0 : market.quorum.standby().slot().ackedPosition;
     }
 
-    /** Of the frames, as clients sent them, that the own journal has not acknowledged. */
+    /** Returns the payload bytes of the frames that the local journal has not acknowledged. */
     public long ownLagBytes()
     {
         return market.clients.answers.pending().bytesBehind(market.quorum.own().ackedPosition);
     }
 
-    /** Age of the oldest entry that the own journal has not acknowledged, 0 when there is none. */
+    /** Returns the age of the oldest entry that the local journal has not acknowledged, or 0 if there is none. */
     public long ownLagNs(final long nowNs)
     {
         return market.clients.answers.pending().ageBehindNs(market.quorum.own().ackedPosition, nowNs);
     }
 
-    /** Of the frames of this term, as clients sent them, that the standby has not acknowledged; 0 when there is none. */
+    /** Returns the payload bytes of this term's frames that the standby has not acknowledged, or 0 if there is no standby. */
     public long standbyLagBytes()
     {
         return hasStandby() ? market.clients.answers.pending().bytesBehind(standbyPosition()) : 0;
     }
 
     /**
-     * Age of the oldest entry of this term that the standby has not acknowledged, 0 when there is none. Goes on while
-     * the standby is away, for then its entries wait.
+     * Returns the age of this term's oldest entry that the standby has not acknowledged, or 0 if there is none. The age keeps
+     * growing while the standby is unavailable, because the entries remain pending.
      */
     public long standbyLagNs(final long nowNs)
     {
@@ -138,37 +141,40 @@ public final class OwnerView
         return market.isOwner() && MarketDefinition.NOBODY != market.standbyNodeId();
     }
 
-    /** How many appends were numbered since the node was started. */
+    /** Returns the number of appends written to the log since the node started. */
     public long appendCount()
     {
         return market.clients.answers.appendCount();
     }
 
-    /** How many appends were answered DURABLE since the node was started. */
+    /** Returns the number of DURABLE outcomes since the node started. */
     public long durableCount()
     {
         return market.clients.answers.durableCount();
     }
 
-    /** How many appends were told to be held, before they were durable, since the node was started. */
+    /** Returns the number of early acknowledgements sent to clients since the node started. */
     public long heldCount()
     {
         return market.clients.answers.held().count();
     }
 
-    /** How many appends were answered UNKNOWN since the node was started. */
+    /** Returns the number of UNKNOWN outcomes since the node started. */
     public long unknownCount()
     {
         return market.clients.answers.unknownCount();
     }
 
-    /** How long appends took from their arrival here to their DURABLE outcome; whoever shows them empties them. */
+    /**
+     * Returns the histogram of latencies from an append's arrival to its DURABLE outcome. The caller that publishes the histogram
+     * resets it.
+     */
     public TimeBuckets outcomeTimes()
     {
         return market.clients.answers.outcomeTimes();
     }
 
-    /** Why the market is not live, empty when nothing is known to be wrong. */
+    /** Returns why the market is not live, or an empty string if no problem is known. */
     public String trouble()
     {
         return market.trouble();

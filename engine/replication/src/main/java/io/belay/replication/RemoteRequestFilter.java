@@ -13,8 +13,8 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
 /**
- * Keeps a client on another machine from passing for a local one, which may give operator commands. A client's secret permits it
- * to append, and no more.
+ * Prevents a remote client from impersonating a local one, which may issue operator commands. The client secret authorises
+ * appends only.
  */
 final class RemoteRequestFilter implements MessageHandler
 {
@@ -44,7 +44,10 @@ final class RemoteRequestFilter implements MessageHandler
         return next.onMessage(buffer, offset, length, sourceId);
     }
 
-    /** A command in a remote session passes, so that its sender is told why it is refused. */
+    /**
+     * Returns whether only local clients may send a message. A command in a remote session is let through, so that its sender
+     * receives a refusal with the reason.
+     */
     private boolean isLocalOnly(final DirectBuffer buffer, final int offset, final int length)
     {
         final int templateId = Entry.templateId(buffer, offset);

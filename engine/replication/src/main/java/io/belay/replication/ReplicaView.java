@@ -7,11 +7,11 @@ import io.belay.replication.replica.ReplicaState;
 import io.belay.wire.Epoch;
 
 /**
- * What can be seen of one market at a replica. For the journal agent's thread.
+ * A read-only view of the replica-side state of one market. Must be used on the journal agent's thread.
  */
 public final class ReplicaView
 {
-    /** Of so many markets at most an owner speaks in one heartbeat, in turn. */
+    /** Maximum number of markets in one heartbeat. An owner with more markets covers them round-robin. */
     public static final int HEARTBEAT_MARKETS_MAX = OwnerLinks.HEARTBEAT_MARKETS_MAX;
 
     private final ReplicaMarket market;
@@ -26,7 +26,10 @@ public final class ReplicaView
         return market.marketId;
     }
 
-    /** 0 no session, 1 opened, 2 matched, 3 broken, 4 when it holds another history than the owner. */
+    /**
+     * Returns the state for status counters: 0 no session, 1 opened, 2 matched, 3 broken, 4 the log has diverged from the owner's
+     * or belongs to another cluster.
+     */
     public int stateCode()
     {
         final boolean isBesideForeign =
@@ -41,48 +44,51 @@ public final class ReplicaView
         };
     }
 
-    /** Whether this node owns the market, or is about to. */
+    /** Returns whether this node owns the market or is becoming its owner. */
     public boolean isOwned()
     {
         return market.place.isOwned();
     }
 
-    /** The epochs of the local journal. The caller must not modify them. */
+    /** Returns the epoch chain of the local journal. The caller must not modify it. */
     public EpochChain chain()
     {
         return market.place.chain();
     }
 
-    /** The node whose entries are taken. */
+    /** Returns the owner whose entries this replica accepts. */
     public int ownerNodeId()
     {
         return market.ownerNodeId;
     }
 
-    /** Whether the market is taken from another node than this one. */
+    /** Returns whether this replica has a matched session with an owner other than the given node. */
     public boolean isFollowing(final int nodeId)
     {
         return nodeId != market.ownerNodeId && ReplicaState.MATCHED == market.state();
     }
 
     /**
-     * Whether the owner that is followed has committed frames that are not here, or feeds this node nothing: it is
-     * being caught up, or cannot be.
+     * Returns whether the owner has committed frames that this replica lacks, or is not streaming to it. The replica is then
+     * catching up, or is unable to.
      */
     public boolean isBehind()
     {
         return market.isBehind();
     }
 
-    /** Of the session followed; when no owner has come yet, that of the last entry, 0 when there is none. */
+    /**
+     * Returns the epoch of the current session. Before the first session, returns the epoch of the last entry, or 0 if the log is
+     * empty.
+     */
     public long epoch()
     {
         return Epoch.NONE == market.sessionEpoch ? market.durableEpoch : market.sessionEpoch;
     }
 
     /**
-     * How often the node whose entries are taken has spoken of this market: it does so again and again while it feeds
-     * this node, though not of each market in each of its heartbeats.
+     * Returns the number of the owner's heartbeats that have covered this market. The count keeps increasing while the owner
+     * replicates to this node, although not every heartbeat covers every market.
      */
     public long heardCount()
     {
@@ -99,7 +105,7 @@ public final class ReplicaView
         return market.place.durableTxid();
     }
 
-    /** The highest one known here to be committed. */
+    /** Returns the highest txid that this replica knows to be committed. */
     public long committedTxid()
     {
         return market.committedTxid();

@@ -18,10 +18,12 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The agents of one node, wired together over its streams: one owns markets, one stores them, one hands snapshots on. They
- * share the {@link MarketShelf}, queues, and the journal, to which one of them appends: so each may have a thread of its own.
+ * Creates the owner, journal and snapshot agents of one node, and connects them to the node's streams. The agents share only the
+ * {@link MarketShelf}, the {@link CeilingReminder}, concurrent queues, and the journal, to which only the journal agent appends.
+ * Each agent may therefore run on its own thread.
  * <p>
- * All is added before the agents run: first the snapshots, then the nodes, then the markets, at last the clients.
+ * All setup must be done before the agents run, in this order: {@link #keepSnapshots}, {@link #connect}, {@link #addMarket},
+ * {@link #open}.
  */
 public final class Replication
 {
@@ -38,24 +40,24 @@ public final class Replication
     private SnapshotAgent snapshotAgent;
 
     /**
-     * What can be seen of a market, each by the thread of its agent.
+     * The views of one market. Each must be used on its agent's thread.
      *
-     * @param owner   where appends are taken.
-     * @param replica where entries are stored.
+     * @param owner   the owner agent's view.
+     * @param replica the journal agent's view.
      */
     public record Views(OwnerView owner, ReplicaView replica)
     {
     }
 
     /**
-     * @param config       of this node.
-     * @param instance     random number of this start of the node.
-     * @param nanoClock    monotonic time.
-     * @param clock        that stamps entries.
-     * @param journal      of this node, read to bring others up to it.
-     * @param sink         where entries are stored: in that journal.
-     * @param streams      opened here.
-     * @param errorHandler of what keeps a market from being live, and of what cannot be read.
+     * @param config       the configuration of this node.
+     * @param instance     a random number that identifies this incarnation of the node.
+     * @param nanoClock    the monotonic clock.
+     * @param clock        the clock that timestamps entries.
+     * @param journal      the local journal, which is read to catch up other nodes.
+     * @param sink         the storage for received entries, which must write to that journal.
+     * @param streams      the factory for this node's streams.
+     * @param errorHandler notified of malformed messages, and of conditions that prevent a market from being live.
      */
     public Replication(
         final OwnerConfig config,
@@ -79,9 +81,10 @@ public final class Replication
     }
 
     /**
-     * Without one no node goes on alone with a market that either may go on with. Before the markets are added.
+     * Sets the arbiter. Without one, a market whose degraded-mode permit is arbitrated never runs degraded. Must be called before
+     * markets are added.
      *
-     * @param arbiter that decides.
+     * @param arbiter the arbiter that grants the permit.
      */
     public void arbiter(final Arbiter arbiter)
     {
@@ -89,12 +92,12 @@ public final class Replication
     }
 
     /**
-     * Takes snapshots of clients, and copies those of other nodes.
+     * Creates the snapshot agent, which stores clients' snapshots and downloads those of other nodes.
      *
-     * @param store      where they are kept.
-     * @param epochClock that says when one was stored.
-     * @param retainFrom told the first sequence of the journal that snapshots need.
-     * @param listener   told of each market's newest snapshot, on the snapshots' thread.
+     * @param store      the snapshot store.
+     * @param epochClock the wall clock that timestamps stored snapshots.
+     * @param retainFrom receives the first journal sequence that must be retained for the snapshots.
+     * @param listener   notified of each market's newest snapshot, on the snapshot agent's thread.
      */
     public void keepSnapshots(
         final SnapshotStore store,
@@ -109,9 +112,9 @@ public final class Replication
     }
 
     /**
-     * Connects this node with all others: any of them may come to own any market.
+     * Connects this node to all other nodes, because any of them may become the owner of any market.
      *
-     * @param namesById of all nodes, this one included.
+     * @param namesById the names of all nodes, including this one.
      */
     public void connect(final Map<Integer, String> namesById)
     {
@@ -147,10 +150,10 @@ public final class Replication
     }
 
     /**
-     * A market that this node keeps, or may come to keep.
+     * Adds a market that this node replicates, or may replicate later.
      *
-     * @param market as the journal knows it, where it does.
-     * @return what can be seen of it.
+     * @param market the definition, with the journal's placement if the journal records one.
+     * @return the views of the market.
      */
     public Views addMarket(final MarketDefinition market)
     {
@@ -162,15 +165,18 @@ public final class Replication
     }
 
     /**
-     * @param marketId of a market that was added.
-     * @return what is committed of it.
+     * @param marketId the id of a market that has been added.
+     * @return the market's commit watermarks.
      */
     public Watermarks marks(final long marketId)
     {
         return shelf.place(marketId).marks();
     }
 
-    /** Shows the newest snapshot of each market, and takes appends as soon as the agents run. */
+    /**
+     * Publishes the newest snapshot of each market and opens the clients' streams, so that appends are accepted once the agents
+     * run.
+     */
     public void open()
     {
         if (null != snapshotAgent)
@@ -183,7 +189,7 @@ public final class Replication
     }
 
     /**
-     * @return who stores entries; its thread waits for the disk.
+     * @return the agent that stores entries. It blocks on disk I/O.
      */
     public JournalAgent journal()
     {
@@ -191,7 +197,7 @@ public final class Replication
     }
 
     /**
-     * @return who takes appends.
+     * @return the agent that accepts appends.
      */
     public OwnerAgent owner()
     {
@@ -199,7 +205,7 @@ public final class Replication
     }
 
     /**
-     * @return who keeps snapshots, null when nobody does.
+     * @return the agent that stores snapshots, or null if snapshots are not enabled.
      */
     public SnapshotAgent snapshots()
     {

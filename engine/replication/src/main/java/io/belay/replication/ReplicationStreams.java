@@ -5,53 +5,56 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 
 /**
- * Where a node speaks with the others, with itself, and with its clients. Each stream is opened once, and closed by the agent
- * that uses it.
+ * Opens the streams on which a node communicates with other nodes, with its own journal agent, and with clients. Each stream is
+ * opened once, and is closed by the agent that uses it.
  */
 public interface ReplicationStreams
 {
-    /** Entries to a node and the own journal; for {@link MarketDefinition#NOBODY} the own journal alone hears them. */
+    /**
+     * Opens the WAL stream to a node and the local journal. For {@link MarketDefinition#NOBODY}, only the local journal receives
+     * it.
+     */
     OutboundStream wal(int nodeId);
 
-    /** What the own journal hears of {@link #wal}, which was opened before. */
+    /** Opens the local journal's subscription to a stream of {@link #wal}, which must already be open. */
     InboundStream ownWal(int nodeId, SourceListener listener);
 
-    /** The entries of other nodes' markets. */
+    /** Opens the WAL stream from the owners on other nodes. */
     InboundStream walFromOthers(SourceListener listener);
 
-    /** What the own journal says to the owner at any node, this one included. */
+    /** Opens the stream from the local journal agent to the owner agent of a node, which may be this node. */
     OutboundStream acks(int nodeId);
 
-    /** What the own journal says to this node's owner. */
+    /** Opens the local owner agent's stream from the local journal agent. */
     InboundStream ownAcks();
 
-    /** What other nodes' journals say to this node's owner. */
+    /** Opens the local owner agent's stream from other nodes' journal agents. */
     InboundStream acksFromOthers();
 
-    /** What this node's owner says to another one's. */
+    /** Opens the stream from the local owner agent to another node's owner agent. */
     OutboundStream peer(int nodeId);
 
-    /** What other nodes' owners say. */
+    /** Opens the stream from other nodes' owner agents. */
     InboundStream peers();
 
-    /** To another node. */
+    /** Opens the stream to another node's snapshot agent. */
     OutboundStream snapshots(int nodeId);
 
     InboundStream snapshotsFromOthers();
 
-    /** What trading processes ask for. */
+    /** Opens the stream of requests from local clients. */
     InboundStream appends(SourceListener listener);
 
-    /** What a client is answered; it may not be connected yet. */
+    /** Opens the response stream of a local client. The stream may not be connected yet. */
     OutboundStream outcomes(int responseStreamId);
 
-    /** What trading processes of other machines ask for; null when this node does not listen for them. */
+    /** Opens the stream of requests from remote clients, or returns null if this node does not listen for them. */
     default InboundStream remoteAppends(final SourceListener listener)
     {
         return null;
     }
 
-    /** What a client of another machine is answered, at its own address and port. */
+    /** Opens the response stream of a remote client, at the client's address and port. */
     default OutboundStream remoteOutcomes(final String endpoint)
     {
         throw new UnsupportedOperationException("this node does not listen for clients of other machines");

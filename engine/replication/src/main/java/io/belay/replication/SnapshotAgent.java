@@ -37,18 +37,18 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Stores what clients hand over of their state, sends it to other nodes, and fetches theirs. It also has the owner renew the
- * ceilings of quiet markets. It has a thread of its own, which may wait for the disk.
+ * Stores the snapshots that clients upload, serves them to other nodes, and downloads theirs. The agent also triggers the renewal
+ * of the clock ceilings of idle markets. It may block on disk I/O, and so does not share the owner agent's thread.
  */
 public final class SnapshotAgent implements Agent
 {
     private static final int POLL_LIMIT = 32;
     /**
-     * An earlier version has stored as a snapshot, too, what a market without frames comes to: retention need not wait for
-     * that.
+     * Snapshots below this txid are ignored. Earlier versions also stored the state of a market without frames as a snapshot, and
+     * such a snapshot must not hold back retention.
      */
     private static final long FIRST_TXID = 1;
-    /** Of parts of clients' snapshots on their way, in bytes. */
+    /** Capacity in bytes of the queue of chunks that clients upload. */
     private static final int PARTS_LENGTH = 2 << 20;
 
     private final NanoClock clock;
@@ -72,17 +72,17 @@ public final class SnapshotAgent implements Agent
     private InboundStream inbound;
     private CeilingReminder reminder;
 
-    /** Is told which snapshot of a market counts. */
+    /** Notified of the newest snapshot of a market. */
     @FunctionalInterface
     public interface NewestListener
     {
-        /** The snapshot is null when the market has none any more. */
+        /** Receives the market's newest snapshot, or null if the market has none left. */
         void onNewest(long marketId, StoredSnapshot snapshot);
     }
 
     /**
-     * @param retainFrom told the first sequence of the journal that snapshots need.
-     * @param listener   told of each market's newest snapshot, on this agent's thread.
+     * @param retainFrom receives the first journal sequence that must be retained for the snapshots.
+     * @param listener   notified of each market's newest snapshot, on this agent's thread.
      */
     public SnapshotAgent(
         final int nodeId,
@@ -113,7 +113,7 @@ public final class SnapshotAgent implements Agent
         givenUp = new GivenUpSnapshots(shelf, store, this::showNewest, errorHandler);
     }
 
-    /** A market of this node, which its journal's agent knows already. Before the agent starts. */
+    /** Adds a market, which must already have been added to the journal agent. Must be called before the agent starts. */
     public void addMarket(final MarketDefinition market)
     {
         owned.add(market.marketId());
@@ -132,7 +132,10 @@ public final class SnapshotAgent implements Agent
         showNewest(snapshot.marketId());
     }
 
-    /** Another client may have stored a newer one while the one that is told of was still to be told. */
+    /**
+     * Publishes the market's newest snapshot. It is looked up in the store, because another client may have stored a newer
+     * snapshot than the one that triggered this call.
+     */
     private void showNewest(final long marketId)
     {
         final StoredSnapshot newest = store.newest(marketId, FIRST_TXID);
@@ -148,14 +151,14 @@ public final class SnapshotAgent implements Agent
         listener.onNewest(marketId, newest);
     }
 
-    /** A stream to another node's snapshot agent. Before the agent starts; closed by the agent. */
+    /** Adds a stream to another node's snapshot agent. Must be called before the agent starts. The agent closes the stream. */
     public void addPeer(final int peerNodeId, final OutboundStream stream)
     {
         publisher.add(peerNodeId, stream);
         outbounds.add(stream);
     }
 
-    /** The stream of other nodes' snapshot agents. Before the agent starts; closed by the agent. */
+    /** Sets the stream from other nodes' snapshot agents. Must be called before the agent starts. The agent closes the stream. */
     public void inbound(final InboundStream stream)
     {
         inbound = stream;

@@ -1,17 +1,21 @@
 /**
- * Keeps markets on two nodes, so that an append is acknowledged when W disks hold it.
+ * Replicates each market's log to two nodes, and acknowledges an append once it is fsynced at W replicas.
  * <p>
- * {@link io.belay.replication.Replication} wires the agents of one node together, for production, the simulator and tests alike;
- * it is the way in. {@code OwnerAgent} takes appends and counts acks, {@code JournalAgent} stores what owners send and
- * acknowledges, {@code SnapshotAgent} keeps what applications know, and reminds the owner of the ceilings of quiet markets.
- * Adapters decode messages and hand them to a room.
+ * Begin reading at {@link io.belay.replication.Replication}, which wires up the agents of one node in production, the simulator
+ * and tests. {@code OwnerAgent} accepts appends and counts acknowledgements. {@code JournalAgent} stores and acknowledges the
+ * entries that owners send. {@code SnapshotAgent} stores and replicates application snapshots, and triggers the renewal of the
+ * clock ceilings of idle markets. The adapters decode messages and dispatch them to the subpackages.
  * <p>
- * The rooms behind use each other one way: {@code log} below all, {@code client} and {@code feed} above it, {@code term}
- * above those; {@code replica} and {@code snapshot} know the log alone. {@code FrameSink} and {@code MarketDefinition}
- * stand here for all of them: programs of 0.1.0 have them by these names. An append goes through {@code client}, {@code
- * log} and, on each disk's side, {@code replica}; its ack comes back to {@code term}, and its outcome leaves through
- * {@code client}. The owner's own disk is a replica like the other: one way through the code, one count.
+ * Dependencies between the subpackages are acyclic: {@code client} and {@code feed} depend on {@code log}, and {@code term}
+ * depends on all three; {@code replica} and {@code snapshot} depend only on {@code log}. {@code FrameSink} and
+ * {@code MarketDefinition} are shared by the subpackages, but must stay in this package because programs built against 0.1.0
+ * refer to them here.
  * <p>
- * All rooms are pure: told messages and the time, they write to streams. So whole clusters run in one thread in the simulator.
+ * An append passes through {@code client}, {@code log} and, at each replica, {@code replica}. The acknowledgements are counted in
+ * {@code feed}, and the outcome is sent by {@code client}. The owner treats its local journal as an ordinary replica, so both
+ * replicas use the same code path and are counted in the same way.
+ * <p>
+ * The subpackages are deterministic state machines: their inputs are messages and the current time, and their outputs are
+ * messages written to streams. The simulator can therefore run a whole cluster on one thread.
  */
 package io.belay.replication;

@@ -13,7 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Lets the appends of one market into its log, each once, however often it is sent; in their order, or not at all.
+ * Admits the appends of one market to its log. Each append is written at most once, however often it is retried. The appends of a
+ * client that requires ordering are written in order or refused.
  */
 public final class Admission
 {
@@ -30,7 +31,7 @@ public final class Admission
     private long holdEndNs;
 
     /**
-     * @param hasRoom whether the own journal has room for more frames than those that are on their way to it.
+     * @param hasRoom whether the local journal has free space for more frames, beyond those already in flight to it.
      */
     Admission(
         final ServedMarket market,
@@ -52,7 +53,7 @@ public final class Admission
         this.hasRoom = hasRoom;
     }
 
-    /** Appends wait until a planned change is done, or for too long. */
+    /** Pauses appends for a planned change. They are queued until {@link #release} is called or the deadline passes. */
     public void hold(final long untilNs)
     {
         isHeld = true;
@@ -64,7 +65,7 @@ public final class Admission
         isHeld = false;
     }
 
-    /** Whether appends wait, unless their time is over by now. */
+    /** Returns whether appends are paused, without checking whether the deadline has passed. */
     public boolean isHeld()
     {
         return isHeld;
@@ -77,16 +78,17 @@ public final class Admission
         return isHeld;
     }
 
-    /** Whether no append waits. */
+    /** Returns whether no append is queued. */
     public boolean isIdle()
     {
         return held.isEmpty();
     }
 
     /**
-     * Takes an append: numbers its frame now, or once the market goes on.
+     * Writes an append's frame, or queues the append if the market is paused.
      *
-     * @return null when it was taken; otherwise why not: {@link RefusalCode#NULL_VAL} asks to try again later.
+     * @return null if the append was accepted; otherwise the reason for refusing it, or {@link RefusalCode#NULL_VAL} if the
+     *         caller must try again later.
      */
     RefusalCode append(final Append append, final long nowNs)
     {
@@ -139,7 +141,10 @@ public final class Admission
         return true;
     }
 
-    /** Returns whether the sequence of an append and all higher ones are unused. A gap below a used one is not enough. */
+    /**
+     * Returns whether the sequence of an append and all higher sequences are unused. An unused sequence below a used one does not
+     * qualify.
+     */
     private boolean areAllNew(final Append first)
     {
         final ClientWindows windows = log.history().clients();
@@ -149,7 +154,7 @@ public final class Admission
             Remembered.NEW == windows.find(clientId, first.clientSequence);
     }
 
-    /** Numbers the frames that have waited, once the market goes on, or refuses them. */
+    /** Writes or refuses the queued appends once the pause has ended. Returns the number of appends processed. */
     public int step(final long nowNs)
     {
         int count = 0;
@@ -199,7 +204,7 @@ public final class Admission
             return refusal;
         }
 
-        // A new client is known from its entry on, which was only written now.
+        // A new client enters the deduplication table with its ClientSession entry, which may just have been written.
         final Remembered remembered =
             Remembered.FORGOTTEN == before ? clients.find(session.clientId, append.clientSequence) : before;
         if (Remembered.NEW != remembered)
@@ -209,7 +214,8 @@ public final class Admission
 
         if (!hasRoom.getAsBoolean())
         {
-            return RefusalCode.JOURNAL_UNAVAILABLE; // Once it was numbered, nobody could say that it is not stored.
+            // Refuse before writing: once the frame has a txid, its outcome could only be UNKNOWN.
+            return RefusalCode.JOURNAL_UNAVAILABLE;
         }
 
         return answers.isFull() ? RefusalCode.WINDOW_FULL : write(append, nowNs);
@@ -231,10 +237,14 @@ public final class Admission
     }
 
     /**
-     * An append that no earlier attempt can have brought is new. When the market knows its sequence, an earlier process of the
-     * client has used that, and it must not be answered for the old append; nor must one in doubt whose sequence was taken by
-     * such a process since. Nor is one stored behind a later one of a client that keeps its order: it waited somewhere, and
-     * its client has given it up.
+     * Returns why the sequence of an append is unacceptable, or null if it is acceptable.
+     * <p>
+     * A first attempt must have an unused sequence. If the deduplication table knows the sequence, an earlier incarnation of the
+     * client has used it, and the append must not receive the outcome of that other frame. The same holds for a retry whose
+     * sequence turns out to belong to another incarnation.
+     * <p>
+     * If the client requires ordering, an append is never written after one with a higher sequence. Such an append was delayed in
+     * transit, and the client has abandoned it.
      */
     private RefusalCode whyNotNext(final Append append, final Remembered remembered)
     {
@@ -256,7 +266,7 @@ public final class Admission
         return Remembered.KNOWN == remembered || Remembered.TOO_OLD == remembered;
     }
 
-    /** An append that may have been made before is not made again. */
+    /** Handles an append that was, or may have been, written before. Such an append is never written again. */
     private RefusalCode notNew(final Remembered remembered, final Append append, final long nowNs)
     {
         if (Remembered.KNOWN != remembered)
@@ -274,19 +284,25 @@ public final class Admission
             null : RefusalCode.NULL_VAL;
     }
 
-    /** An append of its client was refused, and it does not know yet. Where nothing is taken anyway, that is the reason. */
+    /**
+     * Returns the refusal code for an append that was sent before its client learnt of an earlier refusal. If the market is not
+     * live, that reason takes precedence.
+     */
     private RefusalCode whyNotInTurn(final Append append)
     {
         if (Attempt.FIRST == append.attempt &&
             isKnown(log.history().clients().find(append.session.clientId, append.clientSequence)))
         {
-            append.session.usedByAnother(append.clientSequence); // The next attempt cannot tell that.
+            append.session.usedByAnother(append.clientSequence); // A retry could not detect this conflict, so record it now.
         }
 
         return OwnerState.LIVE == market.state() ? RefusalCode.OUT_OF_TURN : whyNotLive();
     }
 
-    /** Too many appends of a client await their outcome. Where none can come, that is the reason. */
+    /**
+     * Returns the refusal code for a client whose window is full. If the window cannot drain because the market is not live, that
+     * reason takes precedence.
+     */
     RefusalCode whyFull(final long nowNs)
     {
         return OwnerState.LIVE == market.state() || isHeld(nowNs) ? RefusalCode.WINDOW_FULL : whyNotLive();

@@ -5,15 +5,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One append as it came: used again for the next one, unless it is copied.
+ * A flyweight over one received append. It is reused for the next append, so it must be copied to be retained.
  */
 public final class Append
 {
     ClientSession session;
     long clientSequence;
-    /** Which process of its client sends it, 0 when that does not know. */
+    /** The incarnation of the sending client, or 0 if the client does not know its number. */
     long incarnation;
-    /** How many refusals its client knew of, {@link ClientSession#ANY_ORDER} when it does not mind the order. */
+    /**
+     * The number of refusals that the client had seen when it sent the append, or {@link ClientSession#ANY_ORDER} if it does not
+     * require ordering.
+     */
     long refusalsSeen;
     Attempt attempt;
     DirectBuffer buffer;
@@ -32,7 +35,7 @@ public final class Append
         length = frameLength;
     }
 
-    /** The same with bytes of its own. */
+    /** Returns a copy that owns its payload. */
     Append copy()
     {
         final Append copy = new Append();

@@ -8,7 +8,7 @@ import io.belay.sbe.client.RefusalCode;
 import java.util.function.Consumer;
 
 /**
- * Answers the appends of one market when their entries are committed, in their order.
+ * Sends the outcomes of one market's appends, in log order, as their entries are committed.
  */
 public final class AppendAnswers
 {
@@ -40,13 +40,16 @@ public final class AppendAnswers
         return pending.isFull();
     }
 
-    /** Whether outcomes wait for room on a client's stream. */
+    /** Returns whether outcomes are waiting because a client's stream is back pressured. */
     public boolean isOwed()
     {
         return owed;
     }
 
-    /** How long appends took from their arrival here to their outcome; whoever shows them empties them. */
+    /**
+     * Returns the histogram of latencies from an append's arrival to its DURABLE outcome. The caller that publishes the histogram
+     * resets it.
+     */
     public TimeBuckets outcomeTimes()
     {
         return outcomeTimes;
@@ -77,7 +80,7 @@ public final class AppendAnswers
         return held;
     }
 
-    /** The frame of an append was written last. */
+    /** Registers the client that awaits the outcome of the frame just written. */
     void await(final Append append)
     {
         pending.assign(pending.lastPosition(), append.session, append.clientSequence, append.arrivalNs, append.length);
@@ -86,7 +89,7 @@ public final class AppendAnswers
         append.session.took(log.marketId());
     }
 
-    /** Removes the first appends of a run, whose frames were written last. */
+    /** Registers the first {@code count} appends of a run, whose frames were just written, and removes them from the run. */
     void await(final AppendRun run, final int count, final long arrivalNs)
     {
         final ClientSession session = run.first.session;
@@ -102,10 +105,12 @@ public final class AppendAnswers
     }
 
     /**
-     * An append that the history holds already: answered at once when it is committed, which in a live market means on
-     * W disks of present sessions; else with the first attempt. Of several lives of a client the latest one awaits that.
+     * Handles the retry of an append that is already in the log. If the frame is committed, the outcome is sent immediately; in a
+     * live market, committed means fsynced at W replicas of the current sessions (rule R15). Otherwise the retry waits for the
+     * commit of the first attempt. If several sessions of the client wait for the same frame, the newest one receives the
+     * outcome.
      *
-     * @return false when it must be handed over again.
+     * @return false if the append must be delivered again.
      */
     boolean repeat(
         final ClientSession session,
@@ -129,7 +134,7 @@ public final class AppendAnswers
         final ClientSession first = pending.session(position);
         if (null != first && session.id < first.id)
         {
-            // What an earlier life of the client had sent comes behind the same append of a later one.
+            // The append of an earlier incarnation has arrived after the same append of a later one.
             tellUnknown(session, RefusalCode.CLIENT_REPLACED, clientSequence, nowNs);
 
             return true;
@@ -151,14 +156,14 @@ public final class AppendAnswers
         return true;
     }
 
-    /** This node becomes the owner again: others have gone on meanwhile. */
+    /** Resets the commit state when this node becomes the owner again, because other owners may have changed the log. */
     public void restart()
     {
         committedPosition = 0;
         log.restart();
     }
 
-    /** A term begins that asks for so many disks. */
+    /** Sets the W that outcomes report in the new term. */
     public void begin(final int termW)
     {
         w = termW;
@@ -178,7 +183,7 @@ public final class AppendAnswers
         }
     }
 
-    /** Sends the outcomes of what is committed, as far as the clients' streams have room. */
+    /** Sends the outcomes of committed entries until a client's stream is back pressured. Returns the amount of work done. */
     public int answer(final long nowNs)
     {
         int count = 0;
@@ -199,7 +204,10 @@ public final class AppendAnswers
         return count;
     }
 
-    /** Answers and removes the first entry, or a range of frames if their client reads ranges. */
+    /**
+     * Sends the outcome of the first pending entry, or of a range of frames if the client supports ranges, and removes the
+     * entries. Returns false under back pressure.
+     */
     private boolean answerFirst(final long nowNs)
     {
         final long position = pending.firstPosition();
@@ -242,7 +250,10 @@ public final class AppendAnswers
         return true;
     }
 
-    /** The own journal holds nothing behind a position: what was written there may be on the standby or nowhere. */
+    /**
+     * Removes the pending entries after a position, at which the local journal ends. The standby may or may not have them, so
+     * their outcome is UNKNOWN.
+     */
     public void cutTo(final long position, final long nowNs)
     {
         while (!pending.isEmpty() && pending.lastPosition() > position)
@@ -255,7 +266,7 @@ public final class AppendAnswers
         committedPosition = Math.min(committedPosition, position);
     }
 
-    /** This node is no longer the owner. */
+    /** Ends all pending appends with UNKNOWN, because this node has lost ownership. */
     public void giveUpAll(final long nowNs)
     {
         while (!pending.isEmpty())

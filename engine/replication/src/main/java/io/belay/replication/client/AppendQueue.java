@@ -12,12 +12,12 @@ import java.util.List;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Collects one client's appends in arrival order, so that those that continue each other are admitted as one run. The owner
- * empties the queue after each poll; appends stay only while the WAL stream is full.
+ * Collects one client's appends in arrival order, so that consecutive appends can be admitted as one run. The owner drains the
+ * queue after each poll; appends remain only while the WAL stream is back pressured.
  */
 final class AppendQueue
 {
-    /** A longer frame gains less from a batch than its copy costs. */
+    /** Longer frames bypass the queue, because copying them costs more than batching saves. */
     static final int FRAME_LENGTH_MAX = 8 << 10;
 
     private final UnsafeBuffer payloads = new UnsafeBuffer(new byte[0]);
@@ -64,7 +64,7 @@ final class AppendQueue
         }
     }
 
-    /** Takes in payloads that were just copied to the end of the buffer. */
+    /** Accounts for payloads that were just copied to the end of the buffer, extending the last run or starting a new one. */
     private void extend(final long marketId, final Append first, final int count)
     {
         if (head == tail || !runs.get(tail - 1).isContinuedBy(marketId, first))

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * The queue that is collecting appends, and the queues that wait for room in a WAL stream. Each holds the appends of one source,
- * which is one client's stream, so a client that waits for a slow standby delays no other client.
+ * The queue that is collecting appends, and the queues that are blocked by back pressure on a WAL stream. Each queue contains the
+ * appends of one source (one client's publication), so a client that waits for a slow standby does not delay other clients.
  */
 final class AppendQueues
 {
@@ -51,7 +51,10 @@ final class AppendQueues
         return true;
     }
 
-    /** Tries every queue, the one that has waited longest first. Returns the work done since the previous call. */
+    /**
+     * Drains every queue as far as possible, starting with the one that has waited longest. Returns the work done since the
+     * previous call.
+     */
     int drainAll()
     {
         int index = 0;

@@ -8,14 +8,14 @@ import org.agrona.DirectBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * First attempts of one session to one market, with consecutive sequences. Their payloads follow each other in a buffer, each
- * after its length.
+ * A run of first attempts from one session to one market, with consecutive sequences. The payloads are contiguous in a buffer,
+ * each prefixed with its length.
  */
 final class AppendRun implements FrameRun
 {
     static final int HEADER_LENGTH = Integer.BYTES;
 
-    /** The first append that is left. The others differ from it only in sequence and payload. */
+    /** The first remaining append. The others differ from it only in sequence and payload. */
     final Append first = new Append();
     long marketId;
     int count;
@@ -28,7 +28,9 @@ final class AppendRun implements FrameRun
             first.incarnation == append.incarnation && first.refusalsSeen == append.refusalsSeen;
     }
 
-    /** Starts a run without appends, like the given one, whose first header is at an offset. */
+    /**
+     * Starts an empty run with the fields of the given append. The length prefix of the first payload is at {@code headerOffset}.
+     */
     void begin(final long ofMarketId, final Append like, final DirectBuffer payloads, final int headerOffset)
     {
         marketId = ofMarketId;

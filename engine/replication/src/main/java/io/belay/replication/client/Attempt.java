@@ -3,21 +3,21 @@ package io.belay.replication.client;
 import io.belay.sbe.client.AppendDecoder;
 
 /**
- * What a client knows of an append that it sends.
+ * Whether an append is a first attempt or a retry, as declared by its client.
  */
 enum Attempt
 {
-    /** No earlier attempt can have brought it: its sequence must be new. */
+    /** The append has not been sent before, so its sequence must be unused. */
     FIRST,
-    /** An earlier attempt of the same process may have brought it. */
+    /** A retry of an append that the same process may have sent before. */
     OWN_AGAIN,
-    /** An earlier attempt may have brought it, perhaps that of an earlier process. */
+    /** A retry of an append that this or an earlier process of the client may have sent before. */
     ANY_AGAIN;
 
-    /** In place of the time of sending: the process sends again what it has made itself. */
+    /** The value of the send time field that marks a retry of the process's own append. */
     static final long OWN = -1;
 
-    /** A client that keeps its order sends nothing again but its own. */
+    /** Classifies an append. A client that requires ordering retries only its own appends. */
     static Attempt of(final AppendDecoder append)
     {
         if (1 != append.againRaw())

@@ -4,8 +4,8 @@ import io.belay.replication.log.MarketLog;
 import io.belay.sbe.client.RefusalCode;
 
 /**
- * Appends of one market that the clock's ceiling holds up: the market was only just opened, a renewal is late, or the clock was
- * set.
+ * Tracks how long the appends of one market have been blocked by the clock ceiling. That happens when the market was just opened,
+ * a renewal is late, or the wall clock has jumped forward.
  */
 final class CeilingWait
 {
@@ -22,7 +22,10 @@ final class CeilingWait
         askedNs = nowNs - EPISODE_NS;
     }
 
-    /** Asks for a higher ceiling. */
+    /**
+     * Requests a higher ceiling. Returns {@link RefusalCode#NULL_VAL} if the append should wait, or
+     * {@link RefusalCode#CLOCK_CEILING} once appends have been blocked for too long.
+     */
     RefusalCode await(final long nowNs)
     {
         if (nowNs - askedNs > EPISODE_NS)
@@ -36,7 +39,10 @@ final class CeilingWait
         return nowNs - sinceNs > WAIT_NS ? RefusalCode.CLOCK_CEILING : RefusalCode.NULL_VAL;
     }
 
-    /** Whether an append has just been told to wait. */
+    /**
+     * Returns whether {@link #await} was called at exactly this time, which means that the current append is blocked by the
+     * ceiling.
+     */
     boolean isAsked(final long nowNs)
     {
         return nowNs == askedNs;

@@ -8,20 +8,25 @@ import io.belay.wire.Epoch;
 import io.belay.wire.Incarnation;
 
 /**
- * The lives of the clients of one market, as their owner tells them apart: each process gets a number when it opens the
- * market, and once it has appended, no life of its client with a lower number may.
+ * Assigns and fences the incarnation numbers of one market's clients. Each client process receives a number when it opens the
+ * market. Invariant: once an incarnation has appended, no lower incarnation of the same client may append.
  * <p>
- * A number is made without an entry, so that who only looks needs no quorum. The entry comes with the first append. Only a
- * live market gives numbers: an owner that still asks what it has lost, or that is cut off, may not know of higher ones.
- * Who opens it before gets its number when it is live.
+ * Assigning a number writes no entry, so a process that opens the market without appending needs no quorum. The ClientSession
+ * entry is written with the first append.
+ * <p>
+ * Numbers are assigned only while the market is live, because an owner that is still recovering its log, or is partitioned, may
+ * be unaware of higher numbers. A process that opens the market earlier receives its number when the market becomes live.
  */
 public final class ClientIncarnations
 {
-    /** No owner's epochs get that far ahead of another's without it: such a number was never given. */
+    /** No owner can be this many epochs ahead of this one, so an incarnation number beyond the limit was never assigned. */
     private static final long EPOCHS_AHEAD_MAX = 1 << 26;
-    /** A new connection takes some tens of milliseconds, in a process that has made none for long. */
+    /**
+     * Time allowed for a client to connect to a node. That takes tens of milliseconds in a process that has not connected for a
+     * long time.
+     */
     private static final long CONNECT_NS = 60_000_000L;
-    /** Of an answer that nobody has asked for. */
+    /** The correlation id of an unsolicited response. */
     private static final long UNASKED = 0;
 
     private final ServedMarket market;
@@ -41,7 +46,10 @@ public final class ClientIncarnations
         this.sessions = sessions;
     }
 
-    /** A process opens the market, as the life that it states, or as a new one; false when the answer cannot be sent now. */
+    /**
+     * Opens the market for a session, with the incarnation that the client claims, or with a new one if it claims 0. Returns
+     * false if the response is back pressured.
+     */
     boolean open(final ClientSession session, final long correlationId, final long stated)
     {
         if (!market.isOwner())
@@ -73,8 +81,8 @@ public final class ClientIncarnations
     }
 
     /**
-     * Who opened the market before it was live gets its number now, before anybody who opens it later: that one may be the
-     * successor of a dead process, whose last appends are still to come.
+     * Assigns numbers to the sessions that opened the market before it was live. They must receive lower numbers than sessions
+     * that open it later: a later one may be the successor of a dead process whose last appends are still in transit.
      */
     public void onLive()
     {
@@ -86,9 +94,9 @@ public final class ClientIncarnations
     }
 
     /**
-     * Another node is about to own the market: whoever has opened it connects to that one now, and not when appends wait for it.
+     * Announces the next owner to all clients that have opened the market, so that they connect to it before appends are paused.
      *
-     * @return when all of them had time to do so.
+     * @return the time by which all of those clients should have connected.
      */
     public long announce(final int nodeId, final String nodeName, final long nowNs)
     {
@@ -109,13 +117,13 @@ public final class ClientIncarnations
         return readyNs;
     }
 
-    /** Whether a process has opened the market here, and is still connected. */
+    /** Returns whether any connected client has opened the market at this node. */
     public boolean isOpen()
     {
         return openers.isAny();
     }
 
-    /** Now and then: whoever there was no room to tell. */
+    /** Retries the notifications of {@link #onLive} that were back pressured. Called periodically. */
     public void beat()
     {
         if (isAnyUntold && OwnerState.LIVE == market.state())
@@ -145,7 +153,10 @@ public final class ClientIncarnations
         return true;
     }
 
-    /** A process has one session with a node: what an earlier one still brings must not come behind what it appends now. */
+    /**
+     * Fences the other sessions of the same incarnation. A process uses one session per node, and appends that are still in
+     * transit on an earlier session must not be written after those of the new session.
+     */
     private void leaveEarlierSessions(final ClientSession session, final long number)
     {
         for (final ClientSession other : sessions.all())
@@ -172,11 +183,12 @@ public final class ClientIncarnations
     }
 
     /**
-     * Lets a life of a client append, by an entry when it is the first time.
+     * Checks whether an incarnation may append, and writes its ClientSession entry before its first append.
      *
-     * @param stated    number of that life; 0 when the client knows none.
-     * @param otherwise why the append is refused when its process may append, or null.
-     * @return null when it may; otherwise why not: {@link RefusalCode#NULL_VAL} asks to try again later.
+     * @param stated    the incarnation that the client claims, or 0 if it has none yet.
+     * @param otherwise the refusal to return if the incarnation itself is acceptable, or null.
+     * @return null if the append may proceed; otherwise the reason for refusing it, or {@link RefusalCode#NULL_VAL} if the caller
+     *         must try again later.
      */
     RefusalCode admit(
         final ClientSession session, final long stated, final RefusalCode otherwise, final long nowNs)
@@ -201,7 +213,7 @@ public final class ClientIncarnations
         final ClientWindows clients = log.history().clients();
         final long present = clients.incarnation(session.clientId);
         final boolean isOlder = incarnation < present;
-        if (isOlder && present != session.life(log.marketId())) // Else two owners gave this process a number.
+        if (isOlder && present != session.life(log.marketId())) // Otherwise two owners have each assigned this process a number.
         {
             return RefusalCode.CLIENT_REPLACED;
         }
@@ -209,7 +221,7 @@ public final class ClientIncarnations
         if (RefusalCode.SEQUENCE_USED == otherwise && ClientSession.NO_LIFE != session.life(log.marketId()) &&
             !tell(session, UNASKED, session.life(log.marketId())))
         {
-            return RefusalCode.NULL_VAL; // It must hear what is used before it hears that.
+            return RefusalCode.NULL_VAL; // The client must learn its last used sequence before the refusal.
         }
 
         if (null != otherwise)
@@ -220,7 +232,10 @@ public final class ClientIncarnations
         return isOlder || incarnation == present ? null : enter(session, incarnation, clients, nowNs);
     }
 
-    /** Whether the frame that was found last may be of the process of a session, which two owners may have given a number. */
+    /**
+     * Returns whether the frame last found in the deduplication table may have been appended by the session's process. The
+     * process may have two numbers, assigned by different owners.
+     */
     boolean isFoundOf(final ClientSession session, final long stated)
     {
         final long maker = log.history().clients().foundIncarnation();
@@ -237,7 +252,7 @@ public final class ClientIncarnations
             return RefusalCode.BAD_REQUEST;
         }
 
-        // The entry makes a client known. One that was forgotten must not pass for a new one by it.
+        // The entry adds the client to the deduplication table, so an evicted client must not be accepted as a new one.
         final boolean isNew = session.isNewClient && incarnation >= clients.nextIncarnation(session.clientId);
         if (clients.isForgetful() && !isNew && !clients.isKnown(session.clientId))
         {

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * One market as its trading processes use it.
+ * The client-facing components of one market.
  */
 public final class ClientMarket
 {

@@ -22,7 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes what a node sends to its clients. Each call answers false when there is no room now.
+ * Encodes and sends a node's messages to its clients. Each method returns false if the stream is back pressured.
  */
 public final class ClientPublisher
 {
@@ -32,7 +32,10 @@ public final class ClientPublisher
     private static final int RANGE_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeRangeEncoder.BLOCK_LENGTH;
     private static final int OUTCOME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeEncoder.BLOCK_LENGTH;
     private static final int HELD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + HeldEncoder.BLOCK_LENGTH;
-    /** Of what an operator is told, in bytes: it may repeat a name of any length, and the smallest stream takes 8 KiB. */
+    /**
+     * Maximum length in bytes of a command's response text. The text may quote a name of any length, and the smallest stream
+     * carries messages of up to 8 KiB.
+     */
     private static final int TEXT_LENGTH_MAX = 6 << 10;
 
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(512);
@@ -102,7 +105,10 @@ public final class ClientPublisher
         return true;
     }
 
-    /** An append that was made before, and is on W disks now. Its timestamp is not kept. */
+    /**
+     * Sends DURABLE for the retry of a committed append. The outcome has no timestamp, because the deduplication table does not
+     * store it.
+     */
     boolean repeated(
         final ClientSession session,
         final int w,
@@ -207,7 +213,7 @@ public final class ClientPublisher
             session, code, correlationId, market, log, incarnation, market.ownerNodeId(), market.ownerName());
     }
 
-    /** As above, with another node as the owner: the one that is about to be it. */
+    /** Sends a MarketOpened that names the given node as the owner, which is used to announce the next owner. */
     boolean marketOpened(
         final ClientSession session,
         final RefusalCode code,
@@ -238,7 +244,7 @@ public final class ClientPublisher
             .clientSession(session.id).features(Features.APPEND_BATCH).limit());
     }
 
-    /** Answers who asks for a market that this node does not serve, or not under that name. */
+    /** Responds to a request for a market that this node does not serve, or serves under a different name. */
     boolean noMarket(
         final ClientSession session, final RefusalCode code, final long correlationId, final long marketId)
     {

@@ -11,7 +11,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import java.util.function.Consumer;
 
 /**
- * What trading processes ask of their node: sessions, markets, appends.
+ * Handles the requests of clients: opening sessions and markets, and appending.
  */
 public final class ClientRequests
 {
@@ -33,7 +33,10 @@ public final class ClientRequests
         markets.put(marketId, market);
     }
 
-    /** The session of a request, or null when there is none: nobody to answer, so that the client ends it UNKNOWN. */
+    /**
+     * Returns the session of a request, or reports an error and returns null if the session is unknown. No response can be sent
+     * in that case, so the client ends the request as UNKNOWN.
+     */
     public ClientSession session(final long sessionId)
     {
         final ClientSession session = sessions.get(sessionId);
@@ -47,9 +50,10 @@ public final class ClientRequests
     }
 
     /**
-     * One client that cannot be answered must not take the node from the others; it hears nothing and gives up.
+     * Opens a session. A failure is only reported, so that one unreachable client cannot stop the node; that client receives no
+     * response and times out.
      *
-     * @param refusal why it cannot have a session, or {@link RefusalCode#NONE}.
+     * @param refusal the reason for refusing the session, or {@link RefusalCode#NONE}.
      */
     public void onOpenSession(final SessionRequest asked, final RefusalCode refusal)
     {
@@ -63,7 +67,10 @@ public final class ClientRequests
         }
     }
 
-    /** False when the answer cannot be sent now. */
+    /**
+     * Opens a market for a session. Returns false if the response is back pressured, in which case the message must be delivered
+     * again.
+     */
     public boolean onOpenMarket(
         final long sessionId,
         final long correlationId,
@@ -99,7 +106,7 @@ public final class ClientRequests
         return isSent || !session.stream.isConnected();
     }
 
-    /** False when it cannot be taken now and must be handed over again. */
+    /** Queues or admits an append. Returns false if the message must be delivered again. */
     public boolean onAppend(final long sessionId, final long marketId, final Append append)
     {
         final ClientSession session = session(sessionId);
@@ -172,7 +179,10 @@ public final class ClientRequests
         return work;
     }
 
-    /** A batch takes only new appends that can be written now. Any other append is decided singly. */
+    /**
+     * Admits the first appends of a run as a batch if they are new and can be written immediately, and otherwise only the first
+     * append. Returns false if that append must wait.
+     */
     private boolean admitSome(final AppendRun run, final long nowNs)
     {
         final ClientMarket market = run.count > 1 ? markets.get(run.marketId) : null;
@@ -225,7 +235,10 @@ public final class ClientRequests
             market.admission.whyFull(nowNs) : market.admission.append(append, nowNs);
     }
 
-    /** The message answers the node's own, so it can cross the end of its session. That is no defect of the client. */
+    /**
+     * Records the features of a session. An unknown session is not an error: the message responds to one from the node, so it can
+     * race with the closing of the session.
+     */
     public void onFeatures(final long sessionId, final long features)
     {
         final ClientSession session = sessions.get(sessionId);

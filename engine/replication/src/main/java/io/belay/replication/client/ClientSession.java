@@ -9,29 +9,31 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.collections.MutableInteger;
 
 /**
- * A trading process that is connected to this node.
+ * The session of one client process with this node.
  */
 public final class ClientSession
 {
-    /** It has not opened the market. */
+    /** The incarnation of a session that has not opened the market. */
     static final long NO_LIFE = -1;
 
-    /** Of a client that does not mind in which order its appends are taken. */
+    /** The refusal count sent by a client that does not require its appends to be written in order. */
     static final long ANY_ORDER = AppendDecoder.refusalsSeenNullValue();
 
-    /** Clients stay connected for some seconds. */
+    /**
+     * How long a client can be assumed to stay connected to an announced owner. Clients keep the connection for several seconds.
+     */
     private static final long CONNECTED_NS = 1_000_000_000L;
 
     final long id;
     final long clientId;
-    /** Whether no other process has used the client's id before. */
+    /** Whether this is the first process to use the client id. */
     final boolean isNewClient;
     final String name;
     public final OutboundStream stream;
     final int sourceId;
-    /** Whether the process is on another machine. */
+    /** Whether the client runs on another machine. */
     public final boolean isRemote;
-    /** How many outcomes all sessions await. */
+    /** The number of appends in flight over all sessions. */
     private final MutableInteger awaited;
     final OwedOutcomes owed = new OwedOutcomes();
     private final Long2LongCounterMap inFlight = new Long2LongCounterMap(0);
@@ -39,9 +41,9 @@ public final class ClientSession
     private final Long2LongHashMap lives = new Long2LongHashMap(NO_LIFE);
     private final LongHashSet left = new LongHashSet();
     private final LongHashSet usedByOthers = new LongHashSet();
-    /** Whether it hears of its appends as soon as both replicas hold them. */
+    /** Whether the client has requested early acknowledgements. */
     boolean wantsHeld;
-    /** Whether the client has asked for batches, and so reads ranges of outcomes. */
+    /** Whether the client has requested batches, and therefore supports outcome ranges. */
     boolean usesBatches;
     boolean isStuck;
     long stuckSinceNs;
@@ -69,7 +71,10 @@ public final class ClientSession
         this.isRemote = isRemote;
     }
 
-    /** How many appends to a market await their outcome. One market that waits must not take the window of others. */
+    /**
+     * Returns the number of appends to a market that await their outcome. The window is per market, so that a stalled market
+     * cannot exhaust the window of others.
+     */
     long inFlight(final long marketId)
     {
         return inFlight.get(marketId);
@@ -91,19 +96,19 @@ public final class ClientSession
         addInFlight(marketId, -1);
     }
 
-    /** An append ended otherwise than DURABLE, and the client is told. */
+    /** Counts an outcome other than DURABLE that is sent to the client. */
     void refused(final long marketId)
     {
         refusals.incrementAndGet(marketId);
     }
 
-    /** Whether a client knew of all its refusals when it sent an append, or does not mind the order. */
+    /** Returns whether the client had seen all its refusals when it sent an append, or does not require ordering. */
     boolean isInTurn(final long marketId, final long refusalsSeen)
     {
         return ANY_ORDER == refusalsSeen || refusalsSeen == refusals.get(marketId);
     }
 
-    /** The number of the client's life in a market, 0 while it has none, or {@link #NO_LIFE}. */
+    /** Returns the client's incarnation in a market, 0 if none has been assigned yet, or {@link #NO_LIFE}. */
     long life(final long marketId)
     {
         return lives.get(marketId);
@@ -114,14 +119,14 @@ public final class ClientSession
         lives.put(marketId, number);
     }
 
-    /** The client connects to the node that is about to own one of its markets, unless it has just done so. */
+    /** Records that the client was told to connect to the next owner of one of its markets. */
     void connectsTo(final int nodeId, final long nowNs)
     {
         nextOwnerNodeId = nodeId;
         nextOwnerNs = nowNs;
     }
 
-    /** Since when, if that was not so long ago that the client may have left the node again. */
+    /** Returns whether the client was told to connect to the node so recently that it cannot have disconnected again. */
     boolean isConnectingTo(final int nodeId, final long nowNs)
     {
         return nodeId == nextOwnerNodeId && nowNs - nextOwnerNs < CONNECTED_NS;
@@ -132,7 +137,10 @@ public final class ClientSession
         return nextOwnerNs;
     }
 
-    /** The client's process goes on with a market in a later session: what comes of it here was given up. */
+    /**
+     * Fences this session in a market, because its process has reopened the market in a newer session and abandoned the appends
+     * that are still in transit here.
+     */
     void leave(final long marketId)
     {
         left.add(marketId);
@@ -143,12 +151,15 @@ public final class ClientSession
         return !left.isEmpty() && left.contains(marketId);
     }
 
-    /** An append was refused since an earlier process of the client has used its sequence: so is each further attempt. */
+    /**
+     * Records that an earlier incarnation of the client has used a sequence, so that all retries with that sequence are refused
+     * too.
+     */
     void usedByAnother(final long clientSequence)
     {
         if (ClientWindows.WINDOW == usedByOthers.size())
         {
-            usedByOthers.clear(); // More than a client may have in flight: of those nothing comes any more.
+            usedByOthers.clear(); // The set exceeds what a client may have in flight, so those sequences will not be retried.
         }
 
         usedByOthers.add(clientSequence);

@@ -17,7 +17,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableInteger;
 
 /**
- * The trading processes that are connected to this node.
+ * The client sessions of this node.
  */
 public final class ClientSessions
 {
@@ -52,13 +52,13 @@ public final class ClientSessions
         this.errorHandler = errorHandler;
     }
 
-    /** Clients of other machines are answered by these, which are opened by address and port. */
+    /** Sets the factory that opens a remote client's response stream by address and port. */
     public void remoteStreams(final Function<String, OutboundStream> opener)
     {
         remoteStreams = opener;
     }
 
-    /** Is told the number of each session that ends. */
+    /** Sets the listener that receives the id of each session that is closed. */
     public void onClosed(final LongConsumer listener)
     {
         onClosed = listener;
@@ -94,7 +94,7 @@ public final class ClientSessions
         return byId.values();
     }
 
-    /** In the order in which they were opened. */
+    /** Returns the sessions in the order in which they were opened. */
     List<ClientSession> inOrder()
     {
         return byId.values().stream().sorted(Comparator.comparingLong((session) -> session.id)).toList();
@@ -105,7 +105,7 @@ public final class ClientSessions
         return byId.get(sessionId);
     }
 
-    /** Gives a process a session, or tells it why not. */
+    /** Opens or refuses a session. The response is sent by {@link #step}, once the client's response stream is connected. */
     void open(final SessionRequest asked, final RefusalCode refusal, final long nowNs)
     {
         if (openings.size() >= SESSION_COUNT_MAX)
@@ -129,7 +129,7 @@ public final class ClientSessions
         openings.add(new Opening(session, asked.correlationId(), code, nowNs + OPEN_TIMEOUT_NS));
     }
 
-    /** Answers those whose response stream has become connected, or has room again. */
+    /** Sends pending responses and outcomes to the clients whose streams have connected or are able to accept them again. */
     public int step(final long nowNs)
     {
         return (openings.isEmpty() ? 0 : stepOpenings(nowNs)) + (indebted.isEmpty() ? 0 : settle(nowNs));
@@ -182,7 +182,10 @@ public final class ClientSessions
         onClosed.accept(session.id);
     }
 
-    /** Machines number their streams without knowing of each other. */
+    /**
+     * Closes the sessions of a lost source. A local and a remote source may have the same id, because each machine assigns its
+     * ids independently.
+     */
     public void onSourceLost(final int sourceId, final boolean isRemote)
     {
         for (final ClientSession session : new ArrayList<>(byId.values()))
@@ -195,9 +198,9 @@ public final class ClientSessions
     }
 
     /**
-     * Outcomes of one client must not hold back those of others for long.
+     * Disconnects a client that has not read its outcomes for too long, because it blocks the outcomes of other clients.
      *
-     * @return true when the client has taken none for too long, and is cut off.
+     * @return true if the client was disconnected.
      */
     boolean cutOffWhenStuck(final ClientSession session, final long nowNs)
     {
@@ -223,7 +226,8 @@ public final class ClientSessions
     {
         for (final ClientSession session : new ArrayList<>(byId.values()))
         {
-            if (isToBeSaid && session.stream.isConnected()) // Else its driver may be lost, and the stream closed with it.
+            // Otherwise the media driver may have died and the stream may be closed.
+            if (isToBeSaid && session.stream.isConnected())
             {
                 publisher.sessionClosed(session, RefusalCode.CLOSING);
             }
@@ -233,8 +237,8 @@ public final class ClientSessions
     }
 
     /**
-     * Answers an append that is not durable, later when the client's stream has no room now. A client that lets more
-     * than its window pile up is cut off.
+     * Sends a REFUSED or UNKNOWN outcome, or buffers it if the client's stream is back pressured. A client is disconnected if its
+     * buffered outcomes would exceed its window.
      */
     void answer(
         final ClientSession session,
@@ -246,7 +250,7 @@ public final class ClientSessions
     {
         if (RefusalCode.UNKNOWN_MARKET != code)
         {
-            session.refused(marketId); // Else any number that a client makes up would be remembered.
+            session.refused(marketId); // Not for unknown markets, or a client could fill the map with arbitrary ids.
         }
 
         if (OutcomeKind.REFUSED == kind)

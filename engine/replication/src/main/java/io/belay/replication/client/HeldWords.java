@@ -1,15 +1,16 @@
 package io.belay.replication.client;
 
 /**
- * Tells the clients of one market that have asked for it which of their appends both replicas hold, in the order of the market.
- * A word that finds no room is not owed: DURABLE says more.
+ * Sends early acknowledgements, in log order, to the clients of one market that have requested them. An early acknowledgement
+ * means that both replicas have received the frame, but may not have fsynced it. Delivery is best effort: under back pressure it
+ * may be overtaken by the DURABLE outcome, which implies it.
  */
 public final class HeldWords
 {
     private final long marketId;
     private final PendingAppends pending;
     private final ClientPublisher publisher;
-    /** Those who ask, of the clients that have opened the market. */
+    /** The sessions that have opened the market and requested early acknowledgements. */
     private final Openers askers = new Openers();
     private long toldPosition;
     private long count;
@@ -21,19 +22,19 @@ public final class HeldWords
         this.publisher = publisher;
     }
 
-    /** Whether the replicas should say what they hold. */
+    /** Returns whether any client wants early acknowledgements, so that the replicas should send them. */
     public boolean isWanted()
     {
         return askers.isAny();
     }
 
-    /** How many appends were told. */
+    /** Returns the number of early acknowledgements sent. */
     public long count()
     {
         return count;
     }
 
-    /** A client has opened the market. */
+    /** Registers a session that has opened the market, if it wants early acknowledgements. */
     void openedBy(final ClientSession session)
     {
         if (session.wantsHeld)
@@ -42,13 +43,16 @@ public final class HeldWords
         }
     }
 
-    /** A client awaits the entry at a position from now on: a new one, maybe in the place of one that was lost, or a retry's. */
+    /**
+     * Rewinds to a position that a client has begun to await: a retried entry, or a new entry, which may reuse the position of a
+     * truncated one.
+     */
     void awaited(final long position)
     {
         toldPosition = Math.min(toldPosition, position - 1);
     }
 
-    /** Both replicas hold all up to a position. */
+    /** Sends the early acknowledgements up to a position that both replicas have received. */
     public void tell(final long heldPosition)
     {
         final long last = isWanted() ? Math.min(heldPosition, pending.lastPosition()) : 0;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sessions that have opened one market. Those that have ended are dropped when somebody asks, so a session need not know who
- * lists it.
+ * A set of sessions that have opened one market. Closed sessions are removed lazily, so a session need not know which sets
+ * contain it.
  */
 final class Openers
 {
@@ -20,7 +20,7 @@ final class Openers
         }
     }
 
-    /** Whether one of them is still there. */
+    /** Returns whether any of the sessions is still open. */
     boolean isAny()
     {
         while (!sessions.isEmpty() && sessions.get(sessions.size() - 1).isClosed())

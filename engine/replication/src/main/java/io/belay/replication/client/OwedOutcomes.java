@@ -6,8 +6,8 @@ import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
 
 /**
- * The outcomes of one client's appends that are not durable and found no room on its stream, in their order. At most as
- * many as the client may have in flight: one that is owed more has sent more than its window.
+ * A FIFO queue of one client's REFUSED and UNKNOWN outcomes that could not be sent because of back pressure. Its size is bounded
+ * by the client's window: a client that needs more has exceeded the window.
  */
 final class OwedOutcomes
 {
@@ -32,7 +32,7 @@ final class OwedOutcomes
         outcomes.addLast(new Owed(kind, code, marketId, clientSequence));
     }
 
-    /** Sends as many as there is room for now. */
+    /** Sends outcomes until the stream is back pressured, and returns how many were sent. */
     int send(final ClientSession session, final ClientPublisher publisher, final long nowNs)
     {
         int count = 0;

@@ -6,14 +6,14 @@ import org.agrona.BitUtil;
 import java.util.function.Consumer;
 
 /**
- * The entries of one market that were written but not yet answered, by position. Of one thread; grows up to its
- * limit, then allocates nothing.
+ * A ring buffer, indexed by position, of one market's entries that have been written but whose outcome has not been sent. It
+ * grows on demand and does not allocate once it has reached its peak size. Not thread-safe.
  */
 public final class PendingAppends implements WrittenEntries
 {
     private static final int INITIAL_CAPACITY = 2;
 
-    /** Places in a row. All that is known of an entry stands together, since it is written and read together. */
+    /** Column indexes within a row. The fields of an entry are adjacent, because they are written and read together. */
     private static final int CLIENT_SEQUENCE = 0;
     private static final int EPOCH = 1;
     private static final int TXID = 2;
@@ -42,7 +42,7 @@ public final class PendingAppends implements WrittenEntries
 
     boolean isFull()
     {
-        return size >= limit; // Control entries come on top.
+        return size >= limit; // Control entries may exceed the limit.
     }
 
     /** Returns how many more frames may be pending; negative if control entries exceed the limit. */
@@ -85,7 +85,10 @@ public final class PendingAppends implements WrittenEntries
         rows[((int)position & mask) * ROW_LENGTH + place] = value;
     }
 
-    /** Any position has an index, but one that is not held has that of another entry, and would take its outcome. */
+    /**
+     * Returns the index of a pending position, and throws for any other position: its index would alias another entry, whose
+     * outcome would then go to the wrong client.
+     */
     private int heldIndex(final long position)
     {
         if (position < firstPosition || position > lastPosition())
@@ -128,7 +131,7 @@ public final class PendingAppends implements WrittenEntries
         size++;
     }
 
-    /** Records who waits for a frame that was just added. Frames are assigned in order. */
+    /** Records which client awaits a frame that was just added. Frames must be assigned in log order. */
     void assign(
         final long position, final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
     {
@@ -152,7 +155,10 @@ public final class PendingAppends implements WrittenEntries
         return (int)(last - firstPosition) + 1;
     }
 
-    /** Adjacent frames always have the same epoch and consecutive txids. */
+    /**
+     * Returns whether two adjacent frames fit one outcome range. Adjacent frames always have the same epoch and consecutive
+     * txids.
+     */
     private boolean continues(final long a, final long b)
     {
         return session(a) == session(b) && isRepeated(a) == isRepeated(b) &&
@@ -161,7 +167,7 @@ public final class PendingAppends implements WrittenEntries
             journalTimeNs(a) == journalTimeNs(b) && standbyTimeNs(a) == standbyTimeNs(b);
     }
 
-    /** The position of a frame that is not answered yet, 0 when it is not among these. */
+    /** Returns the position of the pending frame with a txid, or 0 if it is not pending. */
     long positionOf(final long txid)
     {
         for (long position = firstPosition; position < firstPosition + size; position++)
@@ -175,7 +181,7 @@ public final class PendingAppends implements WrittenEntries
         return 0;
     }
 
-    /** The outcome goes to whoever has asked last. */
+    /** Redirects the outcome of an entry to the session that has retried it. */
     void repeat(final long position, final ClientSession session)
     {
         sessions[heldIndex(position)] = session;
@@ -220,13 +226,13 @@ public final class PendingAppends implements WrittenEntries
         size--;
     }
 
-    /** Of the entries behind a position, as far as they are here. */
+    /** Returns the payload bytes of the pending entries after a position. */
     public long bytesBehind(final long position)
     {
         return isBehind(position) ? bytes - get(Math.max(position + 1, firstPosition), BYTES_BEFORE) : 0;
     }
 
-    /** How long the oldest of the entries behind a position has been here; 0 when there is none. */
+    /** Returns the age of the oldest pending entry after a position, or 0 if there is none. */
     public long ageBehindNs(final long position, final long nowNs)
     {
         return isBehind(position) ? Math.max(0, nowNs - ownerTimeNs(Math.max(position + 1, firstPosition))) : 0;

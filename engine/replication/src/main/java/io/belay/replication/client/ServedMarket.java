@@ -3,7 +3,7 @@ package io.belay.replication.client;
 import io.belay.replication.log.OwnerState;
 
 /**
- * What trading processes are told of a market, and what is asked before their appends are taken.
+ * The state of a market that is reported to clients and checked before their appends are admitted.
  */
 public interface ServedMarket
 {
@@ -11,24 +11,24 @@ public interface ServedMarket
 
     OwnerState state();
 
-    /** On how many disks a frame must be, as far as this node knows. */
+    /** Returns the number of replicas that must fsync a frame, as far as this node knows. */
     int w();
 
-    /** Of the present term; while another node owns the market, the last one known of it. */
+    /** Returns the epoch of the current term or, if another node owns the market, its last known epoch. */
     long epoch();
 
-    /** The node that owns the market, as far as this one knows. */
+    /** Returns the market's owner, as far as this node knows. */
     int ownerNodeId();
 
     String ownerName();
 
-    /** Whether the own journal did not take the last thing that it was asked for. */
+    /** Returns whether the local journal rejected the most recent request. */
     boolean isOwnRefusing();
 
-    /** Something waits that time will bring on. */
+    /** Marks the market as having pending work, so that it is polled in every duty cycle until it is idle again. */
     void unsettle();
 
-    /** Whether this node owns the market or is about to. */
+    /** Returns whether this node owns the market or is becoming its owner. */
     default boolean isOwner()
     {
         return OwnerState.FOLLOWING != state();

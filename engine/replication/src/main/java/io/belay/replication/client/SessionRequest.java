@@ -1,17 +1,17 @@
 package io.belay.replication.client;
 
 /**
- * A trading process asks for a session.
+ * A client's request to open a session.
  *
- * @param clientId    of the client, 0 to be given one.
- * @param isNewClient whether no other process has used that id before.
- * @param name        for whoever runs the node.
- * @param endpoint    where a process of another machine hears the answers; null for one of this machine.
+ * @param clientId    the id of the client, or 0 to have one assigned.
+ * @param isNewClient whether this is the first process to use that id.
+ * @param name        the name of the client in the node's log messages.
+ * @param endpoint    the address and port at which a remote client receives responses, or null for a local client.
  */
 public record SessionRequest(
     long correlationId, long clientId, boolean isNewClient, int responseStreamId, String name, int sourceId, String endpoint)
 {
-    /** Of a process of this machine. */
+    /** Creates the request of a local client. */
     public SessionRequest(
         final long correlationId,
         final long clientId,

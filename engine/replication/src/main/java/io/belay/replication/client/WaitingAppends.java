@@ -3,17 +3,17 @@ package io.belay.replication.client;
 import java.util.ArrayDeque;
 
 /**
- * Appends of one market that wait, in their order, so that those of others need not: the stream that brings them is one
- * for all.
+ * A FIFO queue of the appends to one paused market. They are copied out of the request stream, which all markets share, so that
+ * they do not block appends to other markets.
  */
 final class WaitingAppends
 {
-    /** Beyond it, clients are told that their window is full. */
+    /** Maximum queued payload. Further appends are refused with WINDOW_FULL. */
     static final int BYTES_MAX = 16 << 20;
 
     private final ArrayDeque<Append> waiting = new ArrayDeque<>();
     private long bytes;
-    /** Every append asks this, and need not load the queue for it. */
+    /** Cached because every append checks it, which saves a cache miss on the deque. */
     private boolean isEmpty = true;
 
     boolean isEmpty()
@@ -21,7 +21,7 @@ final class WaitingAppends
         return isEmpty;
     }
 
-    /** False when there is no room. */
+    /** Queues a copy of an append. Returns false if the queue is full. */
     boolean add(final Append append)
     {
         if (bytes + append.length > BYTES_MAX)
@@ -36,7 +36,7 @@ final class WaitingAppends
         return true;
     }
 
-    /** The oldest one, or null. */
+    /** Returns the oldest append, or null if the queue is empty. */
     Append first()
     {
         return waiting.peekFirst();

@@ -1,15 +1,18 @@
 /**
- * Trading processes: their sessions, which of their appends are taken, and how each is answered.
+ * The owner's interface to clients: sessions, the admission of appends, and their outcomes. Begin reading at
+ * {@code ClientRequests}.
  * <p>
- * {@code Admission} lets an append into the log once, however often it is sent: the log remembers the last sequences of each
- * client. {@code AppendAnswers} answers in the order of the log when entries are committed. REFUSED says that this
- * attempt was not stored, UNKNOWN that nobody can tell, DURABLE that W disks hold the frame.
+ * {@code Admission} makes appends idempotent: a retry is not written again, because the log's deduplication table records the
+ * most recent sequences of each client. {@code AppendAnswers} sends outcomes in log order as entries are committed. REFUSED means
+ * that this attempt was not written, UNKNOWN that the owner cannot tell whether the frame will survive, and DURABLE that the
+ * frame is fsynced at W replicas.
  * <p>
- * Appends are refused, not held, while the standby is away: that may take hours, and a held append tells its client nothing. What
- * waits for a moment only, for a change of owner or the clock's ceiling, waits in its market, since all clients share one stream.
- * A client that takes no outcomes for five seconds is cut off, since those of others in its market wait behind them.
+ * While the standby is unavailable, appends are refused rather than queued: the outage may last hours, and a queued append gives
+ * its client no information. During short pauses, for a change of owner or for the clock ceiling, appends are queued per market,
+ * because all clients share one request stream. A client that reads no outcomes for five seconds is disconnected, because it
+ * blocks the outcomes of other clients of the same market.
  * <p>
- * <b>Life</b> is one process of a client: a number in the log, called incarnation in messages and files. Once a later life has
- * appended, earlier ones are refused, so that a process that was taken for dead cannot append behind its successor.
+ * An <b>incarnation</b> is one process of a client, identified by a number that is recorded in the log. Once a later incarnation
+ * has appended, earlier ones are fenced: a process that was presumed dead cannot append after its successor.
  */
 package io.belay.replication.client;

@@ -13,18 +13,20 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Sends a standby what its markets lack, from the owner's own journal, in one pass for all of them.
+ * Sends a standby the entries that it lacks, reading the local journal in a single pass for all markets.
  * <p>
- * A standby's stream is the live one: while its market is caught up nothing new is numbered in it, so that the last
- * entry sent again is followed by the next live one. A market that is alone goes on meanwhile, in a stream of its own,
- * and holds still only for the last entries.
+ * Resent entries use the standby's live WAL stream. Invariant: a market writes no new entry to that stream during its catch-up,
+ * so the last resent entry is directly followed by the next live one. A market that runs degraded keeps accepting appends on its
+ * local-only stream, and pauses only for the final entries.
  */
 public final class CatchUp
 {
-    /** Of one duty cycle: live appends wait for some dozen microseconds at the most. */
+    /** Maximum number of entries read per duty cycle, which limits the delay of live appends to tens of microseconds. */
     private static final int READ_LIMIT = 1024;
     private static final int SEND_BYTES = 64 << 10;
-    /** On their way to the standby: live entries of its other markets wait behind them. */
+    /**
+     * Maximum number of unacknowledged resent entries per market. Live entries of the standby's other markets queue behind them.
+     */
     private static final int UNACKED_MAX = 8192;
 
     private final Journal journal;
@@ -36,7 +38,10 @@ public final class CatchUp
     private final EntryHandler onEntry = this::onEntry;
     private JournalReader reader;
     private int sentBytes;
-    /** Stays so when it throws what is no failure of the journal, but a step of the owner that was left half done. */
+    /**
+     * Remains true if the entry handler throws. Such an exception is not a read failure: it leaves the owner's state half
+     * updated, and must be propagated.
+     */
     private boolean isInEntry;
 
     private static final class Item
@@ -59,11 +64,13 @@ public final class CatchUp
             market = feed.market();
             log = market.log();
             this.fromSequence = fromSequence;
-            located = commonPosition == log.chain().basePosition(); // No entry of it is here.
+            located = commonPosition == log.chain().basePosition(); // The local journal has no entry at the base position.
             nextPosition = located ? commonPosition + 1 : commonPosition;
         }
 
-        /** A market that goes on meanwhile is followed until its term ends. */
+        /**
+         * Returns whether the catch-up is complete. The log of a live market keeps growing, so it is tailed until its term ends.
+         */
         boolean isDone()
         {
             return located && nextPosition > log.lastPosition() && OwnerState.LIVE != market.state();
@@ -76,7 +83,10 @@ public final class CatchUp
         this.publisher = publisher;
     }
 
-    /** Begins with the entry at the common point, whose txid the match needs, and goes on to the market's last one. */
+    /**
+     * Starts the catch-up of a feed. Reading begins with the entry at the common point, because the Match message needs its txid,
+     * and continues to the market's last entry.
+     */
     void join(final StandbyFeed feed, final long commonPosition)
     {
         leave(feed);
@@ -93,7 +103,9 @@ public final class CatchUp
         }
     }
 
-    /** How many entries a feed is behind its market. */
+    /**
+     * Returns the number of entries still to be sent to a feed, or {@code Long.MAX_VALUE} if it is not part of the current pass.
+     */
     long remaining(final StandbyFeed feed)
     {
         final Item item = items.get(feed.market().log().marketId());
@@ -101,7 +113,9 @@ public final class CatchUp
         return null == item ? Long.MAX_VALUE : item.log.lastPosition() - item.nextPosition + 1;
     }
 
-    /** Up to where a feed was sent all, 0 while it was sent nothing. */
+    /**
+     * Returns the position up to which all entries have been sent to a feed, or 0 if it has not been matched in the current pass.
+     */
     long sentPosition(final StandbyFeed feed)
     {
         final Item item = items.get(feed.market().log().marketId());
@@ -225,7 +239,7 @@ public final class CatchUp
                 return true;
             }
 
-            if (!item.feed.onCommonPoint(before, txid)) // Its entry is retired, and none behind it.
+            if (!item.feed.onCommonPoint(before, txid)) // Retention has deleted the entry at the common point, but no later one.
             {
                 return false;
             }
@@ -284,7 +298,10 @@ public final class CatchUp
         return true;
     }
 
-    /** Live entries stand in the order of their positions: what was not met before a later one is not there. */
+    /**
+     * Fails a catch-up at a gap. Entries that are not superseded are stored in position order, so an entry that was not found
+     * before a later one is not in the journal.
+     */
     private void miss(final Item item, final long retiredPosition, final long retiredTxid)
     {
         items.remove(item.log.marketId());
@@ -298,7 +315,11 @@ public final class CatchUp
         failed.add(item);
     }
 
-    /** A pass that has seen all that the own journal held when it held the market's last entry has seen all. */
+    /**
+     * Completes finished catch-ups, and fails those whose entries are missing at the end of the journal. Once the local journal
+     * has acknowledged a market's last entry, all of the market's entries are at or below the journal's durable sequence; an
+     * entry that the reader has not found by that sequence is missing.
+     */
     private void findMissing()
     {
         if (items.isEmpty())
@@ -324,7 +345,7 @@ public final class CatchUp
                     fail(item, item.log.lastPosition(), item.log.lastTxid());
                 }
 
-                item.endSequence = 0; // A market that goes on has a later end by now.
+                item.endSequence = 0; // The log of a live market may have grown in the meantime.
             }
         }
 
@@ -333,7 +354,7 @@ public final class CatchUp
         done.clear();
     }
 
-    /** The last txid numbered once an entry is taken in. */
+    /** Returns the last txid in a log that ends with the given entry. */
     private static long txidAfter(final DirectBuffer buffer, final int offset)
     {
         final long txid = Entry.txid(buffer, offset);

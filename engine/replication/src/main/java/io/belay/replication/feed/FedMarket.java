@@ -6,7 +6,7 @@ import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.OwnerState;
 
 /**
- * What the feed of another node asks of the market that it serves, and tells it.
+ * The queries and callbacks that a {@link StandbyFeed} and a {@link Quorum} need from their market.
  */
 public interface FedMarket
 {
@@ -16,35 +16,37 @@ public interface FedMarket
 
     MarketShelf.Place.OwnerNotes notes();
 
-    /** The own journal, as a replica like the other. */
+    /** Returns the slot of the local journal, which is treated as an ordinary replica. */
     ReplicaSlot own();
 
     OwnerState state();
 
-    /** Whether a client wants to hear of its appends as soon as both replicas hold them. */
+    /** Returns whether any client wants early acknowledgements. */
     boolean isHeldWanted();
 
-    /** Asks a replica what it holds, when its time has come. */
+    /** Sends a MarketOpen to request a replica's status, if its retry time has come. Returns the amount of work done. */
     int open(ReplicaSlot slot, OwnerLink on, long nowNs);
 
-    /** Whether a term may begin as far as other nodes are concerned; asked again and again until it is so. */
+    /** Returns whether the state of other nodes allows a term to begin. The caller polls until it returns true. */
     boolean mayBegin(long nowNs);
 
-    /** Whether what the own journal lacks may be taken from a replica that states these epochs. */
+    /** Returns whether entries that the local journal lacks may be restored from a replica that reports the given epoch chain. */
     boolean mayTakeFrom(EpochChain stated, long nowNs);
 
-    /** Says why the market is not live. */
+    /** Records why the market is not live. */
     void trouble(String text);
 
-    /** A replica does not follow: said once, tried again later. */
+    /**
+     * Ends the session of a replica that cannot follow this owner. The reason is logged once, and the session is retried later.
+     */
     void reject(ReplicaSlot slot, String why, RuntimeException cause);
 
-    /** The node that is fed was heard after a silence. */
+    /** Called when the standby's node becomes reachable, or has restarted. */
     void onStandbyHeard();
 
-    /** The node that is fed is silent, or was started again. */
+    /** Called when the standby's node has become unresponsive, or has restarted. */
     void onStandbyLost(long nowNs, String why);
 
-    /** Whether no entry of the present epoch was written yet. */
+    /** Returns whether no entry has been written in the current epoch yet. */
     boolean isBetweenTerms();
 }

@@ -6,7 +6,8 @@ import java.util.List;
 import io.belay.replication.log.EntryPublisher;
 
 /**
- * One WAL stream: to the own journal and, unless its markets are alone, to one standby node.
+ * One outbound WAL stream, and the liveness of the standby node that it leads to. The local journal receives every stream;
+ * markets that run degraded use a link without a standby.
  */
 public final class OwnerLink
 {
@@ -16,9 +17,9 @@ public final class OwnerLink
     public final WalPublisher publisher;
     final CatchUp catchUp;
     final List<StandbyFeed> feeds = new ArrayList<>();
-    /** In words while the standby is not heard; null while it is. */
+    /** The message that was reported when the standby became unresponsive, or null while it is reachable. */
     String silence;
-    /** Whether the stream was too full for the last heartbeat. */
+    /** Whether the last heartbeat was back pressured and must be retried. */
     boolean isHeartbeatPending;
 
     private volatile boolean hasAnnouncedStop;
@@ -48,20 +49,20 @@ public final class OwnerLink
         return alive;
     }
 
-    /** Whether the peer's absence is planned: it last said that it was about to stop. Thread-safe. */
+    /** Returns whether the peer has announced a graceful shutdown, so that its absence is expected. Thread-safe. */
     public boolean hasAnnouncedStop()
     {
         return hasAnnouncedStop;
     }
 
-    /** The peer says that it is about to stop, and repeats that for as long as it runs. */
+    /** Records the peer's announcement of a graceful shutdown. The peer repeats the announcement until it stops. */
     public void onStopAnnounced(final long nowNs)
     {
         announcedStopNs = nowNs;
         hasAnnouncedStop = true;
     }
 
-    /** An announced stop is over when the peer has restarted, or keeps running without repeating the announcement. */
+    /** Clears the announcement if the peer has restarted, or keeps running without repeating it. */
     void expireAnnouncedStop(final boolean hasRestarted, final long nowNs, final long timeoutNs)
     {
         if (hasAnnouncedStop && (hasRestarted || nowNs - announcedStopNs > timeoutNs))
@@ -70,7 +71,10 @@ public final class OwnerLink
         }
     }
 
-    /** The standby was heard; true when it is another incarnation than before, so that its sessions are gone. */
+    /**
+     * Records a heartbeat from the standby. Returns true if the standby was not considered alive or has a new incarnation; its
+     * sessions must then be reopened.
+     */
     boolean heard(final long instance, final long nowNs)
     {
         final boolean isNew = !alive || instance != standbyInstance;
@@ -82,13 +86,18 @@ public final class OwnerLink
         return isNew;
     }
 
-    /** An ack, an entry or a statement of its session: the standby lives, though its heartbeats may queue behind those. */
+    /**
+     * Records an acknowledgement, entry or status received in a session. Any of them proves that the standby is alive, even if
+     * its heartbeats are queued behind them.
+     */
     public void heardInSession(final long nowNs)
     {
         lastHeardNs = nowNs;
     }
 
-    /** True, once, when the standby was not heard at all for too long since the start. */
+    /**
+     * Returns true, at most once, if the standby is needed but has sent no heartbeat within the timeout since this node started.
+     */
     boolean isMissed(final long nowNs, final long startNs, final long timeoutNs)
     {
         final boolean isMissed = awaited && !feeds.isEmpty() && nowNs - startNs > timeoutNs;
@@ -97,7 +106,7 @@ public final class OwnerLink
         return isMissed;
     }
 
-    /** True when the standby was alive and has been silent for too long. */
+    /** Marks the standby as unresponsive and returns true, if it was alive and has timed out. */
     boolean expire(final long nowNs, final long timeoutNs)
     {
         if (alive && nowNs - lastHeardNs > timeoutNs)
@@ -110,7 +119,7 @@ public final class OwnerLink
         return false;
     }
 
-    /** Sends a heartbeat about as many markets as go into one message, in turn. */
+    /** Sends a heartbeat that covers up to {@code countMax} markets, chosen round-robin. */
     void heartbeat(final int countMax)
     {
         final int count = Math.min(countMax, feeds.size());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * The WAL streams of a node: which one leads to whom, and who is heard on them.
+ * The outbound WAL streams of a node. Sends heartbeats on them, and detects standbys that are unresponsive or have restarted.
  */
 public final class OwnerLinks
 {
@@ -31,7 +31,7 @@ public final class OwnerLinks
         link.entries.allowBatches(MarketDefinition.NOBODY == link.standbyNodeId);
     }
 
-    /** The WAL stream to a node, or to nobody but the own journal; null when there is none. */
+    /** Returns the link to a node, or the local-only link for {@link MarketDefinition#NOBODY}; null if there is no such link. */
     public OwnerLink to(final int standbyNodeId)
     {
         for (int i = links.size() - 1; i >= 0; i--)
@@ -54,7 +54,10 @@ public final class OwnerLinks
         return null != link && link.hasAnnouncedStop();
     }
 
-    /** A node that lives and does not leave, another one than that which has fallen silent; else the one that is given. */
+    /**
+     * Returns a node other than {@code silentNodeId} that is reachable and not shutting down. If there is none, returns
+     * {@code otherwiseNodeId} if it has a link, and {@link MarketDefinition#NOBODY} if not.
+     */
     public int reachableBeside(final int silentNodeId, final IntPredicate isLeaving, final int otherwiseNodeId)
     {
         return links.stream()
@@ -83,12 +86,12 @@ public final class OwnerLinks
             {
                 link.silence = "standby " + link.standbyName +
                     " has not been heard yet; until it is, markets that need it take no appends";
-                node.reportCondition(link.silence, true); // Nodes may be started in any order.
+                node.reportCondition(link.silence, true); // Not an error, because nodes may be started in any order.
             }
         }
     }
 
-    /** Sends the heartbeats that found their stream full, so that a busy owner is not taken for an unresponsive one. */
+    /** Retries the heartbeats that were back pressured, so that a busy owner is not mistaken for an unresponsive one. */
     public void retryHeartbeats()
     {
         for (int i = links.size() - 1; i >= 0; i--)
@@ -100,7 +103,7 @@ public final class OwnerLinks
         }
     }
 
-    /** An owner whose disk is stalled names no market. */
+    /** Sends a heartbeat. If the local disk is stalled the heartbeat lists no market, so that standbys can take over. */
     private void heartbeat(final OwnerLink link)
     {
         link.heartbeat(node.disk().isStalled() ? 0 : HEARTBEAT_MARKETS_MAX);
@@ -155,7 +158,7 @@ public final class OwnerLinks
         link.silence = null;
     }
 
-    /** Sends standbys what they lack. */
+    /** Sends standbys the entries that they lack. Returns the amount of work done. */
     public int catchUp()
     {
         int work = 0;
@@ -167,7 +170,7 @@ public final class OwnerLinks
         return work;
     }
 
-    /** Lets go of the own journal. */
+    /** Closes the readers of the local journal. */
     public void close()
     {
         links.forEach((link) -> link.catchUp.close());

@@ -9,7 +9,10 @@ import io.belay.sbe.wal.ResponseCode;
 import java.util.function.Consumer;
 
 /**
- * Counts what the disks of one market acknowledge: what W of them hold is committed, and answered.
+ * Counts the acknowledgements of one market's replicas, and advances the committed position.
+ * <p>
+ * Invariants: an entry is committed only when it is fsynced at W replicas with distinct journal ids, one of which is the local
+ * journal; and nothing is committed in an epoch before that epoch is established.
  */
 public final class Quorum
 {
@@ -31,19 +34,19 @@ public final class Quorum
         marks = market.place().marks();
     }
 
-    /** The own journal, as a replica like the other. */
+    /** Returns the slot of the local journal, which is treated as an ordinary replica. */
     public ReplicaSlot own()
     {
         return own;
     }
 
-    /** The feed of the standby, or of who shall become it; null when there is none. */
+    /** Returns the feed of the standby, or of the node that is catching up to become the standby; null if there is none. */
     public StandbyFeed standby()
     {
         return standby;
     }
 
-    /** From now on a node is fed by a link, and no other; null for nobody. */
+    /** Ends the current feed, and starts replicating over the given link unless it is null. */
     public void feed(final OwnerLink link, final long nowNs, final long retryIntervalNs)
     {
         if (null != standby)
@@ -54,13 +57,13 @@ public final class Quorum
         standby = null == link ? null : new StandbyFeed(market, link, nowNs, retryIntervalNs);
     }
 
-    /** The replica of a node, or null. */
+    /** Returns the slot of a node, or null if the node is not a replica. */
     public ReplicaSlot ofNode(final int nodeId)
     {
         return nodeId == own.nodeId ? own : null != standby && nodeId == standby.slot().nodeId ? standby.slot() : null;
     }
 
-    /** A term begins: nothing is committed until the disks that must hold its start do. */
+    /** Begins a term. Nothing is committed until its EpochStart is fsynced at the replicas that the term requires (rule R3). */
     public void begin(final Term term)
     {
         w = term.establishingW();
@@ -78,19 +81,22 @@ public final class Quorum
         advance(nowNs);
     }
 
-    /** The position that is durable where the present term asks for it. */
+    /** Returns the highest position that is fsynced at all replicas that the current term requires. */
     public long committedPosition()
     {
         return committedPosition(w, own, null == standby ? null : standby.slot());
     }
 
-    /** The highest position that is durable on W replicas with different journals, 0 when none is. The standby may be null. */
+    /**
+     * Returns the highest position that is fsynced at W replicas with distinct journal ids, or 0 if there is none. The standby
+     * may be null.
+     */
     static long committedPosition(final int w, final ReplicaSlot own, final ReplicaSlot standby)
     {
         final long ownPosition = own.isMatched() ? own.ackedPosition : 0;
         if (1 == w)
         {
-            return ownPosition; // A standby that catches up must not count alone: see rule R11.
+            return ownPosition; // At W=1 only the local journal counts, never a standby that is catching up (rule R11).
         }
 
         if (null == standby || !standby.isMatched() || standby.journalId == own.journalId)
@@ -101,7 +107,10 @@ public final class Quorum
         return Math.min(ownPosition, standby.ackedPosition);
     }
 
-    /** A replica made entries durable, or could not take one. */
+    /**
+     * Handles an acknowledgement, or a replica's report that it could not store an entry. The message is ignored unless its
+     * session, epoch and journal id are current (rule R9).
+     */
     public void onAck(
         final ResponseCode code,
         final long epoch,
@@ -120,7 +129,7 @@ public final class Quorum
         {
             if (slot != own && standby.isPulling())
             {
-                market.notes().seekSnapshot(); // Its journal may have retired those entries since it was asked last.
+                market.notes().seekSnapshot(); // Retention may have deleted those entries since the last request.
             }
 
             market.reject(
@@ -137,7 +146,7 @@ public final class Quorum
         }
     }
 
-    /** A replica has appended entries, and syncs them next. */
+    /** Handles an early acknowledgement: the replica has appended entries, but has not fsynced them yet. */
     public void onHeld(final long epoch, final long position, final long journalId, final long session)
     {
         final ReplicaSlot slot = ofSession(session);
@@ -149,7 +158,10 @@ public final class Quorum
         }
     }
 
-    /** At W=1 nothing is held: one death would lose it. */
+    /**
+     * Sends clients the early acknowledgements for entries that both replicas have received. None are sent at W=1, where a single
+     * crash could lose the entry.
+     */
     private void tellHeld()
     {
         if (isEstablished && 2 == w && null != standby && standby.slot().journalId != own.journalId)
@@ -163,7 +175,7 @@ public final class Quorum
         return slot.isMatched() ? Math.max(slot.heldPosition, slot.ackedPosition) : 0;
     }
 
-    /** The replica that has a session, or null. */
+    /** Returns the slot with the given session, or null. */
     private ReplicaSlot ofSession(final long session)
     {
         return 0 == session ? null : session == own.session ? own :
@@ -195,7 +207,7 @@ public final class Quorum
         advance(nowNs);
         marks.stored(position);
 
-        // Unless a replica reports held entries, only committed ones are known to be held, and those were just answered.
+        // Without early acknowledgements from a replica there is nothing to add: the committed entries already have outcomes.
         if (0 != own.heldPosition || (null != standby && 0 != standby.slot().heldPosition))
         {
             tellHeld();
@@ -210,7 +222,7 @@ public final class Quorum
             assert committed <= own.ackedPosition :
                 "position " + committed + " is committed, but the local journal has acknowledged only " + own.ackedPosition;
             log.onCommitted(committed);
-            if (committed > log.epochStartPosition()) // The own journal knows by then that the epoch is established.
+            if (committed > log.epochStartPosition()) // By then the local journal has recorded that the epoch is established.
             {
                 marks.commit(committed);
             }

@@ -3,7 +3,8 @@ package io.belay.replication.feed;
 import io.belay.journal.EpochChain;
 
 /**
- * What an owner knows of one replica of one market. Its position counts only in a session that is matched.
+ * The owner's record of the session and progress of one replica of one market. Invariant: the acknowledged position counts
+ * towards a commit only while the session is matched, and restarts at 0 in each session (rules R9 and R10).
  */
 public final class ReplicaSlot
 {
@@ -17,23 +18,23 @@ public final class ReplicaSlot
     long statedPosition;
     long statedTxid;
     public long ackedPosition;
-    /** Up to which it has said in this session that it is about to sync. */
+    /** The highest position that the replica has acknowledged early in this session. */
     long heldPosition;
     public long retryTimeNs;
-    /** Whether its journal is another cluster's. */
+    /** Whether the replica's journal belongs to another cluster. */
     public boolean isForeign;
     private long refusalTimeNs;
     private long refusalWaitNs;
 
     public enum State
     {
-        /** To be opened when its time has come. */
+        /** There is no session. One is opened at the retry time. */
         CLOSED,
-        /** Asked; the answer is awaited. */
+        /** MarketOpen has been sent, and the replica's status is awaited. */
         OPENING,
-        /** Has said what it holds. */
+        /** The replica has reported its status. */
         STATED,
-        /** The common point was sent; acks of this session count. */
+        /** The common point has been sent, so acknowledgements in this session count. */
         MATCHED
     }
 
@@ -85,8 +86,8 @@ public final class ReplicaSlot
     }
 
     /**
-     * When to try again what was refused: soon at first, then after twice as long each time, up to a bound. It begins anew
-     * when nothing was refused for twice that bound.
+     * Records a rejection and returns the time of the next attempt. The back-off doubles from a sixteenth of {@code waitMaxNs} up
+     * to {@code waitMaxNs}, and is reset after twice that time without a rejection.
      */
     public long retryTimeNs(final long nowNs, final long waitMaxNs)
     {
@@ -97,7 +98,10 @@ public final class ReplicaSlot
         return nowNs + refusalWaitNs;
     }
 
-    /** Acks count from now on, for the journal that has stated: so it must have, in this session. */
+    /**
+     * Marks the session as matched. Acknowledgements then count for the journal that reported its status, so the status must have
+     * been received in this session.
+     */
     public void matched()
     {
         if (State.STATED != state && State.MATCHED != state)

@@ -4,7 +4,8 @@ import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
 
 /**
- * Says for operators why a replica does not follow an owner, and what to do about it.
+ * Messages for operators that explain why a replica does not follow an owner, or why an owner steps down, and how to fix it. The
+ * caller prefixes most of them with the name of the replica.
  */
 public final class ReplicaWords
 {
@@ -52,7 +53,9 @@ public final class ReplicaWords
         };
     }
 
-    /** Both histories were acknowledged from, so only an operator can choose. */
+    /**
+     * Describes diverged logs. Clients may have received acknowledgements from both, so only an operator can choose between them.
+     */
     public static String diverged(final String onlyThere, final String market, final String ownNode, final String standby)
     {
         final String keepOwn = "'belay assign --node " + ownNode + " --market " + market + " --standby " + standby +
@@ -65,7 +68,7 @@ public final class ReplicaWords
             "node holds: stop this node, " + keepOther + ", start this node, assign it there likewise";
     }
 
-    /** Of a node that does not answer an owner whose disk was replaced. */
+    /** Describes an unresponsive node that may have newer entries than an owner whose disk was replaced. */
     public static String mayHoldMore(final String market, final String silentNode, final String standby)
     {
         return "this node's disk was replaced, and node '" + silentNode + "' is silent: it may have kept the market since " +
@@ -73,7 +76,9 @@ public final class ReplicaWords
             " --market " + market + " --accept-loss' goes on with what is left";
     }
 
-    /** How an owned market comes to have two disks, when it has not and shall have. */
+    /**
+     * Returns a suffix that explains how a market gets its second replica back, or an empty string if it has one or needs none.
+     */
     public static String secondDisk(
         final String market, final int w, final boolean isLive, final String partner, final boolean isArbitrated)
     {
@@ -97,14 +102,19 @@ public final class ReplicaWords
                 " --old-disk-is-wiped' gives the market another standby, and 'none' in place of NODE lets it go on alone";
     }
 
-    /** Both nodes were given shorter terms since the entry was appended. */
+    /** Describes an entry that does not fit the WAL stream, because the Aeron term length was reduced after it was appended. */
     static String tooLong(final int length, final int lengthMax)
     {
         return "an entry of " + length + " bytes, and a message between nodes has at most " + lengthMax +
             "; set a larger belay.wal.term.length on both nodes";
     }
 
-    /** @param isOwnEmpty whether this node's journal has no epoch of the market, so that no takeover can have happened to it. */
+    /**
+     * Describes the discovery that another node owns the market.
+     *
+     * @param isOwnEmpty whether the local journal has no epoch of the market, in which case the market was not taken over from
+     *                   this node.
+     */
     public static String succeeded(final String replica, final String newOwner, final long successor, final boolean isOwnEmpty)
     {
         if (isOwnEmpty)

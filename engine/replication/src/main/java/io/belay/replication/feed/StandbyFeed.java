@@ -8,8 +8,8 @@ import io.belay.replication.log.MarketLog;
 import org.agrona.DirectBuffer;
 
 /**
- * Opens, matches and brings up the other replica of one market, as often as it is lost: the standby of a term, or the
- * node that shall become it.
+ * Replicates one market to the remote replica: the term's standby, or the node that is catching up to become it. The feed opens a
+ * session, matches the logs and catches the replica up, and repeats these steps whenever the session is lost.
  */
 public final class StandbyFeed
 {
@@ -21,14 +21,14 @@ public final class StandbyFeed
     private Supply supply = Supply.LACKING;
     private long matchedPosition;
 
-    /** How much of what was written the replica has, or will have. */
+    /** The replica's progress in catching up with the local log. */
     private enum Supply
     {
-        /** Nobody knows yet, or nothing is sent. */
+        /** The logs have not been compared yet, or nothing is being sent. */
         LACKING,
-        /** It is sent what it lacks. */
+        /** The missing entries are being sent. */
         CATCHING_UP,
-        /** All that it lacks stands in the stream before what comes next. */
+        /** All missing entries are in the stream, ahead of any entry that is written later. */
         CAUGHT_UP
     }
 
@@ -57,22 +57,22 @@ public final class StandbyFeed
         return market;
     }
 
-    /** Nobody is fed any more. */
+    /** Stops replicating and detaches the feed from its link. */
     public void end()
     {
         lose(Long.MAX_VALUE);
         link.feeds.remove(this);
     }
 
-    /** Whether the replica holds all that was written, or will, since it stands in the stream before it. */
+    /** Returns whether the replica has every entry written so far, or will receive it before any new entry. */
     public boolean isReady()
     {
         return Supply.CAUGHT_UP == supply && slot.isMatched();
     }
 
     /**
-     * Up to where the replica was sent all in this session, so that it can tell when something is missing, the match
-     * itself included; 0 when nothing is promised.
+     * Returns the position up to which all entries have been sent in this session, or 0 if there is none. Heartbeats carry this
+     * position, so that the replica can detect lost messages, including a lost Match.
      */
     long promisedPosition()
     {
@@ -89,13 +89,16 @@ public final class StandbyFeed
         return log.isWrittenTo(link.entries) ? log.lastPosition() : matchedPosition;
     }
 
-    /** Whether the replica is asked for entries that the own journal lacks. */
+    /** Returns whether entries that the local journal lacks are being fetched from the replica. */
     public boolean isPulling()
     {
         return tailPull.isOpen();
     }
 
-    /** How many entries are still to be sent, while the market goes on without this replica. */
+    /**
+     * Returns the number of entries still to be sent to a replica that is catching up, or {@code Long.MAX_VALUE} if it is
+     * unknown.
+     */
     public long lagEntries()
     {
         return switch (supply)
@@ -106,7 +109,7 @@ public final class StandbyFeed
         };
     }
 
-    /** Whether the replica has all entries up to a position on its disk. */
+    /** Returns whether the replica has fsynced all entries up to a position. */
     public boolean isLevelWith(final long position)
     {
         return slot.isMatched() && slot.ackedPosition >= position;
@@ -144,7 +147,7 @@ public final class StandbyFeed
 
         if (0 == slot.statedPosition && last > 0 && market.isBetweenTerms() && !market.mayBegin(nowNs))
         {
-            return 0; // Filled with what others have outdone, it would not know any more that it was empty.
+            return 0; // Catching up from a possibly outdated log would erase the evidence that the replica was empty.
         }
 
         if (market.isBetweenTerms() && !isAllHeld())
@@ -174,8 +177,8 @@ public final class StandbyFeed
     }
 
     /**
-     * Whether all that was acknowledged is in the own journal, or in the standby's and so taken back before: one of the two
-     * must be among those that held the newest epoch.
+     * Returns whether every acknowledged entry is in the local journal, or in the standby's journal, from which the tail has
+     * already been fetched. That holds if either journal was a replica in the newest epoch.
      */
     private boolean isAllHeld()
     {
@@ -184,7 +187,7 @@ public final class StandbyFeed
         return chain.isEmpty() || chain.isNewestHeldBy(market.own().journalId) || chain.isNewestHeldBy(slot.journalId);
     }
 
-    /** The txid at the common point is known: the standby is matched there. False when that cannot be sent now. */
+    /** Matches the standby at the common point, once its txid is known. Returns false if the Match is back pressured. */
     boolean onCommonPoint(final long commonPosition, final long commonTxid)
     {
         if (!link.publisher.match(log.marketId(), slot, commonPosition, commonTxid))
@@ -205,8 +208,9 @@ public final class StandbyFeed
     }
 
     /**
-     * The own journal holds the entries up to a position no more. When the standby has all frames up to there, it is
-     * enough for it to know what the others come to; else an application's snapshot must take their place.
+     * Fails the catch-up because retention has deleted the local entries up to a position. If the standby has all frames up to
+     * that position, it lacks only control entries, and a summary of them is offered to it. Otherwise it needs an application
+     * snapshot.
      */
     void onRetired(final long lackedPosition, final long position, final long txid)
     {
@@ -224,7 +228,7 @@ public final class StandbyFeed
         market.reject(slot, "it lacks entries that the own journal cannot give: " + why, cause);
     }
 
-    /** An entry came back from the standby; false when it cannot be taken now. */
+    /** Handles an entry fetched from the standby. Returns false under back pressure. */
     public boolean onTailEntry(final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
         if (!tailPull.isOpen())
@@ -235,7 +239,7 @@ public final class StandbyFeed
         final boolean isTaken = tailPull.onEntry(buffer, offset, length, nowNs);
         if (log.lastPosition() >= slot.statedPosition)
         {
-            lose(nowNs); // It may hold more than one message states: asked again, and matched when it does not.
+            lose(nowNs); // One status may not cover the whole log, so request another; match once nothing remains.
         }
 
         return isTaken;

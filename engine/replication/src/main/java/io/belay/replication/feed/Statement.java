@@ -7,7 +7,8 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 
 /**
- * What a replica says that it holds of a market, or why it does not follow: used again for the next one.
+ * A decoded {@code ReplicaState} message: the state of a replica's log for one market, or its reason for not following the owner.
+ * The object is reused for each message.
  */
 public final class Statement
 {

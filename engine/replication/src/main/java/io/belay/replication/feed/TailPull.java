@@ -6,9 +6,9 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes from a standby what it holds beyond the own journal, before a new epoch begins: the two disks are written at
- * the same time, so either may hold more, and the own one may have lost what was acknowledged. What is taken goes
- * through the WAL stream into the own journal like any entry.
+ * Fetches the entries that the standby has beyond the end of the local journal, before a new epoch begins. The two replicas fsync
+ * in parallel, so either may be ahead, and the local disk may have lost acknowledged entries. Fetched entries reach the local
+ * journal through the WAL stream, like any other entry.
  */
 final class TailPull
 {
@@ -28,7 +28,7 @@ final class TailPull
         this.retryIntervalNs = retryIntervalNs;
     }
 
-    /** Whether entries are asked for, in the session that is stated now. */
+    /** Returns whether entries have been requested in the current session. */
     boolean isOpen()
     {
         return open;
@@ -39,7 +39,7 @@ final class TailPull
         open = false;
     }
 
-    /** Asks for what is lacking, again when nothing has come for a while. */
+    /** Requests the missing entries, and repeats the request if none has arrived within the retry interval. */
     int drive(final long nowNs)
     {
         if (open && nowNs - retryTimeNs < 0)
@@ -64,12 +64,12 @@ final class TailPull
         return 1;
     }
 
-    /** False when it cannot be taken now and must be handed over again. */
+    /** Writes a fetched entry to the WAL stream. Returns false under back pressure, in which case it must be delivered again. */
     boolean onEntry(final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
         if (!isNext(buffer, offset) || !crc.matches(buffer, offset, length))
         {
-            return true; // Of an earlier request, or damaged: asked for again when nothing more comes.
+            return true; // The entry is stale or corrupt. The request is repeated after the retry interval.
         }
 
         if (length > link.publisher.entryLengthMax())

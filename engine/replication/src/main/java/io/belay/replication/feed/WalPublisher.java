@@ -20,8 +20,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Encodes what an owner says to replicas on one WAL stream beside the entries, and sends old entries again. Each call answers
- * false when there is no room now.
+ * Encodes the session messages and heartbeats that an owner sends on one WAL stream, and resends stored entries. Each method that
+ * sends returns false if the stream is back pressured.
  */
 public final class WalPublisher
 {
@@ -41,19 +41,22 @@ public final class WalPublisher
         this.stream = stream;
     }
 
-    /** Longest entry that the stream can carry; a journal may hold longer ones, of a time when its terms were. */
+    /**
+     * Returns the maximum entry length that the stream can carry. A journal may contain longer entries, written when the Aeron
+     * term length was larger.
+     */
     int entryLengthMax()
     {
         return stream.messageLengthMax();
     }
 
-    /** Sends an entry of the journal again, byte for byte. */
+    /** Resends a stored entry, byte for byte. */
     boolean resend(final DirectBuffer buffer, final int offset, final int length)
     {
         return stream.offer(buffer, offset, length);
     }
 
-    /** Longest entry that this owner may write. */
+    /** Returns the maximum length of an entry that this owner may write. */
     public int ownEntryLengthMax()
     {
         return node.config().frameLengthMax() + Entry.FRAME_BYTES_OFFSET;
@@ -124,10 +127,10 @@ public final class WalPublisher
     }
 
     /**
-     * Begins a heartbeat about a number of markets, each of which is then given by {@link #heartbeatMarket}. Before them stands
-     * no market: so the replica knows that several acks in one message are read here. Earlier versions pass over that.
+     * Begins a heartbeat, to which {@link #heartbeatMarket} must then add each market. The first element is a pseudo-market that
+     * tells the replica that this owner accepts several acknowledgements in one message. Earlier versions ignore that element.
      *
-     * @param heldWishes a bit for each of the markets, the lowest for the first: whether replicas are to say what they hold.
+     * @param heldWishes one bit per market, lowest bit first, that is set if replicas should send early acknowledgements.
      */
     void beginHeartbeat(final int marketCount, final long heldWishes)
     {

@@ -1,16 +1,18 @@
 /**
- * The other disk: opened, matched with the own journal, brought up to it, and heard.
+ * The owner's side of replication: opens a session with the standby, matches the two logs, catches the standby up, and counts
+ * acknowledgements. Begin reading at {@code StandbyFeed}.
  * <p>
- * A session begins with what the replica holds. Both histories are compared by their chains of epochs, never by positions alone,
- * and the replica is matched at the last entry that both have. What it lacks comes from the own journal, in the stream that live
- * entries take too: so the last old entry is followed by the first new one.
+ * A session begins with the replica reporting its status. The logs are compared by their epoch chains, never by positions alone,
+ * and are matched at the last entry that they have in common (rule R7). Missing entries are read from the local journal and sent
+ * on the same stream as live entries, so the last resent entry is directly followed by the first live one.
  * <p>
- * Where the own history ends and the replica's goes on, the rest is taken back before a new epoch begins, since either disk may
- * have lost what was acknowledged. It is not superseded, though nobody may have been promised it: a damaged last entry looks
- * like one that was never promised, and the other copy may be the only one. The replica's part is superseded only where the own
- * history goes on otherwise.
+ * If the local log is a proper prefix of the standby's log, the owner fetches the missing tail before it starts a new epoch,
+ * because either disk may have lost acknowledged entries. The tail is never superseded, even though it may not have been
+ * acknowledged: a corrupt last entry is indistinguishable from one that was never fsynced, and the standby may have the only
+ * intact copy. The standby's entries are superseded only where the local log has different entries at the same positions.
  * <p>
- * {@code Quorum} counts the acks of both disks. An ack counts for one session and one journal. Of two replicas with the same
- * journal id one is a copy, and both are one disk.
+ * {@code Quorum} counts the acknowledgements of both replicas. An acknowledgement is valid only for the epoch, session and
+ * journal id that it names (rule R9). Two replicas with the same journal id count as one, because one journal must have been
+ * copied from the other.
  */
 package io.belay.replication.feed;

@@ -3,12 +3,12 @@ package io.belay.replication.log;
 import io.belay.journal.EpochChain;
 
 /**
- * Is asked before a node goes on alone with a market that either of its two nodes may go on with. Never waits: who wants to
- * know asks again. Of the owner's thread.
+ * Grants the degraded-mode permit for markets in which either replica may request to run at W=1. The methods are called on the
+ * owner agent's thread and must not block; the caller polls until the permit is granted.
  */
 public interface Arbiter
 {
-    /** Where nobody decides: then no node goes on alone with such a market. */
+    /** An arbiter that never grants the permit. */
     Arbiter NOBODY = new Arbiter()
     {
         @Override
@@ -20,26 +20,27 @@ public interface Arbiter
         @Override
         public void needsNone(final long marketId, final long journalId, final EpochChain chain)
         {
-            // It has none.
+            // No permit was granted.
         }
     };
 
     /**
-     * Wants the right to go on alone.
+     * Requests the degraded-mode permit.
      *
-     * @param marketId  of the market.
-     * @param journalId of the node's journal.
-     * @param chain     of epochs that are there; one is established at least.
-     * @return whether it has the right, and may use it now.
+     * @param marketId  the id of the market.
+     * @param journalId the id of the local journal.
+     * @param chain     the epoch chain of the local journal, with at least one established epoch.
+     * @return whether this node holds the permit and may use it now.
      */
     boolean mayGoAlone(long marketId, long journalId, EpochChain chain);
 
     /**
-     * The market has both disks, or an owner that this node follows. A right that the node may have is given back.
+     * Releases the permit, if this node holds it. Called when the market has two replicas, or when this node follows another
+     * owner.
      *
-     * @param marketId  of the market.
-     * @param journalId of the node's journal.
-     * @param chain     of epochs; the newest established one has two disks.
+     * @param marketId  the id of the market.
+     * @param journalId the id of the local journal.
+     * @param chain     the epoch chain of the local journal, whose newest established epoch has W=2.
      */
     void needsNone(long marketId, long journalId, EpochChain chain);
 }

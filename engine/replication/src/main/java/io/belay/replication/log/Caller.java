@@ -1,7 +1,7 @@
 package io.belay.replication.log;
 
 /**
- * The process that gave an operator command, as the operating system reports it.
+ * The process that issued an operator command, as reported by the operating system.
  *
  * @param user the user's name, or its id if it has no name; empty if unknown.
  * @param uid  the effective user id, or {@link #NO_ID}.

@@ -3,23 +3,28 @@ package io.belay.replication.log;
 import io.belay.clock.Hlc;
 
 /**
- * Up to where the clock may stamp one market's frames: a ceiling counts once the entry that raises it is committed. So
- * whoever owns the market next, this node after a restart included, knows a bound that no timestamp has passed.
+ * The clock ceiling of one market: the upper bound for the timestamps of its frames. A ceiling takes effect only once the entry
+ * that raises it is committed (rule R18). Every later owner, including this node after a restart, therefore knows a bound that no
+ * issued timestamp exceeds.
  * <p>
- * One ceiling is on its way at a time. Readers rely on that: the next one of an epoch tells them that the last is committed.
+ * Invariant: at most one proposed ceiling is uncommitted at a time. Readers rely on this: a new ceiling in an epoch proves that
+ * the previous one is committed.
  */
 final class CeilingLease
 {
     static final long WINDOW_MS = 3_000;
     static final long RENEWAL_MS = 1_000;
-    /** Rarer, since all that a quiet market writes are these. A wider window would put the next owner's clock further ahead. */
+    /**
+     * Idle markets renew less often, because renewals are their only writes. A larger window would allow still fewer, but would
+     * push the next owner's timestamps further ahead.
+     */
     static final long QUIET_RENEWAL_MS = 2_000;
 
     private long committedMs;
     private long proposedMs;
     private long proposedPosition;
 
-    /** A new term: nothing may be stamped before its start is established. */
+    /** Resets the lease for a new term, in which no timestamp may be issued until the epoch is established. */
     void begin()
     {
         committedMs = 0;
@@ -27,13 +32,19 @@ final class CeilingLease
         proposedPosition = 0;
     }
 
-    /** The ceiling to ask for: from the clock's own time, for the wall clock may stand still or step back. */
+    /**
+     * Returns the ceiling to propose. The argument must come from the hybrid logical clock, because the wall clock may stall or
+     * step back.
+     */
     static long next(final long nowMs)
     {
         return Math.min(nowMs + WINDOW_MS, Hlc.MILLIS_MAX);
     }
 
-    /** Rounded down, so that the ceilings of all quiet markets run out together, and their renewals share a sync. */
+    /**
+     * Returns the ceiling to propose for an idle market. It is rounded down so that the ceilings of all idle markets expire
+     * together, and their renewals share one fsync.
+     */
     static long nextWhileQuiet(final long nowMs)
     {
         final long ceilingMs = next(nowMs);
@@ -63,19 +74,19 @@ final class CeilingLease
         }
     }
 
-    /** Whether it is time to renew, for a market that is in use. */
+    /** Returns whether an active market should renew its ceiling. */
     boolean isDue(final long nowMs)
     {
         return 0 == proposedPosition && committedMs - nowMs < WINDOW_MS - RENEWAL_MS;
     }
 
-    /** The same for one that is only open. Never so while it is in use: that renews earlier. */
+    /** Returns whether an open but idle market should renew its ceiling. An active market renews before this becomes true. */
     boolean isDueWhileQuiet(final long nowMs)
     {
         return 0 == proposedPosition && committedMs - nowMs <= WINDOW_MS - QUIET_RENEWAL_MS;
     }
 
-    /** The highest timestamp that may be issued now; none when nothing is committed. */
+    /** Returns the highest timestamp that may be issued, or {@link Hlc#NONE} if no ceiling is committed. */
     long bound()
     {
         return 0 == committedMs ? Hlc.NONE : Hlc.of(committedMs, Hlc.LOGICAL_MAX);

@@ -10,7 +10,7 @@ public interface CommandAuthoriser
     /**
      * The decision on one command.
      *
-     * @param caller  who gave the command.
+     * @param caller  the process that issued the command.
      * @param refusal why the command may not run, or null if it may.
      */
     record Decision(Caller caller, String refusal)

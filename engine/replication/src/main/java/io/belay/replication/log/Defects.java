@@ -3,7 +3,7 @@ package io.belay.replication.log;
 import org.agrona.ErrorHandler;
 
 /**
- * Counts the messages that an owner cannot read, and tells of each.
+ * Counts and reports the malformed or invalid messages that the owner agent receives.
  */
 public final class Defects
 {

@@ -1,14 +1,17 @@
 package io.belay.replication.log;
 
 /**
- * The numbers of one entry on its way into the log, written by {@link MarketLog}, and by {@link ForcedEpoch} where no node runs.
+ * The common header fields of the entry that is being written. They are set by {@link MarketLog}, or by {@link ForcedEpoch} in an
+ * offline journal.
  */
 final class EntryNumbers
 {
     long marketId;
     long epoch;
     long position;
-    /** Of a frame or of the first one behind the start of an epoch; of other entries the last one before them. */
+    /**
+     * For a frame, its txid; for an EpochStart, the txid of the next frame; for other entries, the txid of the previous frame.
+     */
     long txid;
     long committedTxid;
     long hlc;

@@ -23,7 +23,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes the entries that an owner writes to one WAL stream. Each call answers false, or null, when there is no room now.
+ * Encodes the entries that an owner writes to one WAL stream. Each method that sends returns false or null if the stream is back
+ * pressured.
  */
 public final class EntryPublisher
 {
@@ -41,7 +42,10 @@ public final class EntryPublisher
     private final SnapshotMarkEncoder snapshotMark = new SnapshotMarkEncoder();
     private final FrameBatchBuilder builder = new FrameBatchBuilder();
     private int batchLengthMax;
-    /** Set when the stream refuses a batch. Until it accepts a single frame, no other batch is built in vain. */
+    /**
+     * Set when the stream rejects a batch. No further batch is built until the stream accepts a single frame, to avoid wasted
+     * work.
+     */
     private boolean isFull;
 
     public EntryPublisher(final int ownerNodeId, final OutboundStream stream)
@@ -50,7 +54,7 @@ public final class EntryPublisher
         this.stream = stream;
     }
 
-    /** Encodes control entries for whoever appends them to a journal itself. */
+    /** Creates an encoder without a stream, for callers that append control entries directly to a journal. */
     EntryPublisher(final int ownerNodeId)
     {
         this(ownerNodeId, null);
@@ -67,7 +71,7 @@ public final class EntryPublisher
         return isFull ? 0 : batchLengthMax;
     }
 
-    /** Sends the first frames of a run as one message and returns it, valid until the next call. */
+    /** Sends the first frames of a run as one message. Returns the batch, which is valid until the next call, or null. */
     FrameBatch batch(final EntryNumbers first, final FrameRun run, final int count)
     {
         builder.begin(run.isCompact())
@@ -170,7 +174,7 @@ public final class EntryPublisher
         return offerEntry(numbers, established.limit());
     }
 
-    /** Raises the clock's ceiling. */
+    /** Writes an entry that raises the clock ceiling. */
     DirectBuffer ceilingLease(final EntryNumbers numbers, final long ceilingMs)
     {
         ceilingLease.wrapAndApplyHeader(staging, 0, header)
@@ -180,7 +184,7 @@ public final class EntryPublisher
         return offerEntry(numbers, ceilingLease.limit());
     }
 
-    /** Behind it no earlier life of a client may append. */
+    /** Writes an entry that fences all earlier incarnations of a client. */
     DirectBuffer clientSession(final EntryNumbers numbers, final long clientId, final long incarnation)
     {
         clientSession.wrapAndApplyHeader(staging, 0, header)
@@ -190,7 +194,7 @@ public final class EntryPublisher
         return offerEntry(numbers, clientSession.limit());
     }
 
-    /** Says that a snapshot is stored. */
+    /** Writes an entry that records a stored snapshot. */
     DirectBuffer snapshotMark(final EntryNumbers numbers, final StoredSnapshot snapshot)
     {
         snapshotMark.wrapAndApplyHeader(staging, 0, header)
@@ -203,7 +207,10 @@ public final class EntryPublisher
         return offerEntry(numbers, snapshotMark.limit());
     }
 
-    /** The entry as it left, valid until the next one, or null. Its numbers stand where all entries have them. */
+    /**
+     * Completes and sends the staged control entry. All entry types have their common fields at the same offsets. Returns the
+     * entry, which is valid until the next call, or null under back pressure.
+     */
     private DirectBuffer offerEntry(final EntryNumbers numbers, final int length)
     {
         prefix.wrap(staging, Entry.HEADER_LENGTH)

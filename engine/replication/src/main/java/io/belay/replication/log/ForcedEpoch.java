@@ -10,8 +10,8 @@ import io.belay.sbe.wal.Claim;
 import org.agrona.DirectBuffer;
 
 /**
- * Makes a node the owner of a market in a journal that was rebuilt, which no epoch names. It is the term of a promotion with
- * accepted loss: at W=1, with a number so far ahead that nodes of the lost site follow it, should they come back.
+ * Makes a node the owner of a market in a rebuilt journal, whose id no epoch names. The new epoch is that of a promotion with
+ * accepted loss: it has W=1, and its number is so far ahead that nodes of the lost site step down if they return.
  */
 public final class ForcedEpoch
 {
@@ -20,14 +20,14 @@ public final class ForcedEpoch
     }
 
     /**
-     * Appends the start of the epoch, and that it is established. The caller syncs.
+     * Appends the EpochStart and EpochEstablished entries. The caller must fsync the journal.
      *
-     * @param journal      that no node has open.
-     * @param marketId     of a market with entries there.
-     * @param nodeId       of the node that is to run on it.
-     * @param highestEpoch known of the market, in any history.
-     * @param nowMs        Unix time.
-     * @return the epoch.
+     * @param journal      a journal that no node has open.
+     * @param marketId     the id of a market that has entries in the journal.
+     * @param nodeId       the id of the node that will run on the journal.
+     * @param highestEpoch the market's highest known epoch, in any branch of its history.
+     * @param nowMs        the Unix time in milliseconds.
+     * @return the new epoch.
      */
     public static long append(
         final Journal journal, final long marketId, final int nodeId, final long highestEpoch, final long nowMs)
@@ -57,7 +57,7 @@ public final class ForcedEpoch
         return numbers.epoch;
     }
 
-    /** Of the two that kept the market last, the other one is to be its standby again. */
+    /** Returns the intended standby: the other node of the market's last replica set, or {@link MarketDefinition#NOBODY}. */
     private static int partner(final EpochChain chain, final int nodeId)
     {
         final int last = chain.size() - 1;

@@ -13,11 +13,11 @@ import org.agrona.DirectBuffer;
 import java.util.function.Consumer;
 
 /**
- * The log of one market as its owner writes it: the one place where an entry gets its position, txid, epoch and timestamp,
- * is written, taken into the history, and counted as written. Of the owner agent's thread.
+ * The log of one market as its owner writes it. This class assigns each entry its position, txid, epoch and timestamp, writes it
+ * to the WAL stream, adds it to the history, and registers it as pending. Must be used on the owner agent's thread.
  * <p>
- * Entries go into the stream of the present term, and so to all disks that keep the market. While the stream has no room,
- * or the clock has reached its ceiling, nothing is changed and the caller tries again.
+ * Entries are written to the stream of the current term, which reaches all of the market's replicas. If the stream is back
+ * pressured or the clock has reached its ceiling, the log is left unchanged and the caller retries.
  */
 public final class MarketLog
 {
@@ -31,22 +31,25 @@ public final class MarketLog
     private long epoch;
     private long committedTxid;
     private long epochStartPosition;
-    /** The epoch of this process whose ceilings this clock has kept to. */
+    /**
+     * The last epoch that this process started. The local clock has issued all of that epoch's timestamps, so it need not skip to
+     * the epoch's ceiling.
+     */
     private long leasedEpoch = Epoch.NONE;
 
-    /** How far an entry came. */
+    /** The result of an attempt to write an entry. */
     public enum Outcome
     {
         WRITTEN,
-        /** The stream takes nothing now. */
+        /** The stream is back pressured. */
         NO_ROOM,
-        /** A later timestamp needs a higher ceiling first. */
+        /** The next timestamp would exceed the committed ceiling. */
         CLOCK_CEILING
     }
 
     /**
-     * @param history that the own journal holds; kept up from now on.
-     * @param written told of each entry.
+     * @param history the market's history in the local journal, which this log takes over and updates.
+     * @param written notified of each entry that is written.
      */
     public MarketLog(final OwnerNode node, final MarketHistory history, final WrittenEntries written)
     {
@@ -64,7 +67,7 @@ public final class MarketLog
         return marketId;
     }
 
-    /** All that was written, and what the own journal will hold. */
+    /** Returns the history of all entries written, including those that have not reached the local journal yet. */
     public MarketHistory history()
     {
         return history;
@@ -85,13 +88,13 @@ public final class MarketLog
         return history.lastTxid();
     }
 
-    /** Of the present term. */
+    /** Returns the epoch of the current term. */
     public long epoch()
     {
         return epoch;
     }
 
-    /** The highest txid that is known to be on all disks that the term asks for, and whose client was answered. */
+    /** Returns the highest txid that is fsynced at all replicas that the term requires, and whose outcome has been sent. */
     public long committedTxid()
     {
         return committedTxid;
@@ -108,13 +111,13 @@ public final class MarketLog
         committedTxid = Math.max(committedTxid, txid);
     }
 
-    /** Whether the entries of the present term go into a stream. */
+    /** Returns whether the current term writes its entries to the given stream. */
     public boolean isWrittenTo(final EntryPublisher stream)
     {
         return entries == stream;
     }
 
-    /** A term begins: nothing may be stamped before its start is established. */
+    /** Begins a term. No frame can be timestamped until its epoch is established. */
     public void begin(final long termEpoch, final EntryPublisher stream)
     {
         epoch = termEpoch;
@@ -122,13 +125,16 @@ public final class MarketLog
         lease.begin();
     }
 
-    /** Another node owns the market: its clock may pass the ceilings of this one. */
+    /**
+     * Records that another node owns the market. That node's clock may pass this node's ceilings, so the next term must skip to
+     * the inherited ceiling.
+     */
     public void end()
     {
         leasedEpoch = Epoch.NONE;
     }
 
-    /** Writes a frame. */
+    /** Writes a frame with the next position and txid. */
     public Outcome frame(
         final long clientId, final long clientSequence, final DirectBuffer source, final int offset, final int length)
     {
@@ -178,7 +184,9 @@ public final class MarketLog
         return true;
     }
 
-    /** Writes the start of the term's epoch, and with it the ceiling up to which its entries may be stamped. */
+    /**
+     * Writes the term's EpochStart, which also proposes the epoch's first clock ceiling. Returns false if the caller must retry.
+     */
     public boolean startEpoch(final Term term, final long ownJournalId, final long standbyJournalId)
     {
         inheritClock();
@@ -197,7 +205,10 @@ public final class MarketLog
         return true;
     }
 
-    /** Whoever takes over stamps above all that may have been stamped before, this node after a restart included. */
+    /**
+     * Advances the clock past every timestamp that a previous owner may have issued, including this node before a restart (rule
+     * R18).
+     */
     private void inheritClock()
     {
         node.clock().floor(history.lastHlc());
@@ -212,7 +223,10 @@ public final class MarketLog
         return epochStartPosition;
     }
 
-    /** The start of the epoch is durable: says so, and with it all that the epoch inherited is committed. */
+    /**
+     * Writes EpochEstablished, once the EpochStart is durable. This commits all frames that the epoch has inherited. Returns
+     * false if the caller must retry.
+     */
     public boolean establish(final long ownJournalId, final long standbyJournalId)
     {
         lease.onCommitted(epochStartPosition);
@@ -227,7 +241,7 @@ public final class MarketLog
         return true;
     }
 
-    /** The clock of a market that is in use is given more time before its ceiling is reached. */
+    /** Raises the ceiling of an active market ahead of time, if the renewal is due. */
     public void renewCeiling()
     {
         if (lease.isDue(node.clock().nowMs()))
@@ -237,9 +251,9 @@ public final class MarketLog
     }
 
     /**
-     * The same for a market without appends, whose next one is not to wait.
+     * Raises the ceiling of an idle market if the renewal is due, so that its next append does not have to wait.
      *
-     * @param nowMs of the node's clock, the same for all markets that are to share a sync.
+     * @param nowMs the time of the node's hybrid logical clock. Markets share an fsync if they pass the same value.
      * @return whether an entry was written.
      */
     public boolean renewQuietCeiling(final long nowMs)
@@ -247,7 +261,7 @@ public final class MarketLog
         return lease.isDueWhileQuiet(nowMs) && raiseCeiling(CeilingLease.nextWhileQuiet(nowMs));
     }
 
-    /** The clock has reached the ceiling. */
+    /** Proposes a higher ceiling after the clock has reached the current one, unless a proposal is already in flight. */
     public void awaitCeiling()
     {
         if (!lease.isProposed())
@@ -274,7 +288,7 @@ public final class MarketLog
         return true;
     }
 
-    /** All up to a position is durable where the term asks for it. */
+    /** Records that all entries up to a position are committed. */
     public void onCommitted(final long position)
     {
         if (position > history.lastPosition())
@@ -286,7 +300,7 @@ public final class MarketLog
         lease.onCommitted(position);
     }
 
-    /** Writes that a snapshot is stored. */
+    /** Writes a SnapshotMark. Returns false if the caller must retry. */
     public boolean mark(final StoredSnapshot snapshot)
     {
         final long hlc = stampControl();
@@ -294,7 +308,7 @@ public final class MarketLog
         return hlc >= 0 && take(entries.snapshotMark(number(hlc, history.lastTxid()), snapshot));
     }
 
-    /** Writes that no earlier life of a client may append any more. */
+    /** Writes a ClientSession entry, which fences all earlier incarnations of the client. */
     public Outcome clientSession(final long clientId, final long incarnation)
     {
         final long hlc = stampControl();
@@ -307,20 +321,20 @@ public final class MarketLog
             Outcome.WRITTEN : Outcome.NO_ROOM;
     }
 
-    /** An entry that only the standby still had was written to the own journal again. */
+    /** Adds an entry to the history that was fetched from the standby and resent to the local journal. */
     public void onPulled(final DirectBuffer buffer, final int offset)
     {
         history.onEntry(Entry.templateId(buffer, offset), buffer, offset);
-        node.clock().floor(history.lastHlc()); // Promised already, however far ahead.
-        if (!written.isEmpty()) // It needs no place unless it comes behind one that somebody awaits.
+        node.clock().floor(history.lastHlc()); // The timestamp has been issued, however far ahead it is.
+        if (!written.isEmpty()) // Pending positions must be contiguous, so track the entry only if others are pending.
         {
             count(history.lastPosition());
         }
     }
 
     /**
-     * The own journal says what it holds. An epoch once established stays so when no disk has kept the entry that says
-     * it: only this node knows then.
+     * Replaces the history with the one that the local journal has reported. An established epoch stays established even if no
+     * replica has retained its EpochEstablished entry; in that case only this process knows.
      */
     public void replace(final MarketHistory stated)
     {
@@ -333,13 +347,16 @@ public final class MarketLog
         history = stated;
     }
 
-    /** Others have gone on with the market meanwhile: what is committed is known from the history. */
+    /** Resets the committed txid to what the history records, because other owners may have changed the log. */
     public void restart()
     {
         committedTxid = Math.min(history.committedTxid(), history.lastTxid());
     }
 
-    /** When the clock was set past the ceiling, the next timestamp of this market: control entries need no more. */
+    /**
+     * Returns a timestamp for a control entry, or a negative value if none is available. If the clock has jumped past the
+     * ceiling, the successor of the market's last timestamp is used, since control entries only need increasing timestamps.
+     */
     private long stampControl()
     {
         final long hlc = node.clock().next(lease.bound());
@@ -372,7 +389,7 @@ public final class MarketLog
         return next;
     }
 
-    /** A control entry, once it has left. */
+    /** Records a control entry that the stream has accepted. Returns false if the entry is null, because of back pressure. */
     private boolean take(final DirectBuffer entry)
     {
         if (null == entry)

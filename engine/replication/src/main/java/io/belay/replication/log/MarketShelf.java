@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 
 /**
- * What the owner's and the journal's agents of one node let each other know of their markets beside their messages.
- * Any thread may look.
+ * The state of each market that the owner, journal and snapshot agents of one node share outside their messages. Any thread may
+ * read it.
  */
 public final class MarketShelf
 {
@@ -25,7 +25,10 @@ public final class MarketShelf
     private final Queue<SnapshotHead> bases = new ManyToOneConcurrentLinkedQueue<>();
     private final AtomicLong finishedCount = new AtomicLong();
 
-    /** One market's. Who writes does so through notes of its own: {@link OwnerNotes}, or {@link JournalNotes}. */
+    /**
+     * The shared state of one market. The owner agent writes through {@link OwnerNotes}, and the journal agent through
+     * {@link JournalNotes}.
+     */
     public static final class Place
     {
         private static final AtomicLongFieldUpdater<Place> DURABLE_POSITION =
@@ -54,55 +57,61 @@ public final class MarketShelf
         private volatile long snapshotCues;
         private volatile Stated stated;
 
-        /** What is committed. */
+        /** Returns the commit watermarks. */
         public Watermarks marks()
         {
             return marks;
         }
 
-        /** Whether this node is the market's owner, or is becoming it. */
+        /** Returns whether this node owns the market or is becoming its owner. */
         public boolean isOwned()
         {
             return isOwned;
         }
 
-        /** The node that keeps the market beside this one, which owns it; 0 for nobody. */
+        /** Returns the node to which this node replicates the market as its owner, or 0 if there is none. */
         public int fedNodeId()
         {
             return fedNodeId;
         }
 
-        /** Up to which frame clients were answered, when somebody was last about to ask. */
+        /** Returns the owner's committed txid as of the most recent snapshot upload chunk. The value is not updated otherwise. */
         public long committedTxid()
         {
             return committedTxid;
         }
 
-        /** What the control entries come to that the other node lacks and that are retired here; null when there are none. */
+        /**
+         * Returns a summary of the control entries that the other replica lacks and that retention has deleted here, or null if
+         * there are none.
+         */
         public SnapshotHead retiredEntries()
         {
             return retiredEntries;
         }
 
-        /** The node from which the own journal takes this market. */
+        /** Returns the owner that the local journal follows. */
         public int followedNodeId()
         {
             return followedNodeId;
         }
 
-        /** The highest epoch that the own journal has accepted, {@link Epoch#NONE} at first. */
+        /** Returns the highest epoch that the local journal has accepted; initially {@link Epoch#NONE}. */
         public long fenceEpoch()
         {
             return fenceEpoch;
         }
 
-        /** The epochs of the own journal, another object whenever one was established or given up; not to be changed. */
+        /**
+         * Returns the epoch chain of the local journal, which must not be modified. A new object is published whenever an epoch
+         * is established or discarded.
+         */
         public EpochChain chain()
         {
             return chain;
         }
 
-        /** The newest epoch that the own journal knows to be established. */
+        /** Returns the newest epoch that the local journal knows to be established, or {@link Epoch#NONE}. */
         public long newestEstablished()
         {
             final EpochChain known = chain;
@@ -112,8 +121,8 @@ public final class MarketShelf
         }
 
         /**
-         * Whether a snapshot shows a history that is not the own journal's: where the two part, something was acknowledged
-         * here. One that merely goes further than the own journal is none.
+         * Returns whether a snapshot belongs to a log that has diverged from the local journal, which has committed frames or an
+         * established epoch after the common point. A snapshot that is merely ahead of the local journal has not diverged.
          */
         public boolean isForeign(final SnapshotHead head)
         {
@@ -126,74 +135,83 @@ public final class MarketShelf
         }
 
         /**
-         * The epoch by which another history goes on that outdoes the own one, and cannot be followed without giving something
-         * up; {@link Epoch#NONE} when it is followed.
+         * Returns the epoch of a newer, diverged log that the local journal cannot follow without discarding entries, or
+         * {@link Epoch#NONE} if there is none.
          */
         public long successor()
         {
             return successor;
         }
 
-        /** An owner that was refused since its journal is another cluster's; 0 once one is followed. */
+        /**
+         * Returns an owner that was rejected because its journal belongs to another cluster. The value is reset to 0 when an
+         * owner is accepted.
+         */
         public int foreignNodeId()
         {
             return foreignNodeId;
         }
 
-        /** Whether no owner has a session, or the last one has ended. */
+        /** Returns whether the local journal has no session with an owner. */
         public boolean isIdle()
         {
             return isIdle;
         }
 
-        /** How often the owner that is followed has spoken of this market; one that gave it up does so no more. */
+        /**
+         * Returns the number of the owner's heartbeats that have covered this market. The count stops increasing when that node
+         * steps down.
+         */
         public long heardCount()
         {
             return heardCount;
         }
 
-        /** The last entry on the own disk. */
+        /** Returns the position of the last entry that the local journal has fsynced. */
         public long durablePosition()
         {
             return durablePosition;
         }
 
-        /** The last frame on the own disk. */
+        /** Returns the txid of the last frame that the local journal has fsynced. */
         public long durableTxid()
         {
             return durableTxid;
         }
 
-        /** How often there was reason to ask for a snapshot. */
+        /** Returns a counter that increases whenever a snapshot should be requested from the other replica. */
         public long snapshotCues()
         {
             return snapshotCues + snapshotsSought;
         }
 
-        /** The last txid in the own journal when there was reason to ask. */
+        /** Returns the last txid in the local journal when the journal agent last triggered a snapshot request. */
         public long heldTxid()
         {
             return heldTxid;
         }
 
-        /** The txid behind which the history begins in the own journal. */
+        /** Returns the txid after which the market's history begins in the local journal. */
         public long baseTxid()
         {
             return baseTxid;
         }
 
-        /** The position behind which the history begins in the own journal. */
+        /** Returns the position after which the market's history begins in the local journal. */
         public long basePosition()
         {
             return basePosition;
         }
 
-        /** What the owner's agent has to say of one market. */
+        /** The owner agent's write access to the shared state of one market. */
         public final class OwnerNotes
         {
             private long sought;
 
-            /** The owner changes: more may be committed than is known here, or be replaced that was never heard to be. */
+            /**
+             * Records a change of ownership, and resets the committed position: under another owner more may be committed than
+             * this node knows, and entries not known to be committed may be superseded.
+             */
             public void own(final boolean value)
             {
                 isOwned = value;
@@ -210,7 +228,7 @@ public final class MarketShelf
                 committedTxid = txid;
             }
 
-            /** The other node cannot give back what the own journal lacks. A snapshot may cover it. */
+            /** Triggers a snapshot request, because the other replica cannot supply the entries that the local journal lacks. */
             public void seekSnapshot()
             {
                 sought++;
@@ -222,7 +240,10 @@ public final class MarketShelf
                 retiredEntries = head;
             }
 
-            /** The other node holds all up to a position. It may still lack what is retired behind that. */
+            /**
+             * Records that the other replica has all entries up to a position. The summary of deleted entries is kept only if it
+             * extends beyond that position.
+             */
             public void heldElsewhere(final long position)
             {
                 final SnapshotHead head = retiredEntries;
@@ -232,7 +253,10 @@ public final class MarketShelf
                 }
             }
 
-            /** The history that belongs to an answer of the own journal; null when a later session has its place. */
+            /**
+             * Removes and returns the history that the local journal reported for a session, or returns null if a later session
+             * has replaced it.
+             */
             public MarketHistory take(final long session)
             {
                 final Stated taken = stated;
@@ -247,13 +271,13 @@ public final class MarketShelf
             }
         }
 
-        /** What the journal's agent has to say of one market. */
+        /** The journal agent's write access to the shared state of one market. */
         public final class JournalNotes
         {
             private long heard;
             private long cues;
 
-            /** The own journal takes this market from a node, in a session of an epoch. */
+            /** Records that the local journal follows an owner, in a session with the given epoch. */
             public void follow(final int ownerNodeId, final long epoch)
             {
                 followedNodeId = ownerNodeId;
@@ -281,13 +305,17 @@ public final class MarketShelf
                 heardCount = heard;
             }
 
-            /** An epoch was established or given up. The copy is never changed. */
+            /**
+             * Publishes the epoch chain after an epoch was established or discarded. The copy must not be modified afterwards.
+             */
             public void know(final EpochChain copy)
             {
                 chain = copy;
             }
 
-            /** Once per sync: the last entry on the own disk, the last frame, and the last one that is known to be committed. */
+            /**
+             * Publishes the last durable position and txid, and the highest txid known to be committed. Called once per fsync.
+             */
             public void hold(final long position, final long txid, final long committed)
             {
                 DURABLE_POSITION.lazySet(Place.this, position);
@@ -295,13 +323,15 @@ public final class MarketShelf
                 marks.commitFrame(committed);
             }
 
-            /** Before it answers: the history when it accepted the own node's session. */
+            /**
+             * Publishes a copy of the history for a session with the local owner agent. Must be called before the status is sent.
+             */
             public void state(final long session, final MarketHistory copy)
             {
                 stated = new Stated(session, copy);
             }
 
-            /** The other node may have a snapshot that is of use to the own journal. */
+            /** Triggers a snapshot request, because the other replica may have a snapshot that the local journal needs. */
             public void cueSnapshot(final MarketHistory history)
             {
                 heldTxid = history.lastTxid();
@@ -318,24 +348,30 @@ public final class MarketShelf
         }
     }
 
-    /** A history as it stood when a session was accepted. */
+    /** The local journal's history at the time when it accepted a session. */
     private record Stated(long session, MarketHistory history)
     {
     }
 
-    /** Snapshots that are stored here and behind which the history of their market must go on: for the journal's agent. */
+    /**
+     * Returns the queue from which the journal agent takes the heads of downloaded snapshots. The journal must continue the
+     * market's history after each of them.
+     */
     public Queue<SnapshotHead> bases()
     {
         return bases;
     }
 
-    /** By the journal's agent, each duty cycle: all that it was given is on the disk. */
+    /**
+     * Records that the journal agent has fsynced everything that it received. Called in each of its duty cycles, so that a
+     * stalled disk can be detected.
+     */
     public void finish()
     {
         finishedCount.lazySet(finishedCount.getPlain() + 1);
     }
 
-    /** How often the own journal had finished what it was given. */
+    /** Returns the number of calls of {@link #finish}. */
     long finishedCount()
     {
         return finishedCount.get();

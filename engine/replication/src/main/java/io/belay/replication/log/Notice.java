@@ -1,7 +1,8 @@
 package io.belay.replication.log;
 
 /**
- * A condition that belongs to a normal start or stop, such as waiting for a peer. It is logged like an error, but not counted.
+ * A condition that is expected during a normal start or shutdown, such as waiting for a peer. It is logged like an error, but not
+ * counted as one.
  */
 public final class Notice extends ReplicationException
 {

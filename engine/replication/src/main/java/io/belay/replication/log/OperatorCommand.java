@@ -9,18 +9,18 @@ import io.belay.sbe.client.CommandRequestDecoder;
 /**
  * A decoded {@code CommandRequest}.
  *
- * @param sessionId      of the client that sent it.
- * @param correlationId  of the request in that session.
- * @param marketId       0 to promote all markets of a node.
- * @param type           of the command.
- * @param isLossAccepted {@code --accept-loss}.
- * @param isVouched      {@code --old-disk-is-wiped}.
+ * @param sessionId      the session of the client that sent the command.
+ * @param correlationId  the id of the request within that session.
+ * @param marketId       the id of the market, or 0 to promote all markets of a node.
+ * @param type           the kind of command.
+ * @param isLossAccepted whether {@code --accept-loss} was given.
+ * @param isVouched      whether {@code --old-disk-is-wiped} was given.
  * @param nodeName       the node that the command names, or empty.
  */
 public record OperatorCommand(
     long sessionId, long correlationId, long marketId, Command type, boolean isLossAccepted, boolean isVouched, String nodeName)
 {
-    /** Longer than any node's name. The name is logged, so a client must not choose its length. */
+    /** Longer than any valid node name. The name is logged, so its length must be bounded. */
     private static final int NAME_LENGTH_MAX = 128;
 
     public static OperatorCommand of(final CommandRequestDecoder request)

@@ -1,14 +1,15 @@
 package io.belay.replication.log;
 
 /**
- * Whether this node's journal finishes what it is given. A node whose disk stands still counts as dead to everybody who decides
- * about it, and is the first to know: it takes no appends, speaks for no market, and takes none over.
+ * Detects that the local journal has stalled. A node with a stalled disk must appear dead to every failure detector: it accepts
+ * no appends, lists no market in its heartbeats, and takes over no market.
  * <p>
- * Of the owner agent's thread. It counts its own looks, not time: one that stood still itself takes no disk for dead.
+ * The timeout is measured in checks rather than elapsed time, so that a pause of the owner agent itself is not mistaken for a
+ * stalled disk. Must be used on the owner agent's thread.
  */
 public final class OwnDisk
 {
-    /** So often the owner agent looks between two heartbeats. */
+    /** Number of liveness checks per heartbeat interval. */
     public static final int LOOKS_A_BEAT = 4;
 
     private final MarketShelf shelf;
@@ -23,7 +24,11 @@ public final class OwnDisk
         patience = (int)Math.min(Integer.MAX_VALUE - 1, (config.diskTimeoutNs() + lookNs - 1) / lookNs);
     }
 
-    /** @return whether it has just begun to stand still, or has just gone on. */
+    /**
+     * Checks whether the journal agent has made progress.
+     *
+     * @return true if the disk has just stalled or just recovered.
+     */
     public boolean look()
     {
         final boolean wasStalled = isStalled();

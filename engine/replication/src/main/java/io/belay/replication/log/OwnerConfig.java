@@ -1,17 +1,17 @@
 package io.belay.replication.log;
 
 /**
- * What an owner is configured with.
+ * The configuration of the owner agent.
  *
- * @param nodeId              of this node, 1 to 65534.
- * @param nodeName            of this node.
- * @param frameLengthMax      longest bytes of a frame.
- * @param clientWindowMax     how many appends of one client may await their outcome.
- * @param marketWindowMax     how many entries of one market may await their commit.
- * @param heartbeatIntervalNs between heartbeats of a WAL stream.
- * @param replicaTimeoutNs    of silence, after which a standby counts as lost.
- * @param diskTimeoutNs       after which a journal that has not finished what it was given counts as dead.
- * @param retryIntervalNs     longest wait before what was refused is tried again.
+ * @param nodeId              the id of this node, 1 to 65534.
+ * @param nodeName            the name of this node.
+ * @param frameLengthMax      the maximum payload length of a frame, in bytes.
+ * @param clientWindowMax     the maximum number of appends in flight per client session and market.
+ * @param marketWindowMax     the number of uncommitted entries in a market at which further appends are refused.
+ * @param heartbeatIntervalNs the interval between heartbeats on a WAL stream.
+ * @param replicaTimeoutNs    the time without a message after which a standby is considered unresponsive.
+ * @param diskTimeoutNs       the time without progress after which the local journal is considered stalled.
+ * @param retryIntervalNs     the maximum back-off before a rejected request is retried.
  */
 public record OwnerConfig(
     int nodeId,

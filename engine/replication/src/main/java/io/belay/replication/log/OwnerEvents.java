@@ -1,24 +1,29 @@
 package io.belay.replication.log;
 
-/** Told what an operator will later want to know of an owner. On the owner agent's thread, so it must not wait. */
+/**
+ * Receives the owner agent's events for the event log. The methods are called on the owner agent's thread, and must not block.
+ */
 public interface OwnerEvents
 {
-    /** Keeps nothing. */
+    /** A listener that ignores all events. */
     OwnerEvents NONE = new OwnerEvents()
     {
     };
 
-    /** A market is in another state; why is empty where no reason is known. */
+    /** Called when a market changes state. The reason is empty if none is known. */
     default void onState(final long marketId, final OwnerState state, final String why)
     {
     }
 
-    /** The term that begins next is that of an heir, whose owner is silent. */
+    /** Called before a term begins in which this node takes over from an unresponsive owner. */
     default void onFailover(final long marketId)
     {
     }
 
-    /** An operator's command has ended, as DONE, REFUSED or FAILED. The market is 0 for all of a node. */
+    /**
+     * Called when an operator command has ended as DONE, REFUSED or FAILED. The market id is 0 if the command applies to all
+     * markets of a node.
+     */
     default void onCommand(
         final String command,
         final Caller caller,

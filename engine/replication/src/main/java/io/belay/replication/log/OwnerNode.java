@@ -5,8 +5,8 @@ import io.belay.wire.Crc32c;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What the parts of an owner know of their node: its configuration, its clocks, and the numbers that it gives. Of the owner
- * agent's thread.
+ * The node-wide context that the components of the owner agent share: configuration, clocks, session ids and error reporting.
+ * Must be used on the owner agent's thread.
  */
 public final class OwnerNode
 {
@@ -18,19 +18,19 @@ public final class OwnerNode
     private final Crc32c payloadCrc = new Crc32c();
     private final OwnDisk disk;
     private long nextSession;
-    /** Shared by all markets, so that it stays in the cache. */
+    /** Shared by all markets, so that it stays in the CPU cache. */
     final EntryNumbers nextEntry = new EntryNumbers();
-    /** Who decides which node goes on alone, where either may. Known before the markets. */
+    /** Grants the degraded-mode permit where either node may request it. Set before markets are added. */
     public Arbiter arbiter = Arbiter.NOBODY;
-    /** Known before the agent starts. */
+    /** Set before the agent starts. */
     public OwnerEvents events = OwnerEvents.NONE;
     /** Set before the agent starts. */
     public CommandAuthoriser authoriser = CommandAuthoriser.NONE;
-    /** How many markets are configured. */
+    /** The number of configured markets. */
     public int marketCount;
 
     /**
-     * @param instance random number of this start of the node.
+     * @param instance a random number that identifies this incarnation of the node.
      */
     public OwnerNode(
         final OwnerConfig config,
@@ -84,7 +84,7 @@ public final class OwnerNode
         return payloadCrc;
     }
 
-    /** Never 0, which says that there is no session. */
+    /** Returns a new replication session id. The id is never 0, which stands for no session. */
     public long nextSession()
     {
         final long session = nextSession++;
@@ -92,7 +92,7 @@ public final class OwnerNode
         return 0 == session ? nextSession++ : session;
     }
 
-    /** Tells whoever runs the node. */
+    /** Reports an error to the node's error log. */
     public void report(final String text, final RuntimeException cause)
     {
         errorHandler.onError(new ReplicationException(text, cause));
@@ -104,7 +104,7 @@ public final class OwnerNode
         errorHandler.onError(isExpected ? new Notice(text) : new ReplicationException(text, null));
     }
 
-    /** What was told with these words is over. */
+    /** Reports that the condition that was reported with the message {@code reported} has cleared. */
     public void reportEnd(final String reported, final String text)
     {
         errorHandler.onEnd(new ReplicationException(reported, null), text);

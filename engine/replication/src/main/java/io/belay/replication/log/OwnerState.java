@@ -1,23 +1,25 @@
 package io.belay.replication.log;
 
 /**
- * How far a node is with its term of one market. Only a live market takes appends.
+ * The state of a node's term as the owner of one market. Appends are accepted only in {@link #LIVE}.
  */
 public enum OwnerState
 {
-    /** A new epoch is proposed; the own journal is asked what it holds. */
+    /** A new epoch is proposed, and the local journal's status is awaited. */
     OPENING_OWN(0),
-    /** The standby is asked what it holds, matched, and brought up to the own journal. */
+    /** The standby is being asked for its status, matched and caught up. */
     OPENING_STANDBY(1),
-    /** The epoch start is written; W replicas must make it durable. */
+    /** The EpochStart is being written, and must be fsynced at W replicas. */
     ESTABLISHING(2),
-    /** Frames are numbered. */
+    /** The epoch is established, and appends are accepted. */
     LIVE(3),
-    /** The standby is away or behind; nothing is numbered until it is matched and caught up, in the same epoch. */
+    /**
+     * The standby is unavailable or lagging. No frame is written until it is matched and caught up again, within the same epoch.
+     */
     REPAIRING(4),
-    /** Another node owns the market, as far as this one knows; the own journal takes what it sends. */
+    /** Another node owns the market, as far as this node knows. The local journal accepts that node's entries. */
     FOLLOWING(5),
-    /** All is numbered; the market is being passed to another node. */
+    /** The last frame has been written, and the market is being handed over to another node. */
     PASSING(6);
 
     private final int code;
@@ -27,7 +29,7 @@ public enum OwnerState
         this.code = code;
     }
 
-    /** By which counters show the state. */
+    /** Returns the value that represents this state in status counters. */
     public int code()
     {
         return code;
@@ -37,7 +39,7 @@ public enum OwnerState
     {
         return switch (next)
         {
-            case OPENING_OWN -> true; // A term may begin anew at any time.
+            case OPENING_OWN -> true; // A new term may begin in any state.
             case OPENING_STANDBY -> OPENING_OWN == this;
             case ESTABLISHING -> OPENING_OWN == this || OPENING_STANDBY == this;
             case LIVE -> ESTABLISHING == this || REPAIRING == this;

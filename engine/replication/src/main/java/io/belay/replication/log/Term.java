@@ -5,17 +5,17 @@ import io.belay.sbe.wal.Alone;
 import io.belay.sbe.wal.Claim;
 
 /**
- * What an epoch says of who keeps a market: the content of its EpochStart, as its owner wants it.
+ * The placement that an owner proposes for an epoch, and writes into its EpochStart.
  *
- * @param claim          by what right this node owns the market.
- * @param w              on how many disks a frame must be.
- * @param partnerNodeId  that holds the second copy, or shall hold it again when W is 1; {@link MarketDefinition#NOBODY} for
- *                       nobody, as after a release.
- * @param alone          who may go on alone.
- * @param releasedNodeId the standby that must accept, durably, that it is none any more; {@link MarketDefinition#NOBODY} for
- *                       nobody.
+ * @param claim          the basis on which this node claims the market.
+ * @param w              the number of replicas that must fsync a frame.
+ * @param partnerNodeId  the standby or, if W is 1, the node that is to become the standby once it has caught up;
+ *                       {@link MarketDefinition#NOBODY} if there is none, as after a release.
+ * @param alone          which node holds the degraded-mode permit.
+ * @param releasedNodeId the previous standby, which must durably accept its removal; {@link MarketDefinition#NOBODY} if there is
+ *                       none.
  * @param lossAccepted   whether an operator forced the promotion.
- * @param vouched        whether an operator vouched that the disk of the standby before is wiped.
+ * @param vouched        whether an operator confirmed that the previous standby's disk is wiped.
  */
 public record Term(
     Claim claim,
@@ -26,55 +26,60 @@ public record Term(
     boolean lossAccepted,
     boolean vouched)
 {
-    /** Two disks. */
+    /** Returns a term at W=2. */
     public static Term pair(final Claim claim, final int standbyNodeId, final Alone alone)
     {
         return new Term(claim, 2, standbyNodeId, alone, MarketDefinition.NOBODY, false, false);
     }
 
-    /** One disk, until the partner has caught up. */
+    /** Returns a degraded term at W=1, which lasts until the partner has caught up. */
     public static Term solo(final Claim claim, final int partnerNodeId)
     {
         return new Term(claim, 1, partnerNodeId, Alone.OWNER, MarketDefinition.NOBODY, Claim.FORCED == claim, false);
     }
 
-    /** One disk, once the standby has accepted it. */
+    /** Returns a term at W=1 that is established only once the previous standby has accepted its release. */
     public static Term release(final int standbyNodeId, final int partnerNodeId)
     {
         return new Term(Claim.OWNS, 1, partnerNodeId, Alone.OWNER, standbyNodeId, false, false);
     }
 
-    /** One disk, once the owner before has accepted that it does not even stand by. */
+    /**
+     * Returns a term at W=1 after a hand-over. It is established only once the previous owner has accepted that it is not the
+     * standby either.
+     */
     public static Term handedAlone(final int formerNodeId)
     {
         return new Term(Claim.HANDED, 1, formerNodeId, Alone.OWNER, formerNodeId, false, false);
     }
 
-    /** One disk, though the standby cannot be asked: its disk will be wiped. */
+    /**
+     * Returns a term at W=1 that releases an unreachable standby, because an operator has confirmed that its disk will be wiped.
+     */
     public static Term releaseVouched(final int partnerNodeId)
     {
         return new Term(Claim.OWNS, 1, partnerNodeId, Alone.OWNER, MarketDefinition.NOBODY, false, true);
     }
 
-    /** The node whose disk counts beside the own one, {@link MarketDefinition#NOBODY} when W is 1. */
+    /** Returns the remote replica that counts towards the quorum, or {@link MarketDefinition#NOBODY} if W is 1. */
     public int standbyNodeId()
     {
         return 2 == w ? partnerNodeId : MarketDefinition.NOBODY;
     }
 
-    /** On whose WAL stream the term begins. */
+    /** Returns the node on whose WAL stream the term begins, or {@link MarketDefinition#NOBODY}. */
     public int linkNodeId()
     {
         return 2 == w ? partnerNodeId : releasedNodeId;
     }
 
-    /** How many disks must hold the start of the epoch before it is established. */
+    /** Returns the number of replicas that must fsync the EpochStart before the epoch is established. */
     public int establishingW()
     {
         return MarketDefinition.NOBODY == linkNodeId() ? 1 : 2;
     }
 
-    /** The same, by the right of the owner that it made. */
+    /** Returns a term with the same placement, claimed as the current owner. */
     public Term again()
     {
         return new Term(Claim.OWNS, w, partnerNodeId, alone, releasedNodeId, false, vouched);

@@ -3,16 +3,16 @@ package io.belay.replication.log;
 import org.agrona.ErrorHandler;
 
 /**
- * Told what goes wrong, and when that is over.
+ * An error handler that is also notified when a reported condition has cleared.
  */
 @FunctionalInterface
 public interface TroubleHandler extends ErrorHandler
 {
     /**
-     * What was told before is over.
+     * Called when a previously reported condition has cleared.
      *
-     * @param error with the same words as then.
-     * @param text  that says so.
+     * @param error an exception with the same message as the original report.
+     * @param text  the message that describes the recovery.
      */
     default void onEnd(final Throwable error, final String text)
     {

@@ -1,19 +1,19 @@
 package io.belay.replication.log;
 
 /**
- * Counts the entries of one market from when they are written until they are committed and answered.
+ * Tracks the entries of one market from when they are written until they are committed and their outcomes are sent.
  */
 public interface WrittenEntries
 {
-    /** No frame: nobody awaits a control entry. */
+    /** The txid of a control entry, which no client awaits. */
     long NO_TXID = 0;
 
     boolean isEmpty();
 
     /**
-     * An entry was written.
+     * Adds an entry that has been written.
      *
-     * @param txid of a frame, or {@link #NO_TXID}.
+     * @param txid the txid of a frame, or {@link #NO_TXID}.
      */
     void add(long position, long epoch, long txid, long hlc, long nowNs);
 }

@@ -1,10 +1,15 @@
 /**
- * The log of a market as its owner writes it, and the values that all rooms share.
+ * The owner's log of a market, and the types that the other replication packages share.
  * <p>
- * {@link io.belay.replication.log.MarketLog} is the one place where an entry gets its position, txid, epoch and timestamp, is
- * written, taken into the history, and counted as written. Positions count entries, txids count frames; both have no holes.
+ * Begin reading at {@link io.belay.replication.log.MarketLog}, the only class in a running node that assigns an entry its
+ * position, txid, epoch and timestamp. Positions number all entries and txids number only frames; both are contiguous.
  * <p>
- * What always holds: an entry is in the history exactly when it has left; committed is never above written; no timestamp is above
- * the ceiling that is committed, so that the next owner, whose clock may be behind, stamps above all that was ever stamped.
+ * Invariants:
+ * <ul>
+ * <li>An entry is added to the history if and only if the WAL stream has accepted it.</li>
+ * <li>The committed position never exceeds the last position written.</li>
+ * <li>No frame's timestamp exceeds the committed clock ceiling (the timestamp upper bound). The next owner starts above that
+ *     ceiling, so timestamps keep increasing even if its clock is behind.</li>
+ * </ul>
  */
 package io.belay.replication.log;
