@@ -105,7 +105,7 @@ class ChangeCommandTest
     {
         beta.close();
         Await.until("the standby missed", () -> !"LIVE".equals(alpha.market("BTC-USD").state()));
-        assertRefused("it takes no appends until node 'beta' has caught up. When that never comes back, " +
+        assertRefused("the market accepts no appends until node 'beta' has caught up. If that node will never return, " +
             "'belay assign --market BTC-USD --standby NODE --old-disk-is-wiped' gives",
             run("promote", "--node", ALPHA, "--market", "BTC-USD", "--accept-loss"));
         assertRefused("confirm that its disk is wiped",

@@ -74,12 +74,12 @@ class ErrorCountTest
     {
         cluster = Cluster.withDriver(directory);
         alpha = cluster.start(ALPHA);
-        awaitLog(alpha, "standby beta has not been heard yet");
+        awaitLog(alpha, "standby beta has not responded yet");
         beta = cluster.start(BETA);
         awaitHealthyPairWithoutErrors();
 
         beta.leave();
-        awaitLog(alpha, "standby beta is silent");
+        awaitLog(alpha, "standby beta is unresponsive");
         assertNoErrors(alpha);
         beta = cluster.start(BETA);
         awaitHealthyPairWithoutErrors();
@@ -103,12 +103,12 @@ class ErrorCountTest
         awaitHealthyPairWithoutErrors();
 
         beta.leave();
-        awaitLog(alpha, "standby beta is silent");
+        awaitLog(alpha, "standby beta is unresponsive");
         beta = cluster.start(BETA);
         awaitHealthyPairWithoutErrors();
 
         alpha.leave();
-        awaitLog(beta, "standby alpha is silent");
+        awaitLog(beta, "standby alpha is unresponsive");
         alpha = cluster.start(ALPHA);
         awaitHealthyPairWithoutErrors();
     }

@@ -423,7 +423,7 @@ class PairTest
         assertEquals(
             JournalContent.of(alpha.directory()).frames(BTC), JournalContent.of(second.directory()).frames(BTC));
         final List<String> said = alpha.err().lines().filter((line) -> line.startsWith("belay: standby beta is")).toList();
-        assertEquals(List.of("belay: standby beta is silent", "belay: standby beta is heard now"),
+        assertEquals(List.of("belay: standby beta is unresponsive", "belay: standby beta is reachable now"),
             said.subList(Math.max(0, said.size() - 2), said.size()), "more before, where it took long to start");
     }
 }

@@ -212,7 +212,7 @@ class ReleasedStateTest
             final CommandRun promoted = CommandRun.of("promote", "--aeron-dir", cluster.aeronDirectory(), "--node", BETA,
                 "--market", BTC);
             assertEquals(1, promoted.code(), promoted::toString);
-            assertTrue(promoted.out().contains("'belay cluster status' shows who keeps it"), promoted::out);
+            assertTrue(promoted.out().contains("'belay cluster status' shows the market's replicas"), promoted::out);
 
             release.start(cluster, ALPHA).awaitOwner(BTC, 2);
         }

@@ -93,7 +93,7 @@ class ReplacedNodeTest extends ArbitratedPair
         Await.until("it misses its standby", () -> alpha.market(BTC).isOwner());
         final CommandRun promoted = change("promote", ALPHA);
         assertEquals(1, promoted.code(), promoted::toString);
-        assertTrue(promoted.out().contains("'belay cluster status' shows who keeps it"), promoted::out);
+        assertTrue(promoted.out().contains("'belay cluster status' shows the market's replicas"), promoted::out);
         final CommandRun refused = change("assign", ALPHA, "--standby", "none", "--old-disk-is-wiped");
         assertEquals(1, refused.code(), refused::toString);
         assertTrue(refused.out().contains("the coordinators do not permit this node to run degraded"), refused::out);

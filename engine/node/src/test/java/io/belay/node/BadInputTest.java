@@ -203,7 +203,7 @@ class BadInputTest
         buffer.putLong(16, MarketId.of(BTC), ByteOrder.LITTLE_ENDIAN);
         send(publication, 8 + AppendDecoder.BLOCK_LENGTH + 4);
         Await.until("both are counted", () -> 2 == alpha.status().defects(), () -> alpha.status());
-        assertTrue(alpha.err().contains("a client uses a session that this node does not know"), alpha.err());
+        assertTrue(alpha.err().contains("a client used an unknown session"), alpha.err());
         checkNothingLost();
     }
 

@@ -104,7 +104,7 @@ class OwnerChangeTest
 
         final Change change = cluster.connect(BETA).operator().promote(BTC, false, TIMEOUT_NS);
         assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);
-        assertTrue(change.text().contains("right to go on alone"), change::text);
+        assertTrue(change.text().contains("gives the degraded-mode permit"), change::text);
         assertTrue(change.text().contains("--accept-loss"), change::text);
     }
 
@@ -128,9 +128,8 @@ class OwnerChangeTest
         final Change change = client.operator().promote(BTC, false, TIMEOUT_NS);
         assertTrue(change.isDone(), change::toString);
         assertEquals(1, change.w(), change::toString);
-        assertTrue(change.text().contains("running on one replica, until node 'alpha' has caught up; when that does not come " +
-            "back, " +
-            "'belay assign --market BTC-USD --standby NODE' gives"), change::text);
+        assertTrue(change.text().contains("running on one replica, until node 'alpha' has caught up; if that node does not " +
+            "return, 'belay assign --market BTC-USD --standby NODE' gives"), change::text);
         final Market market = client.market(BTC);
         appendDurably(market, "b", 1);
 
@@ -153,12 +152,12 @@ class OwnerChangeTest
         final Market market = cluster.connect(BETA).market(BTC);
         appendDurably(market, "b", 1);
 
-        Await.until("beta misses its second disk", () -> beta.err().contains(" alpha is silent"), beta::err);
+        Await.until("beta misses its second disk", () -> beta.err().contains(" alpha is unresponsive"), beta::err);
         alpha = cluster.start(ALPHA);
         awaitPair(beta, alpha);
         appendDurably(market, "c", 2);
         assertSameFrames(3);
-        assertEquals(1, beta.err().lines().filter("belay: standby alpha is heard now"::equals).count(), beta::err);
+        assertEquals(1, beta.err().lines().filter("belay: standby alpha is reachable now"::equals).count(), beta::err);
     }
 
     @Test
@@ -175,7 +174,7 @@ class OwnerChangeTest
             client.operator().assign(BTC, GAMMA, false, true, TIMEOUT_NS).isDone(), gamma::err);
 
         alpha = cluster.start(ALPHA);
-        Await.until("alpha knows", () -> alpha.err().contains("has come to own the market"), alpha::err);
+        Await.until("alpha knows", () -> alpha.err().contains("became the owner of the market"), alpha::err);
         Await.until("alpha is a spare", () -> alpha.market(BTC).isConfirmedSpare(), () -> alpha.status().markets());
         final Change change = cluster.connect(ALPHA).operator().promote(BTC, false, TIMEOUT_NS);
         assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);

@@ -87,7 +87,7 @@ final class AckAdapter implements MessageHandler
             {
                 return onTailEntry(buffer, offset, length);
             }
-            default -> defects.add("a replica", "a message that no replica sends");
+            default -> defects.add("a replica", "unexpected message type");
         }
 
         return true;

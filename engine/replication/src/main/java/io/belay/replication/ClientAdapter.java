@@ -109,7 +109,7 @@ final class ClientAdapter implements MessageHandler
             case CloseSessionDecoder.TEMPLATE_ID -> onCloseSession(buffer, offset);
             default ->
             {
-                defects.add("a client", "a message that no client sends");
+                defects.add("a client", "unexpected message type");
                 yield true;
             }
         };
@@ -173,7 +173,7 @@ final class ClientAdapter implements MessageHandler
                 OpenSessionDecoder.SCHEMA_VERSION);
             clients.onOpenSession(
                 new SessionRequest(openSession.correlationId(), 0, false, openSession.responseStreamId(),
-                    "of a newer version", sourceId),
+                    "(newer version)", sourceId),
                 RefusalCode.UNSUPPORTED_VERSION);
         }
     }
@@ -206,8 +206,8 @@ final class ClientAdapter implements MessageHandler
         }
         else
         {
-            defects.add("a client of another machine is not taken: " + (isRemoteTaken ?
-                "where it wants to be answered is no address and port" : "this node listens for none"));
+            defects.add("a remote client was rejected: " + (isRemoteTaken ?
+                "its response endpoint is not a numeric address and port" : "this node does not listen for remote clients"));
         }
 
         return true;
@@ -243,7 +243,7 @@ final class ClientAdapter implements MessageHandler
     {
         if (null == snapshots)
         {
-            defects.add("a client", "a snapshot, which this node does not store");
+            defects.add("a client", "a snapshot upload, but this node does not store snapshots");
         }
         else
         {

@@ -314,7 +314,7 @@ public final class OwnerAgent implements Agent
     {
         if (isInStep)
         {
-            throw new IllegalStateException("an earlier step of the owner has failed");
+            throw new IllegalStateException("the owner agent cannot continue, because an earlier duty cycle failed");
         }
 
         isInStep = true;

@@ -36,7 +36,7 @@ final class RemoteRequestFilter implements MessageHandler
     {
         if (length >= MessageHeaderDecoder.ENCODED_LENGTH && isLocalOnly(buffer, offset, length))
         {
-            defects.add("a client on another machine", "a request that only local clients may send");
+            defects.add("a remote client", "a request that only local clients may send");
 
             return true;
         }

@@ -57,6 +57,6 @@ public interface ReplicationStreams
     /** Opens the response stream of a remote client, at the client's address and port. */
     default OutboundStream remoteOutcomes(final String endpoint)
     {
-        throw new UnsupportedOperationException("this node does not listen for clients of other machines");
+        throw new UnsupportedOperationException("this node does not listen for remote clients");
     }
 }

@@ -184,7 +184,7 @@ public final class SnapshotAgent implements Agent
         if (!adapter.onMessage(buffer, offset, length, clock.nanoTime()))
         {
             errorHandler.onError(
-                new IllegalArgumentException("a node sent a message about snapshots that cannot be read"));
+                new IllegalArgumentException("a node sent an invalid snapshot message"));
         }
 
         return true;

@@ -6,10 +6,9 @@
  * entries that owners send. {@code SnapshotAgent} stores and replicates application snapshots, and triggers the renewal of the
  * clock ceilings of idle markets. The adapters decode messages and dispatch them to the subpackages.
  * <p>
- * Dependencies between the subpackages are acyclic: {@code client} and {@code feed} depend on {@code log}, and {@code term}
- * depends on all three; {@code replica} and {@code snapshot} depend only on {@code log}. {@code FrameSink} and
- * {@code MarketDefinition} are shared by the subpackages, but must stay in this package because programs built against 0.1.0
- * refer to them here.
+ * Dependencies between the subpackages are acyclic: {@code client} depends on {@code log}, {@code feed} on both, and {@code term}
+ * on all three; {@code replica} and {@code snapshot} depend only on {@code log}. {@code FrameSink} and {@code MarketDefinition}
+ * are shared by the subpackages, but must stay in this package because programs built against 0.1.0 refer to them here.
  * <p>
  * An append passes through {@code client}, {@code log} and, at each replica, {@code replica}. The acknowledgements are counted in
  * {@code feed}, and the outcome is sent by {@code client}. The owner treats its local journal as an ordinary replica, so both

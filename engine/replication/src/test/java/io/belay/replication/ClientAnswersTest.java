@@ -94,7 +94,7 @@ class ClientAnswersTest
 
         assertEquals(List.of(sequence + " DURABLE"), cluster.outcomes);
         assertEquals(1, cluster.owner.sessionCount());
-        assertTrue(cluster.errors.toString().contains("has not taken its outcomes"), cluster.errors::toString);
+        assertTrue(cluster.errors.toString().contains("has not read its outcomes"), cluster.errors::toString);
     }
 
     private void loseStandby()

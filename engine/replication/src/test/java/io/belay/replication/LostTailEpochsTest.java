@@ -40,7 +40,7 @@ class LostTailEpochsTest
         cluster.startBeta();
         cluster.pass(5 * TestCluster.RETRY_NS);
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("former journal"), cluster.view.trouble());
+        assertTrue(cluster.view.trouble().contains("previous journal"), cluster.view.trouble());
 
         cluster.killBeta();
         cluster.betaJournal = holder;

@@ -43,7 +43,7 @@ class OwnerAndStandbyTest
         cluster.startAlpha();
         cluster.startBetaWithoutMarket();
         cluster.pass(TestCluster.RETRY_NS);
-        assertEquals("standby beta: it does not know the market; compare the configurations of both nodes",
+        assertEquals("standby beta: the market is not configured on that node; compare the configurations of both nodes",
             cluster.view.trouble());
 
         cluster.killBeta();
@@ -288,7 +288,7 @@ class OwnerAndStandbyTest
         cluster.betaWal.flipLast(82);
         cluster.run(5);
         assertEquals(List.of(), TestCluster.frames(cluster.betaJournal));
-        assertTrue(cluster.view.trouble().contains("cannot be read"), cluster.view.trouble());
+        assertTrue(cluster.view.trouble().contains("corrupt frame"), cluster.view.trouble());
 
         cluster.pass(2 * TestCluster.RETRY_NS);
         assertEquals(OwnerState.LIVE, cluster.view.state());
@@ -424,7 +424,7 @@ class OwnerAndStandbyTest
 
         sink.throwAt("apply", 3);
         cluster.run(5);
-        assertTrue(cluster.view.trouble().contains("cannot store"), cluster.view.trouble());
+        assertTrue(cluster.view.trouble().contains("cannot be stored"), cluster.view.trouble());
         assertTrue(cluster.durableTxids.size() <= 2, "nothing is acknowledged that was not stored");
 
         cluster.pass(2 * TestCluster.RETRY_NS);
@@ -570,7 +570,7 @@ class OwnerAndStandbyTest
         assertEquals(List.of(), cluster.errors);
         cluster.pass(3 * TestCluster.REPLICA_TIMEOUT_NS);
         assertEquals(1, cluster.errors.size(), cluster.errors::toString);
-        assertEquals("standby beta has not been heard yet; until it is, markets that need it take no appends",
+        assertEquals("standby beta has not responded yet; until it does, markets that need it accept no appends",
             cluster.errors.get(0).getMessage());
 
         cluster.startBeta();

@@ -31,7 +31,7 @@ class RepairTest
         cluster.pass(10 * TestCluster.RETRY_NS);
 
         assertFalse(OwnerState.LIVE == cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("own journal cannot give"),
+        assertTrue(cluster.view.trouble().contains("local journal cannot supply"),
             cluster.view.state() + " '" + cluster.view.trouble() + "' " + cluster.errors);
     }
 

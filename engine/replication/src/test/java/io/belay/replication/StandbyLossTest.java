@@ -33,7 +33,7 @@ class StandbyLossTest
         cluster.owner.doWork();
 
         assertEquals(OwnerState.REPAIRING, cluster.view.state());
-        assertEquals("standby beta was started again", cluster.view.trouble());
+        assertEquals("standby beta has restarted", cluster.view.trouble());
     }
 
     @Test

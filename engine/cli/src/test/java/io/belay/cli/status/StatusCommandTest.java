@@ -120,7 +120,7 @@ class StatusCommandTest
     {
         alpha = cluster.start(ALPHA);
         alpha.awaitState(BTC, "OPENING_STANDBY");
-        Await.until("it is said why", () -> status(ALPHA).out().contains("standby beta has not been heard yet"));
+        Await.until("it is said why", () -> status(ALPHA).out().contains("standby beta has not responded yet"));
         final CommandRun run = status(ALPHA);
         assertEquals(1, run.code(), run.err());
         assertTrue(run.out().contains("OPENING_STANDBY"), run::out);
@@ -131,7 +131,7 @@ class StatusCommandTest
 
         cluster.start(BETA);
         alpha.awaitLive(BTC);
-        awaitStatus((out) -> !out.contains("has not been heard yet"));
+        awaitStatus((out) -> !out.contains("has not responded yet"));
     }
 
     @Test
@@ -185,9 +185,9 @@ class StatusCommandTest
             "the error is shown", () -> !value(status(ALPHA, "--format", "json").out(), "errorCount").equals("0"));
         final CommandRun run = status(ALPHA);
         assertEquals(1, run.code());
-        assertTrue(run.out().contains("standby beta is silent"), run::out);
+        assertTrue(run.out().contains("standby beta is unresponsive"), run::out);
         final CommandRun json = status(ALPHA, "--format", "json");
-        assertTrue(json.out().contains("\"text\":\"standby beta is silent\""), json::out);
+        assertTrue(json.out().contains("\"text\":\"standby beta is unresponsive\""), json::out);
 
         cluster.start(BETA);
         awaitStatus((out) -> out.contains("the node is healthy now; reported earlier:\nerror "));

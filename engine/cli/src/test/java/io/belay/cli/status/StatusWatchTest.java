@@ -152,7 +152,7 @@ class StatusWatchTest
         final CommandRun text = watch(ALPHA, "--count", "1");
         assertTrue(Pattern.compile("BTC-USD +REPAIRING +0 +0 +0 +- +\\? +\\? +\\d\\S* +- +-").matcher(text.out()).find(),
             text::out);
-        assertTrue(text.out().contains("standby beta is silent"), text::out);
+        assertTrue(text.out().contains("standby beta is unresponsive"), text::out);
     }
 
     @Test

@@ -177,8 +177,8 @@ public final class AppendAnswers
             answer(nowNs);
             if (!owed && !pending.isEmpty() && pending.firstPosition() != position + 1)
             {
-                throw new IllegalStateException("position " + position + " is committed and answered, but " +
-                    pending.firstPosition() + " is the next one that awaits that");
+                throw new IllegalStateException("position " + position + " is committed and its outcome sent, but the first " +
+                    "pending position is " + pending.firstPosition());
             }
         }
     }
@@ -215,7 +215,7 @@ public final class AppendAnswers
         final int count = null != session && session.usesBatches ?
             pending.rangeLength(Math.min(committedPosition, position + ClientPublisher.RANGE_LENGTH_MAX - 1)) : 1;
         assert position + count - 1 <= committedPosition :
-            "position " + (position + count - 1) + " is answered, but only " + committedPosition + " is committed";
+            "position " + (position + count - 1) + " is being acknowledged, but the committed position is " + committedPosition;
         if (null != session)
         {
             if (!session.isClosed() && !answerDurable(session, position, count, nowNs) &&

@@ -43,14 +43,14 @@ public final class ClientRequests
         if (null == session)
         {
             onDefect.accept(
-                "a client uses a session that this node does not know: it was closed, or opened at an earlier run");
+                "a client used an unknown session: the session was closed, or was opened before this node restarted");
         }
 
         return session;
     }
 
     /**
-     * Opens a session. A failure is only reported, so that one unreachable client cannot stop the node; that client receives no
+     * Opens a session. A failure is only reported, so that an unreachable client cannot stop the node; that client receives no
      * response and times out.
      *
      * @param refusal the reason for refusing the session, or {@link RefusalCode#NONE}.
@@ -63,7 +63,8 @@ public final class ClientRequests
         }
         catch (final RuntimeException ex)
         {
-            node.report("client " + asked.name() + " cannot be answered, and is not taken: " + ex.getMessage(), ex);
+            node.report("client " + asked.name() + " was rejected, because this node cannot respond to it: " + ex.getMessage(),
+                ex);
         }
     }
 

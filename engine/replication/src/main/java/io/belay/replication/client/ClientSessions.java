@@ -110,7 +110,7 @@ public final class ClientSessions
     {
         if (openings.size() >= SESSION_COUNT_MAX)
         {
-            throw new IllegalStateException(openings.size() + " clients already wait to be answered");
+            throw new IllegalStateException(openings.size() + " clients are already waiting for a session response");
         }
 
         final RefusalCode code =
@@ -215,8 +215,8 @@ public final class ClientSessions
             return false;
         }
 
-        errorHandler.onError(new ReplicationException("client " + session.name + " has not taken its outcomes for " +
-            STUCK_CLIENT_TIMEOUT_NS / 1_000_000_000L + " s, and is cut off", null));
+        errorHandler.onError(new ReplicationException("client " + session.name + " has not read its outcomes for " +
+            STUCK_CLIENT_TIMEOUT_NS / 1_000_000_000L + " s, and has been disconnected", null));
         close(session);
 
         return true;

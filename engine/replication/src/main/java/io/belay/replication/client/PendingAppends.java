@@ -94,7 +94,7 @@ public final class PendingAppends implements WrittenEntries
         if (position < firstPosition || position > lastPosition())
         {
             throw new IllegalStateException(
-                "position " + position + " is not among the " + size + " that are pending from " + firstPosition + " on");
+                "position " + position + " is not among the " + size + " pending entries starting at " + firstPosition);
         }
 
         return (int)position & mask;

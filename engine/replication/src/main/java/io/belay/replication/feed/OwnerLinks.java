@@ -79,13 +79,13 @@ public final class OwnerLinks
             heartbeat(link);
             if (link.expire(nowNs, node.config().replicaTimeoutNs()))
             {
-                link.silence = "standby " + link.standbyName + " is silent";
+                link.silence = "standby " + link.standbyName + " is unresponsive";
                 loseStandby(link, nowNs, link.silence);
             }
             else if (link.isMissed(nowNs, startNs, node.config().replicaTimeoutNs()))
             {
                 link.silence = "standby " + link.standbyName +
-                    " has not been heard yet; until it is, markets that need it take no appends";
+                    " has not responded yet; until it does, markets that need it accept no appends";
                 node.reportCondition(link.silence, true); // Not an error, because nodes may be started in any order.
             }
         }
@@ -138,7 +138,7 @@ public final class OwnerLinks
         {
             if (wasAlive)
             {
-                loseStandby(link, nowNs, "standby " + link.standbyName + " was started again");
+                loseStandby(link, nowNs, "standby " + link.standbyName + " has restarted");
             }
 
             endSilence(link);
@@ -152,7 +152,7 @@ public final class OwnerLinks
     {
         if (null != link.silence && !link.feeds.isEmpty())
         {
-            node.reportEnd(link.silence, "standby " + link.standbyName + " is heard now");
+            node.reportEnd(link.silence, "standby " + link.standbyName + " is reachable now");
         }
 
         link.silence = null;

@@ -137,8 +137,8 @@ public final class Quorum
         }
         else if (slot.isMatched() && position > log.lastPosition())
         {
-            market.reject(slot, "it says that it holds position " + position + ", but " + log.lastPosition() +
-                " is the last one written", null);
+            market.reject(slot, "the replica acknowledged position " + position + ", but the last position written is " +
+                log.lastPosition(), null);
         }
         else if (slot.isMatched())
         {

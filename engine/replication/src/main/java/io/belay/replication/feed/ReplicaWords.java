@@ -9,27 +9,28 @@ import io.belay.wire.Epoch;
  */
 public final class ReplicaWords
 {
-    public static final String CANNOT_STORE = "it cannot store, or not read back; see its errors";
-    public static final String CANNOT_READ = "it received a frame that cannot be read; see its errors";
-    public static final String IS_COPY = "its journal and the own one have the same id, so one is a copy of the other and " +
-        "both count as one disk. Find out which node was given a copied folder; stop that node, move its journal " +
-        "folder away and start it: it is filled from the other one. Leave the original where it is";
+    public static final String CANNOT_STORE = "entries cannot be stored or read back; see the error log of that node";
+    public static final String CANNOT_READ = "a corrupt frame was received; see the error log of that node";
+    public static final String IS_COPY = "its journal has the same id as the local journal, so one is a copy of the other and " +
+        "they count as one replica. Find out which node was given a copied directory; stop that node, move its journal " +
+        "directory away, and start it again so that it resynchronises from the other node. Leave the original in place";
 
-    public static final String FOREIGN = "its journal belongs to another cluster than the own one: the two were begun " +
-        "apart and share no entry, whatever nodes and markets are called. One of the two nodes was started on a wrong " +
-        "directory: find out which, stop it, and start it on its own directory, or on an empty one, which is filled from " +
-        "the other node. Keep the wrong directory: it may hold the only copy of the other cluster's frames";
+    public static final String FOREIGN = "its journal belongs to another cluster: it was created independently of the local " +
+        "journal and shares no entry with it, even if node and market names match. One of the two nodes was started on the " +
+        "wrong directory. Find out which, stop it, and start it on its own directory, or on an empty one so that it " +
+        "resynchronises from the other node. Keep the wrong directory: it may contain the only copy of the other cluster's " +
+        "frames";
 
-    static final String NO_HOLDER = "neither its journal nor the own one is among those that were acknowledged from: " +
-        "this node lost its disk and has taken back only a part, and the standby comes with another journal. Give it " +
-        "its former journal folder again; nothing is numbered before";
+    static final String NO_HOLDER = "neither its journal nor the local journal is known to contain all acknowledged entries: " +
+        "this node lost its disk and has restored only part of the log, and the standby has returned with a different journal. " +
+        "Put the standby's previous journal directory back; until then the market accepts no appends";
 
-    public static final String FENCED = "it has heard of another attempt to own this market, and the next one of this node " +
-        "goes above it. That is what a promotion leaves behind; if there was none, check belay.market.owner on both nodes";
-    public static final String ACCEPT_LOSS = ". Start the market's other node again and nothing is lost; when it never comes " +
-        "back, --accept-loss promotes this one all the same, and shows what each node holds";
-    public static final String NOT_GRANTED = "the coordinators do not let this node go on alone, or cannot be reached";
-    public static final String FOLLOWS_ANOTHER = "this node has learnt of a newer owner";
+    public static final String FENCED = "the replica has seen another node's attempt to own this market, so this node retries " +
+        "with a higher epoch. This is normal after a promotion; if there was none, check belay.market.owner on both nodes";
+    public static final String ACCEPT_LOSS = ". Restart the market's other node to avoid any loss; if it will never return, " +
+        "--accept-loss promotes this node anyway, and shows which entries each node has";
+    public static final String NOT_GRANTED = "the coordinators do not permit this node to run degraded (W=1), or are unreachable";
+    public static final String FOLLOWS_ANOTHER = "this node has discovered a newer owner";
 
     private ReplicaWords()
     {
@@ -40,15 +41,15 @@ public final class ReplicaWords
         return switch (said.reason)
         {
             case FENCED -> FENCED;
-            case OWNED -> "it takes the market from another node, which was promoted; if none was, check " +
+            case OWNED -> "the replica follows another owner, which was promoted; if there was no promotion, check " +
                 "belay.market.owner on both nodes";
-            case ENTRY_LENGTH -> "it stores entries of at most " + said.entryLengthMax + " bytes, but here up to " +
-                entryLengthMax + " may be appended; set belay.frame.length.max alike on both nodes";
+            case ENTRY_LENGTH -> "the replica stores entries of at most " + said.entryLengthMax + " bytes, but the owner " +
+                "accepts up to " + entryLengthMax + "; set belay.frame.length.max to the same value on both nodes";
             default -> switch (said.code)
             {
-                case UNKNOWN_MARKET -> "it does not know the market; compare the configurations of both nodes";
+                case UNKNOWN_MARKET -> "the market is not configured on that node; compare the configurations of both nodes";
                 case SERVER_INTERNAL -> CANNOT_STORE;
-                default -> "it answers " + said.code;
+                default -> "the replica responded with " + said.code;
             };
         };
     }
@@ -62,18 +63,19 @@ public final class ReplicaWords
             " --accept-loss'";
         final String keepOther = "'belay promote --node " + standby + " --market " + market + " --accept-loss'";
 
-        return "two histories: it holds " + onlyThere + ", established or committed there, which the own journal lacks. " +
-            "Nothing is dropped. Where the former directory of one of the nodes was moved away, stop that node and put it " +
-            "back. Else choose one. To keep this node's: " + keepOwn + ". To keep the other, and lose what only this " +
-            "node holds: stop this node, " + keepOther + ", start this node, assign it there likewise";
+        return "diverged logs: the standby has " + onlyThere + ", which are committed or in an established epoch there, but " +
+            "which the local journal lacks. Nothing has been discarded. If the previous directory of one of the nodes was " +
+            "moved away, stop that node and put the directory back. Otherwise choose one log. To keep this node's log, run " +
+            keepOwn + ". To keep the standby's log and lose the entries that only this node has, stop this node, run " +
+            keepOther + ", start this node, and assign it as the standby of the new owner with --accept-loss";
     }
 
     /** Describes an unresponsive node that may have newer entries than an owner whose disk was replaced. */
     public static String mayHoldMore(final String market, final String silentNode, final String standby)
     {
-        return "this node's disk was replaced, and node '" + silentNode + "' is silent: it may have kept the market since " +
-            "'" + standby + "' last did. Start it; when it never comes back, 'belay promote --node " + standby +
-            " --market " + market + " --accept-loss' goes on with what is left";
+        return "this node's disk was replaced, and node '" + silentNode + "' is unresponsive and may have newer entries than '" +
+            standby + "'. Start that node; if it will never return, 'belay promote --node " + standby +
+            " --market " + market + " --accept-loss' continues with the remaining entries";
     }
 
     /**
@@ -89,23 +91,25 @@ public final class ReplicaWords
 
         if (isArbitrated && 2 == w)
         {
-            return "; it takes no appends until node '" + partner + "' has caught up, or the coordinators let this node go on " +
-                "alone: 'belay cluster status' shows who keeps it";
+            return "; the market accepts no appends until node '" + partner + "' has caught up, or the coordinators permit " +
+                "this node to run degraded (W=1): 'belay cluster status' shows the market's replicas";
         }
 
         final String command = "'belay assign --market " + market + " --standby NODE";
 
         return 1 == w ?
-            ", until node '" + partner + "' has caught up; when that does not come back, " + command +
+            ", until node '" + partner + "' has caught up; if that node does not return, " + command +
                 "' gives the market another standby" :
-            "; it takes no appends until node '" + partner + "' has caught up. When that never comes back, " + command +
-                " --old-disk-is-wiped' gives the market another standby, and 'none' in place of NODE lets it go on alone";
+            "; the market accepts no appends until node '" + partner + "' has caught up. If that node will never return, " +
+            command +
+                " --old-disk-is-wiped' gives the market another standby, and 'none' in place of NODE lets it run without one " +
+                "(W=1)";
     }
 
     /** Describes an entry that does not fit the WAL stream, because the Aeron term length was reduced after it was appended. */
     static String tooLong(final int length, final int lengthMax)
     {
-        return "an entry of " + length + " bytes, and a message between nodes has at most " + lengthMax +
+        return "an entry of " + length + " bytes exceeds the maximum message length between nodes, " + lengthMax +
             "; set a larger belay.wal.term.length on both nodes";
     }
 
@@ -124,22 +128,22 @@ public final class ReplicaWords
                 "'belay rebalance' or 'belay handover' can move the market here once this node is its standby";
         }
 
-        return replica + " holds epoch " + Epoch.toString(successor) + ": " + (replica.equals(newOwner) ? "it" : newOwner) +
-            " has come to own the market while this node was away or silent. When neither an operator nor failover.after did " +
-            "that, check belay.market.owner on both nodes";
+        return replica + " has epoch " + Epoch.toString(successor) + ": " + (replica.equals(newOwner) ? "that node" : newOwner) +
+            " became the owner of the market while this node was down or unresponsive. If neither an operator nor " +
+            "failover.after caused this, check belay.market.owner on both nodes";
     }
 
     public static String isHeld(final long epoch)
     {
-        return "another node holds epoch " + Epoch.toString(epoch) + " of this market, of which neither the own " +
-            "journal nor the standby's knows anything: a disk was replaced, and the market had gone on elsewhere";
+        return "another node has epoch " + Epoch.toString(epoch) + " of this market, which is in neither the local journal nor " +
+            "the standby's: a disk was replaced, and the market had continued on other nodes";
     }
 
     public static String notOwner(final StateReason reason)
     {
         return StateReason.NOT_ELIGIBLE == reason ?
-            "this node may not go on with the market: its newest epoch does not name this journal as one that holds " +
-                "all, or gives the right to go on alone to the other node" :
-            "the own journal says that another node owns the market";
+            "this node is not eligible to own the market: the newest epoch does not name the local journal as an in-sync " +
+            "replica, or gives the degraded-mode permit to the other node" :
+            "the local journal records another node as the owner of the market";
     }
 }

@@ -219,13 +219,12 @@ public final class StandbyFeed
             market.notes().retired(SnapshotHead.ofEntries(log.history(), position, txid, market.own().journalId));
         }
 
-        onCatchUpFailed("the own journal holds position " + lackedPosition +
-            " no more, nor can the standby go on without it", null);
+        onCatchUpFailed("position " + lackedPosition + " is no longer stored, and the standby cannot continue without it", null);
     }
 
     void onCatchUpFailed(final String why, final RuntimeException cause)
     {
-        market.reject(slot, "it lacks entries that the own journal cannot give: " + why, cause);
+        market.reject(slot, "catch-up needs entries that the local journal cannot supply: " + why, cause);
     }
 
     /** Handles an entry fetched from the standby. Returns false under back pressure. */

@@ -54,7 +54,7 @@ final class TailPull
 
         if (!open)
         {
-            market.trouble("taking back positions " + (market.log().lastPosition() + 1) + " to " + slot.statedPosition +
+            market.trouble("restoring positions " + (market.log().lastPosition() + 1) + " to " + slot.statedPosition +
                 " from standby " + link.standbyName);
         }
 
@@ -74,7 +74,7 @@ final class TailPull
 
         if (length > link.publisher.entryLengthMax())
         {
-            market.reject(slot, "it holds what the own journal has lost: " +
+            market.reject(slot, "entries that the local journal has lost cannot be restored from it: " +
                 ReplicaWords.tooLong(length, link.publisher.entryLengthMax()), null);
 
             return true;

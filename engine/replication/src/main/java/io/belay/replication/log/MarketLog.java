@@ -105,7 +105,7 @@ public final class MarketLog
         if (txid > history.lastTxid())
         {
             throw new IllegalStateException(
-                "txid " + txid + " is committed, but " + history.lastTxid() + " is the last one written");
+                "txid " + txid + " is committed, but the last txid written is " + history.lastTxid());
         }
 
         committedTxid = Math.max(committedTxid, txid);
@@ -294,7 +294,7 @@ public final class MarketLog
         if (position > history.lastPosition())
         {
             throw new IllegalStateException(
-                "position " + position + " is committed, but " + history.lastPosition() + " is the last one written");
+                "position " + position + " is committed, but the last position written is " + history.lastPosition());
         }
 
         lease.onCommitted(position);
@@ -328,7 +328,7 @@ public final class MarketLog
         node.clock().floor(history.lastHlc()); // The timestamp has been issued, however far ahead it is.
         if (!written.isEmpty()) // Pending positions must be contiguous, so track the entry only if others are pending.
         {
-            count(history.lastPosition());
+            addPending(history.lastPosition());
         }
     }
 
@@ -398,12 +398,12 @@ public final class MarketLog
         }
 
         history.onEntry(Entry.templateId(entry, 0), entry, 0);
-        count(next.position);
+        addPending(next.position);
 
         return true;
     }
 
-    private void count(final long position)
+    private void addPending(final long position)
     {
         written.add(position, epoch, WrittenEntries.NO_TXID, 0, node.nanoTime());
     }

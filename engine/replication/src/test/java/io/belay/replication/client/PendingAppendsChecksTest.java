@@ -16,8 +16,8 @@ class PendingAppendsChecksTest
         pending.add(5, 0, 0, 0, 0);
         pending.add(6, 0, 0, 0, 0);
 
-        assertRefused("position 4 is not among the 2 that are pending from 5 on", () -> pending.repeat(4, null));
-        assertRefused("position 7 is not among the 2 that are pending from 5 on", () -> pending.repeat(7, null));
+        assertRefused("position 4 is not among the 2 pending entries starting at 5", () -> pending.repeat(4, null));
+        assertRefused("position 7 is not among the 2 pending entries starting at 5", () -> pending.repeat(7, null));
     }
 
     @Test
@@ -26,9 +26,9 @@ class PendingAppendsChecksTest
         pending.add(5, 0, 0, 0, 0);
         pending.removeFirst();
 
-        assertRefused("position 6 is not among the 0 that are pending from 6 on", pending::removeFirst);
-        assertRefused("position 5 is not among the 0 that are pending from 6 on", pending::removeLast);
-        assertRefused("position 5 is not among the 0 that are pending from 6 on", () ->
+        assertRefused("position 6 is not among the 0 pending entries starting at 6", pending::removeFirst);
+        assertRefused("position 5 is not among the 0 pending entries starting at 6", pending::removeLast);
+        assertRefused("position 5 is not among the 0 pending entries starting at 6", () ->
             pending.assign(pending.lastPosition(), null, 1, 0, 8));
     }
 

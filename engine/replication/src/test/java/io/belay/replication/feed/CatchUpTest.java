@@ -37,7 +37,7 @@ class CatchUpTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("holds position 1 no more"), cluster.view.trouble());
+        assertTrue(cluster.view.trouble().contains("position 1 is no longer stored"), cluster.view.trouble());
     }
 
     @Test
