@@ -31,15 +31,32 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A journal on Chronicle Queue, with durability, checksums and recovery of its own: the files are the queue's and, by
- * {@link WriteMode}, its appender writes the entries; everything that a promise rests on is done here. The files are
- * described at {@link JournalFiles}, an entry at {@link Envelope}.
+ * The on-disk {@link Journal}. {@link JournalFiles} describes its directory, and {@link Envelope} the header of each record.
  * <p>
- * Appending and syncing allocate nothing between rolls. {@link #housekeeping()} belongs on a background thread.
+ * The files have the format of Chronicle Queue, but by default ({@link WriteMode#DIRECT}) this class writes them itself.
+ * Chronicle's appender is used only with {@link WriteMode#QUEUE}. In both modes, fsync, checksums and crash recovery are Belay's
+ * own code.
+ * <p>
+ * Only one instance can have a directory open at a time; a file lock enforces this. Appending, syncing and closing are not
+ * thread-safe and belong to one <i>writer thread</i>. Methods that other threads may call are marked thread-safe, here or in
+ * {@link Journal}. Appending frames and syncing do not allocate, except when the journal rolls to a new file.
+ * <p>
+ * Run {@link #housekeeping()} on a background thread:
+ * <pre>{@code
+ * try (ChronicleJournal journal = ChronicleJournal.open(JournalConfig.of(directory), SystemEpochClock.INSTANCE);
+ *     AgentRunner housekeeping = new AgentRunner(
+ *         new HousekeepingIdleStrategy(), Throwable::printStackTrace, null, journal.housekeeping()))
+ * {
+ *     AgentRunner.startOnThread(housekeeping);
+ *
+ *     long sequence = journal.append(entry, 0, length); // entry holds an encoded WAL message
+ *     journal.sync(); // the entry is durable when this returns
+ * }
+ * }</pre>
  */
 public final class ChronicleJournal implements Journal
 {
-    /** Upper bound of what a file adds to a message: length word, envelope and padding. */
+    /** The maximum overhead of a record in bytes: length word, envelope and padding. */
     private static final int FRAMING_BYTES = Integer.BYTES + Envelope.LENGTH + Envelope.ALIGNMENT;
 
     private final JournalPaths paths;
@@ -60,7 +77,7 @@ public final class ChronicleJournal implements Journal
     private final long journalId;
     private long appendedSequence;
     private volatile int durableBytes;
-    /** From a roll to the next sync, while {@link #durableBytes} still refers to the previous file. */
+    /** True from a roll until the next sync, while {@link #durableBytes} still refers to the previous file. */
     private volatile boolean isRolling;
     private volatile long durableSequence;
     private volatile JournalFailedException failure;
@@ -109,17 +126,17 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * Opens a journal, or makes it when the directory holds none. Whatever an earlier process left is checked first,
-     * and brought in order when that process did not close the journal.
+     * Opens a journal, or creates one if the directory contains none. Blocks while it verifies the existing files, recovers from
+     * an unclean shutdown if necessary, and preallocates a new cycle file.
      *
-     * @param config where it is and how large it may become.
-     * @param clock  wall clock, for file names and what files say of themselves.
-     * @return the open journal.
-     * @throws JournalInUseException   when another process has it open.
-     * @throws CorruptJournalException when entries are missing that were on the disk.
-     * @throws NewerFormatException    when a newer program wrote it.
-     * @throws JournalFullException    when there is no room for a cycle file.
-     * @throws JournalFailedException  when the disk refused.
+     * @param config the directory, size limits and write mode.
+     * @param clock  the wall clock, used for file names and the timestamps in file headers and summaries.
+     * @return the open journal; the caller must close it.
+     * @throws JournalInUseException if the journal is already open, in this process or another one.
+     * @throws CorruptJournalException if entries that had been fsynced are missing or corrupt.
+     * @throws NewerFormatException if a newer version of Belay wrote the journal.
+     * @throws JournalFullException if there is not enough free space for a cycle file.
+     * @throws JournalFailedException if an I/O error occurs.
      */
     public static ChronicleJournal open(final JournalConfig config, final EpochClock clock)
     {
@@ -127,13 +144,12 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * Opens a journal that tells what it does.
+     * Opens a journal like {@link #open(JournalConfig, EpochClock)}, with a listener for its events.
      *
-     * @param config   where it is and how large it may become.
-     * @param clock    wall clock, for file names and what files say of themselves.
-     * @param listener to tell.
-     * @return the open journal.
-     * @see #open(JournalConfig, EpochClock)
+     * @param config   the directory, size limits and write mode.
+     * @param clock    the wall clock, used for file names and the timestamps in file headers and summaries.
+     * @param listener notified of syncs, rolls, retention and failures.
+     * @return the open journal; the caller must close it.
      */
     public static ChronicleJournal open(
         final JournalConfig config, final EpochClock clock, final JournalListener listener)
@@ -165,12 +181,13 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * As {@link #open(JournalConfig, EpochClock)}, with control over the id of a new journal. An existing one keeps its id.
+     * Opens a journal like {@link #open(JournalConfig, EpochClock)}, and lets the caller choose the id of a new journal. An
+     * existing journal keeps its id.
      *
-     * @param config where it is and how large it may become.
-     * @param clock  wall clock.
-     * @param newId  turns a random number into the id, which must be unique and not 0.
-     * @return the open journal.
+     * @param config the directory, size limits and write mode.
+     * @param clock  the wall clock.
+     * @param newId  maps a random number to the id, which must be unique and not 0.
+     * @return the open journal; the caller must close it.
      */
     public static ChronicleJournal openWithId(final JournalConfig config, final EpochClock clock, final LongUnaryOperator newId)
     {
@@ -207,7 +224,8 @@ public final class ChronicleJournal implements Journal
             appendedSequence = sequence;
             if (length >= Entry.PREFIX_LENGTH)
             {
-                markets.onEntry(buffer, offset); // Stored and not taken in, it would be appended again.
+                // A failure here must fail the journal: an entry that is stored but not applied would be appended again.
+                markets.onEntry(buffer, offset);
             }
         }
         catch (final IOException | RuntimeException | AssertionError | InternalError ex)
@@ -233,9 +251,10 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * Delays each change to {@link CycleFile#BATCH_FORMAT_VERSION} until a guard agrees. Call it before the first append.
+     * Delays each change to {@link CycleFile#BATCH_FORMAT_VERSION} until a guard allows it. Call this before the first append.
      *
-     * @param guard called by appends, only after a compact batch has arrived and while batches are allowed. It must not block.
+     * @param guard called on the writer thread, only after a compact batch has arrived and while batches are allowed. It must not
+     *              block.
      */
     public void guardBatchFormat(final BooleanSupplier guard)
     {
@@ -310,8 +329,9 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * A format change never waits for a file and leaves no empty one. It wastes the rest of the current file, so after returning
-     * to the older format the journal fills that file: otherwise toggling the switch could fill the disk.
+     * Returns whether the journal may roll before the file is full in order to change the format. Such a roll never waits for the
+     * next file and never leaves an empty one. It wastes the rest of the current file, so after returning to the older format the
+     * journal fills that file: otherwise toggling the setting could fill the disk.
      */
     private boolean mayRollEarly()
     {
@@ -322,7 +342,7 @@ public final class ChronicleJournal implements Journal
     {
         final long startNs = System.nanoTime();
         final boolean wasReady = preparer.isReady();
-        // A channel closes itself when its thread is interrupted, which would look like a disk that refused.
+        // Clear the interrupt flag: a FileChannel closes itself on an interrupted thread, which would look like a disk error.
         final boolean interrupted = Thread.interrupted();
         try
         {
@@ -469,10 +489,11 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * The journal's background work: the next file, summaries, retention. Of one thread, any but the journal's own when
-     * appends should not wait.
+     * Returns the agent that prepares the next file, seals finished files and applies retention. Run it on one thread until the
+     * journal is closed. That should not be the writer thread, or appends will wait for the agent's I/O.
      *
-     * @return an agent that must be scheduled until the journal is closed.
+     * @return the same agent on every call.
+     * @see HousekeepingIdleStrategy
      */
     public JournalHousekeeping housekeeping()
     {
@@ -480,10 +501,10 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * Keeps retention from deleting what one who reads or copies entries still needs. Any thread may ask.
+     * Creates a holder, with which a reader or a backup stops retention from deleting entries that it still needs. Thread-safe.
      *
-     * @param name of who needs the entries.
-     * @return a holder that nobody else changes; it holds nothing yet.
+     * @param name identifies the consumer in diagnostics.
+     * @return a new holder, which retains nothing until {@link EntryHolder#holdFrom} is called; the caller must close it.
      */
     public EntryHolder newHolder(final String name)
     {
@@ -491,11 +512,12 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * As {@link #newHolder(String)}, up to a limit: beyond it files go though they are needed.
+     * Creates a holder like {@link #newHolder(String)}, with a limit on the disk space that it can retain. Beyond the limit,
+     * retention deletes the oldest files even if the consumer still needs them. Thread-safe.
      *
-     * @param name     of who needs the entries.
-     * @param bytesMax of files that are kept though they are due to go.
-     * @return a holder that nobody else changes; it holds nothing yet.
+     * @param name     identifies the consumer in diagnostics.
+     * @param bytesMax the maximum total size, in bytes, of files that are retained although they are due for deletion.
+     * @return a new holder, which retains nothing until {@link EntryHolder#holdFrom} is called; the caller must close it.
      */
     public EntryHolder newHolder(final String name, final long bytesMax)
     {
@@ -503,10 +525,10 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * How much is only there because somebody holds it. Any thread may ask.
+     * Returns how much disk space a holder at the given sequence keeps retention from freeing. Thread-safe.
      *
-     * @param fromSequence that is needed.
-     * @return length of the files from there on that are due to go.
+     * @param fromSequence the first sequence that the holder needs.
+     * @return the total size, in bytes, of the files that are due for deletion and contain that sequence or later ones.
      */
     public long heldBytes(final long fromSequence)
     {
@@ -514,9 +536,10 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * Keeps retention from deleting what this program still needs, by one holder for all who call this. Any thread may ask.
+     * Stops retention from deleting the entries from a sequence on. All callers share one holder, so each call replaces the
+     * previous one. Thread-safe.
      *
-     * @param sequence first one that stays, whatever the policy says.
+     * @param sequence the first sequence to retain regardless of the retention policy; {@link Long#MAX_VALUE} retains nothing.
      * @see #newHolder(String)
      */
     public void retainFrom(final long sequence)
@@ -525,7 +548,9 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * @return the cycles that are there, oldest first. Any thread may ask.
+     * Returns the journal's current cycles. Thread-safe.
+     *
+     * @return an immutable list, oldest first, which later rolls and deletions do not change.
      */
     public List<Cycle> cycles()
     {
@@ -533,7 +558,7 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * @return sequence of the first entry that is still there. Any thread may ask.
+     * Returns the sequence of the oldest entry that retention has not deleted. Thread-safe.
      */
     public long firstSequence()
     {
@@ -541,7 +566,7 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * @return whether the next file is ready, so that a roll need not wait. Any thread may ask.
+     * Returns whether the next file has been preallocated, so that a roll does not have to wait for it. Thread-safe.
      */
     public boolean isNextCycleReady()
     {
@@ -555,8 +580,10 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * @return in which blocks the files are written past the page cache, in bytes; 0 when they are written through it, as the
-     *         configuration says or since the file system has none of 64 KiB or less.
+     * Returns the block size that the journal uses for direct I/O.
+     *
+     * @return the block size in bytes, or 0 if writes go through the page cache. That is the case with {@link WriteMode#QUEUE},
+     *         and if the file system does not support direct I/O with blocks of at most 64 KiB.
      */
     public int directBytes()
     {
@@ -564,10 +591,11 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * What the disk refuses for now: to hold the next file, a summary, or the mark of retention. It is tried again each
-     * second or so, and the same words stand until it is done.
+     * Describes a disk problem from which the journal can recover: the next file, a summary or the retention marker cannot be
+     * written, typically because the disk is full. Housekeeping retries about once a second, and the text stays the same until
+     * the write succeeds. Thread-safe.
      *
-     * @return why, and what to do, or null when nothing waits. Any thread may ask.
+     * @return the cause and the remedy, or null if there is no such problem.
      */
     public String refusal()
     {
@@ -578,14 +606,21 @@ public final class ChronicleJournal implements Journal
     }
 
     /**
-     * @return why the journal has failed for good, or null. Any thread may ask.
+     * Returns the error that made the journal fail permanently. Thread-safe.
+     *
+     * @return the failure, or null if the journal has not failed.
      */
     public JournalFailedException failure()
     {
         return failure;
     }
 
-    /** Syncs, ends the last file, and leaves the mark of a stop in order; after a failure only lets go of the files. */
+    /**
+     * Stops housekeeping, fsyncs pending entries, ends the current file, writes the clean-shutdown marker and releases the lock.
+     * If the journal has failed, this only releases its resources. Blocks on disk I/O. Idempotent.
+     *
+     * @throws JournalFailedException if an I/O error occurs; the resources are released regardless.
+     */
     @Override
     public void close()
     {
@@ -620,7 +655,10 @@ public final class ChronicleJournal implements Journal
         }
     }
 
-    /** All is durable by now. Without the mark the next opening knows as much as after a kill. */
+    /**
+     * Writes the clean-shutdown marker. All entries are already durable, so without it the next open merely recovers as after a
+     * crash.
+     */
     private void markCleanStop()
     {
         try
@@ -629,7 +667,7 @@ public final class ChronicleJournal implements Journal
         }
         catch (final IOException ignore)
         {
-            // The disk is full, for example.
+            // The marker is optional; the disk may be full, for example.
         }
     }
 

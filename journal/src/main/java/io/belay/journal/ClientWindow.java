@@ -3,18 +3,19 @@ package io.belay.journal;
 import java.util.function.Consumer;
 
 /**
- * The last frames of one client in one market, in the order of their txids.
+ * One client's part of a market's deduplication table: its most recent frames, in txid order.
  * <pre>
- *   dropped          | slack                  | window
- *   only the highest | held, and not answered | answered
- *   sequence is kept | from                   | from
- *  ------------------+------------------------+-----------------> txid
- *                    ^ HELD_MAX back          ^ WINDOW back
+ *   dropped           | slack                  | window
+ *   only the highest  | stored, but not used   | used for
+ *   sequence is kept  | for lookups            | lookups
+ * --------------------+------------------------+-----------------&gt; txid
+ *                     ^ 2 * WINDOW frames ago  ^ WINDOW frames ago
  * </pre>
- * Everything that left the window raises the floor, below which nothing is called new. When a dead tail is taken away,
- * the slack comes back into the window: so the answers are a function of the live history alone as long as at most
- * {@link ClientWindows#WINDOW} frames of a client die at once. When more die, the floor stays higher than it would have
- * to be, and never becomes lower.
+ * <p>
+ * The <i>floor</i> is the highest client sequence that has left the window. A sequence at or below the floor is never reported as
+ * new. When a tail of the log is superseded, frames move from the slack back into the window. Lookups therefore depend only on
+ * the live history, provided that at most {@link ClientWindows#WINDOW} frames of a client are superseded at once. If more are,
+ * the floor stays higher than necessary, but is never too low.
  */
 final class ClientWindow
 {
@@ -27,15 +28,15 @@ final class ClientWindow
     private long droppedSequence;
     private long droppedTxid;
     private long highestSequence;
-    /** No frame after this txid has a sequence at or below an earlier one. */
+    /** After this txid, client sequences are strictly increasing and higher than all earlier ones. */
     private long unorderedTxid;
 
-    /** For {@link OldestFrames} alone. */
+    /** Used only by {@link OldestFrames}. */
     long oldestTxidKey;
-    /** For {@link OldestFrames} alone. */
+    /** Used only by {@link OldestFrames}. */
     boolean isQueued;
 
-    /** Whole: no frame that the client had before is unknown. */
+    /** Creates an empty window, which is complete only if the client is known to have no earlier frames. */
     ClientWindow(final long clientId, final boolean isWhole)
     {
         this.clientId = clientId;
@@ -74,7 +75,7 @@ final class ClientWindow
         frames.trim();
     }
 
-    /** What was dropped before, where this was kept elsewhere. */
+    /** Restores the highest dropped sequence and the last dropped txid of a window that is being decoded. */
     void dropped(final long sequence, final long txid)
     {
         droppedSequence = sequence;
@@ -114,7 +115,7 @@ final class ClientWindow
         return highest;
     }
 
-    /** Index of a frame that is answered from, or -1. */
+    /** Returns the index of the frame with this client sequence, or -1 if the frame is not in the window. */
     int indexOf(final long sequence)
     {
         if (sequence > highestSequence)
@@ -131,7 +132,7 @@ final class ClientWindow
         return frames.indexOf(sequence, isResumed ? previous : oldest);
     }
 
-    /** What there is to say of a sequence that has no index. */
+    /** Classifies a client sequence that {@link #indexOf} did not find. */
     Remembered absent(final long sequence)
     {
         if (!isWhole)
@@ -172,7 +173,7 @@ final class ClientWindow
         return incarnations.highest();
     }
 
-    /** The incarnation that made a frame of this client; 0 when it is not known. */
+    /** Returns the incarnation of this client that appended the frame, or 0 if it is unknown. */
     long makerOf(final long txid)
     {
         return incarnations.makerOf(txid);
@@ -218,7 +219,7 @@ final class ClientWindow
         return frames.txid(0);
     }
 
-    /** When the client last did something, in the market's own time. */
+    /** Returns the market's txid at the client's last activity, which is a frame or the start of an incarnation. */
     long lastTxid()
     {
         final long frame = 0 == frames.size() ? droppedTxid : frames.newestTxid();
@@ -226,7 +227,7 @@ final class ClientWindow
         return Math.max(frame, incarnations.lastTxid());
     }
 
-    /** Whether nothing of this client is left in the live history. */
+    /** Returns whether the live history contains nothing from this client. */
     boolean isBlank()
     {
         return 0 == frames.size() && 0 == droppedTxid && incarnations.isEmpty();

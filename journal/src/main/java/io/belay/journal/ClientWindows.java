@@ -8,31 +8,34 @@ import java.util.Comparator;
 import java.util.function.Consumer;
 
 /**
- * What one market remembers of its clients, so that an append that is sent again is not applied again: of each client
- * its last frames, by their exact sequences, and its incarnation. Of one thread.
+ * The deduplication table of one market, which makes retried appends idempotent. For each client it records the client sequences
+ * of the most recent frames, and the client's incarnation. Not thread-safe, even for lookups.
  * <p>
- * It is a function of the market's entries in order, and of nothing else: both replicas, a later life of a node and
- * whoever is promoted give the same answers. It never calls new what may be in the live history. Within these bounds,
- * which are the same on every node, it knows exactly:
+ * The table depends only on the market's entries and their order, so both replicas, a restarted node and a promoted standby give
+ * the same results. It never reports an append as new if the append may be in the live history. Results are exact within the
+ * following limits, which are the same on every node:
  * <ul>
- * <li>of each client the last {@link #WINDOW} frames; what is older, and not above all that is older, is too old;</li>
- * <li>of each market the last {@link #CLIENTS_MAX} clients; once one was forgotten, no stranger is called new;</li>
- * <li>of each market {@link #FRAMES_MAX} frames in all, the oldest ones too old first, so that about 16 clients have
- * their whole windows; and at most {@link #WINDOW} frames of a client may be superseded at once. Where one of these two
- * bounds was passed, one replica may call too old what another still knows.</li>
+ * <li>The last {@link #WINDOW} frames of each client. A sequence that is not among them, and is not higher than the sequences of
+ *     all older frames, is {@link Remembered#TOO_OLD}.</li>
+ * <li>The {@link #CLIENTS_MAX} most recently active clients. Once a client has been evicted, appends of unknown clients are
+ *     {@link Remembered#FORGOTTEN}.</li>
+ * <li>{@link #FRAMES_MAX} frames in total, enough for the full windows of 16 clients; the oldest frames are evicted first. In
+ *     addition, at most {@link #WINDOW} frames of a client may be superseded at once. If either of these two limits is exceeded,
+ *     one replica may report an append as too old while another still finds it.</li>
  * </ul>
- * Twice the window is stored, at 4 to 12 bytes per frame (see {@link FrameRing}): 16 to 48 kB for a client. Once a window has
- * reached its final size, a frame allocates nothing.
+ * <p>
+ * The table stores up to twice the window, at 4 to 12 bytes per frame, which is 16 to 48 KiB per client. Once a client's window
+ * has reached its final size, adding a frame does not allocate.
  */
 public final class ClientWindows
 {
-    /** How many frames of one client are remembered: twice as many as it may have in flight unless configured. */
+    /** The number of frames per client that are deduplicated: twice the default limit on a client's appends in flight. */
     public static final int WINDOW = 2_048;
 
-    /** How many clients are remembered in one market; the one that has done nothing for longest is forgotten. */
+    /** The maximum number of clients per market. Beyond it, the least recently active client is evicted. */
     public static final int CLIENTS_MAX = 1_024;
 
-    /** How many frames of one market are held in all. */
+    /** The maximum number of frames stored per market, across all clients. */
     public static final int FRAMES_MAX = 65_536;
 
     private final Long2ObjectHashMap<ClientWindow> clients = new Long2ObjectHashMap<>();
@@ -50,15 +53,16 @@ public final class ClientWindows
     private long foundIncarnation;
     private int foundCrc;
 
-    /** Of a market without clients. */
+    /** Creates an empty table, for a market to which no client has appended. */
     public ClientWindows()
     {
     }
 
     /**
-     * Of a market of which some entries are not known: a client that is not known may have appended.
+     * Creates an empty table for a market whose entries are partly unknown, so that an unknown client may have appended before.
      *
-     * @param highestIncarnation that such a client may have.
+     * @param highestIncarnation the highest incarnation that such a client may have.
+     * @return a table for which {@link #isForgetful()} is true.
      */
     public static ClientWindows forgetful(final long highestIncarnation)
     {
@@ -70,13 +74,13 @@ public final class ClientWindows
     }
 
     /**
-     * Takes in the next frame.
+     * Records the market's next frame.
      *
-     * @param clientId       of the client that appended it.
-     * @param clientSequence that the client gave it.
-     * @param txid           above that of every frame before.
-     * @param epoch          in which it was made.
-     * @param payloadCrc     CRC32C of its bytes alone.
+     * @param clientId       the client that appended the frame.
+     * @param clientSequence the number that the client assigned to the append.
+     * @param txid           the frame's txid, which must be greater than that of every earlier frame.
+     * @param epoch          the epoch in which the frame was written.
+     * @param payloadCrc     the CRC32C of the payload only.
      */
     public void onFrame(
         final long clientId,
@@ -123,13 +127,13 @@ public final class ClientWindows
     }
 
     /**
-     * A client began an incarnation. A client that is not known here is taken to be new: whoever makes such an entry
-     * has made sure of that.
+     * Records that a client has started an incarnation. A client that is not in the table is treated as having no earlier frames;
+     * the owner that writes the ClientSession entry is responsible for checking that.
      *
-     * @param clientId    of the client.
-     * @param incarnation its number.
-     * @param position    of the entry.
-     * @param txid        of the last frame before it.
+     * @param clientId    the client.
+     * @param incarnation the number of the new incarnation.
+     * @param position    the position of the ClientSession entry.
+     * @param txid        the txid of the last frame before that entry.
      */
     public void onSession(final long clientId, final long incarnation, final long position, final long txid)
     {
@@ -180,7 +184,7 @@ public final class ClientWindows
         }
     }
 
-    /** A client as it was kept elsewhere. */
+    /** Adds a decoded client window, replacing any window of the same client. */
     void restore(final ClientWindow client)
     {
         final ClientWindow former = clients.put(client.clientId(), client);
@@ -188,10 +192,10 @@ public final class ClientWindows
     }
 
     /**
-     * Ends the life of everything from a position on.
+     * Removes the frames and incarnations of a superseded tail of the log.
      *
-     * @param position first one that is dead.
-     * @param txid     first one that is dead.
+     * @param position the first superseded position.
+     * @param txid     the first superseded txid.
      */
     public void supersedeFrom(final long position, final long txid)
     {
@@ -210,12 +214,12 @@ public final class ClientWindows
     }
 
     /**
-     * Looks an append up. Allocates nothing.
+     * Looks up an append. Does not allocate.
      *
-     * @param clientId       of its client.
-     * @param clientSequence that its client gave it.
-     * @return what is known of it; when it is {@link Remembered#KNOWN}, the numbers that were found tell which frame it
-     *     became.
+     * @param clientId       the client that sent the append.
+     * @param clientSequence the number that the client assigned to the append.
+     * @return the result. After {@link Remembered#KNOWN}, {@link #foundTxid()} and the other {@code found} methods describe the
+     *         frame, until the next successful lookup.
      */
     public Remembered find(final long clientId, final long clientSequence)
     {
@@ -239,14 +243,14 @@ public final class ClientWindows
         return Remembered.KNOWN;
     }
 
-    /** Sequences begin with 1. */
+    /** Classifies an append of a client that has never appended. Client sequences start at 1. */
     private static Remembered strange(final long clientSequence)
     {
         return clientSequence > 0 ? Remembered.NEW : Remembered.TOO_OLD;
     }
 
     /**
-     * @return txid of the frame that was found last.
+     * Returns the txid of the frame that {@link #find} last found.
      */
     public long foundTxid()
     {
@@ -254,7 +258,7 @@ public final class ClientWindows
     }
 
     /**
-     * @return epoch in which the frame that was found last was made.
+     * Returns the epoch of the frame that {@link #find} last found.
      */
     public long foundEpoch()
     {
@@ -262,10 +266,10 @@ public final class ClientWindows
     }
 
     /**
-     * Its entry stands in the history before all frames that it has made, and behind those of earlier ones.
+     * Returns the client incarnation that appended the frame that {@link #find} last found. An incarnation's entry precedes all
+     * its frames in the log, and follows the frames of earlier incarnations.
      *
-     * @return incarnation of its client that made the frame that was found last; 0 when none has, or one before those that
-     *     are remembered.
+     * @return the incarnation, or 0 if the client had none or the table no longer contains it.
      */
     public long foundIncarnation()
     {
@@ -273,7 +277,7 @@ public final class ClientWindows
     }
 
     /**
-     * @return CRC32C of the bytes alone of the frame that was found last.
+     * Returns the CRC32C of the payload of the frame that {@link #find} last found.
      */
     public int foundCrc()
     {
@@ -281,8 +285,10 @@ public final class ClientWindows
     }
 
     /**
-     * @param clientId of a client.
-     * @return whether anything is remembered of it.
+     * Returns whether the table contains a client.
+     *
+     * @param clientId the client.
+     * @return false if the client has never appeared or has been evicted.
      */
     public boolean isKnown(final long clientId)
     {
@@ -290,8 +296,10 @@ public final class ClientWindows
     }
 
     /**
-     * @param clientId of a client.
-     * @return highest sequence that the live history holds of it, as far as is known; 0 when there is none.
+     * Returns the highest client sequence that a client is known to have in the live history.
+     *
+     * @param clientId the client.
+     * @return the sequence, or 0 if none is known.
      */
     public long lastSequence(final long clientId)
     {
@@ -301,10 +309,10 @@ public final class ClientWindows
     }
 
     /**
-     * Allocates nothing.
+     * Returns a client's latest incarnation. Does not allocate.
      *
-     * @param clientId of a client.
-     * @return its newest incarnation, 0 when none is known.
+     * @param clientId the client.
+     * @return the incarnation, or 0 if none is known.
      */
     public long incarnation(final long clientId)
     {
@@ -314,11 +322,11 @@ public final class ClientWindows
     }
 
     /**
-     * The incarnation that a client begins next. It is above those of all clients that were forgotten, too: the client
-     * may be one of them, and what is left of its earlier lives must be told from it.
+     * Returns the number for a client's next incarnation. The number also exceeds the incarnations of all evicted clients,
+     * because this client may be one of them, and appends of its earlier incarnations must remain distinguishable.
      *
-     * @param clientId of the client.
-     * @return its number, 1 or more.
+     * @param clientId the client.
+     * @return the incarnation, at least 1.
      */
     public long nextIncarnation(final long clientId)
     {
@@ -326,7 +334,7 @@ public final class ClientWindows
     }
 
     /**
-     * @return whether a client that is not known here may have appended nevertheless.
+     * Returns whether the table is incomplete, so that a client that it does not contain may have appended before.
      */
     public boolean isForgetful()
     {
@@ -334,7 +342,7 @@ public final class ClientWindows
     }
 
     /**
-     * @return how many clients are remembered.
+     * Returns the number of clients in the table.
      */
     public int clientCount()
     {
@@ -342,7 +350,7 @@ public final class ClientWindows
     }
 
     /**
-     * @return how many frames are held.
+     * Returns the number of frames stored, across all clients.
      */
     public int frameCount()
     {
@@ -354,7 +362,7 @@ public final class ClientWindows
         return forgottenIncarnation;
     }
 
-    /** Whether there is nothing to remember. */
+    /** Returns whether the table is equivalent to a new, empty one, and so does not need to be persisted. */
     public boolean isBlank()
     {
         return clients.isEmpty() && !isForgetful && 0 == forgottenIncarnation;
@@ -365,7 +373,7 @@ public final class ClientWindows
         return epochs;
     }
 
-    /** Null when nothing is remembered of it. */
+    /** Returns the client's window, or null if the table does not contain the client. */
     ClientWindow client(final long clientId)
     {
         return null != newest && newest.clientId() == clientId ? newest : clients.get(clientId);
@@ -383,7 +391,7 @@ public final class ClientWindows
         Arrays.sort(ids, 0, count);
     }
 
-    /** By their ids. */
+    /** Returns the windows of all clients, sorted by client id. */
     ClientWindow[] clientsInOrder()
     {
         final ClientWindow[] all = clients.values().toArray(new ClientWindow[0]);
@@ -392,7 +400,7 @@ public final class ClientWindows
         return all;
     }
 
-    /** Of the oldest frame that is held, 0 when none is. */
+    /** Returns the txid of the oldest stored frame, or 0 if there is none. */
     long oldestTxid()
     {
         long oldest = 0;
@@ -408,9 +416,9 @@ public final class ClientWindows
     }
 
     /**
-     * A copy that goes its own way.
+     * Returns a deep copy.
      *
-     * @return windows with the same answers, now and after the same entries.
+     * @return an independent table that gives the same results, also after both have received the same further entries.
      */
     public ClientWindows copy()
     {

@@ -16,12 +16,12 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Packs what a market remembers of its clients into bytes, and back; the page of the protocol has the layout. The same
- * windows always become the same bytes: a frame whose numbers follow those of the one before takes 6. Of one thread.
+ * Encodes and decodes a market's deduplication table. The protocol reference describes the layout. The encoding is deterministic,
+ * and a frame whose sequence and txid follow those of the previous frame takes 6 bytes. Not thread-safe.
  */
 public final class ClientWindowsCodec
 {
-    /** Length in bytes of a market's message before the packed windows, whose length stands last in there. */
+    /** The length in bytes of the fixed part of a MarketClients message. Its last field is the length of the packed table. */
     public static final int MARKET_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + MarketClientsEncoder.BLOCK_LENGTH +
         MarketClientsEncoder.clientsHeaderLength();
 
@@ -42,13 +42,13 @@ public final class ClientWindowsCodec
     private int end;
 
     /**
-     * Encodes the message in which one market's windows are kept.
+     * Encodes one market's table as a MarketClients message.
      *
-     * @param buffer   that grows when it must.
-     * @param offset   where to begin.
-     * @param marketId of the market.
-     * @param windows  to pack.
-     * @return the length of the message.
+     * @param buffer   the destination; must be expandable or large enough.
+     * @param offset   the offset at which to write.
+     * @param marketId the market.
+     * @param windows  the table to encode.
+     * @return the length of the message in bytes.
      */
     public int encodeMarket(
         final MutableDirectBuffer buffer, final int offset, final long marketId, final ClientWindows windows)
@@ -66,7 +66,7 @@ public final class ClientWindowsCodec
         return length;
     }
 
-    /** The message of one market alone. */
+    /** Encodes one market's table as a MarketClients message in a new array. */
     static byte[] encode(final long marketId, final ClientWindows windows)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -77,8 +77,10 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * @param fixed the first {@link #MARKET_LENGTH} bytes of a market's message.
-     * @return how many bytes follow them; -1 when there are fewer than that.
+     * Returns the length of the packed table that follows the fixed part of a message.
+     *
+     * @param fixed the first {@link #MARKET_LENGTH} bytes of a MarketClients message.
+     * @return the length in bytes, or -1 if {@code fixed} does not have exactly that many bytes.
      */
     public static int packedLength(final byte[] fixed)
     {
@@ -86,8 +88,7 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * @param message of a market, whole.
-     * @return id of the market.
+     * Returns the market id of a valid MarketClients message.
      */
     public static long marketId(final byte[] message)
     {
@@ -100,8 +101,10 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * @param message that {@link #encodeMarket} has made, or anything else.
-     * @return the windows; null when the bytes are not one whole message of that kind.
+     * Validates and decodes a message written by {@link #encodeMarket}.
+     *
+     * @param message the bytes to decode, which may be corrupt.
+     * @return the table, or null if the bytes are not exactly one valid MarketClients message.
      */
     public ClientWindows decodeMarket(final byte[] message)
     {
@@ -119,7 +122,7 @@ public final class ClientWindowsCodec
         return decode(found, buffer, MARKET_LENGTH, message.length - MARKET_LENGTH) ? found : null;
     }
 
-    /** The windows of that market, null when the bytes are nothing of the kind. */
+    /** Decodes a market's table, or returns null if the message is invalid or belongs to another market. */
     static ClientWindows decode(final long marketId, final byte[] message)
     {
         final ClientWindows found = new ClientWindowsCodec().decodeMarket(message);
@@ -128,13 +131,13 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * Whether a buffer holds one message about clients' windows, no less and no more, as it was written.
+     * Checks that a buffer contains exactly one well-formed message of the given type, with a correct checksum.
      *
-     * @param buffer     that holds it.
-     * @param length     that it must have.
-     * @param templateId that it must have.
-     * @param crcOffset  where the checksum stands.
-     * @return whether it is whole.
+     * @param buffer     the buffer to check. Its checksum field is overwritten temporarily.
+     * @param length     the expected length in bytes.
+     * @param templateId the expected template id.
+     * @param crcOffset  the offset of the checksum field.
+     * @return whether the message is valid.
      */
     public boolean isWhole(final UnsafeBuffer buffer, final int length, final int templateId, final int crcOffset)
     {
@@ -155,12 +158,12 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * Packs.
+     * Packs a table, without a message header or checksum.
      *
-     * @param windows to pack.
-     * @param buffer  that grows when it must.
-     * @param offset  where to begin.
-     * @return how many bytes it took.
+     * @param windows the table to pack.
+     * @param buffer  the destination; must be expandable or large enough.
+     * @param offset  the offset at which to write.
+     * @return the number of bytes written.
      */
     int encode(final ClientWindows windows, final MutableDirectBuffer buffer, final int offset)
     {
@@ -249,13 +252,13 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * Unpacks into windows of which nothing is known yet.
+     * Unpacks a table.
      *
-     * @param windows to fill.
-     * @param buffer  that holds the bytes, their checksum already checked.
-     * @param offset  where they begin.
-     * @param length  how many there are.
-     * @return false when the bytes are none that {@link #encode} makes; then the windows are of no use.
+     * @param windows an empty table to fill.
+     * @param buffer  contains the packed bytes, whose checksum the caller has verified.
+     * @param offset  the offset of the packed bytes.
+     * @param length  the number of packed bytes.
+     * @return false if the bytes are malformed, in which case the table must be discarded.
      */
     boolean decode(final ClientWindows windows, final DirectBuffer buffer, final int offset, final int length)
     {

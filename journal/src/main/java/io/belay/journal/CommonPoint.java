@@ -3,12 +3,14 @@ package io.belay.journal;
 import io.belay.wire.Epoch;
 
 /**
- * Compares two histories of one market by their chains of epochs.
+ * Compares two histories of one market by their epoch chains, to find the point at which they diverge.
  * <p>
- * An epoch has one maker, who writes its entries once. So two histories agree in an epoch that the same journal began at
- * the same position, as far as both have it, and differ from the first epoch on that they do not share. The journal tells
- * two clusters apart, whose epochs begin with the same numbers. A chain may be
- * stated by its newest epochs alone: the comparison begins with the oldest one that both state.
+ * Each epoch has a single owner, which writes each entry once. If the same journal started an epoch at the same position in both
+ * histories, they are therefore identical in that epoch up to the end of the shorter one. They diverge at the first epoch that
+ * they do not share. The journal id distinguishes separate clusters, whose epoch numbers start at the same values.
+ * <p>
+ * A chain received from a peer may contain only the newest epochs. The comparison starts at the oldest epoch that is in both
+ * chains.
  */
 public final class CommonPoint
 {
@@ -17,11 +19,12 @@ public final class CommonPoint
     }
 
     /**
-     * The journal in which a history was begun. One cluster begins a market once, unless an operator forces a node that
-     * holds nothing of it: such a beginning tells nothing, nor does one that was never established.
+     * Returns the id of the journal in which a history was started. A cluster starts each market only once, so this id identifies
+     * the cluster. The exceptions are a start that was never established, and the forced promotion of a node that had no entries
+     * of the market.
      *
-     * @param chain of the whole history.
-     * @return id of the journal, 0 when it cannot be told.
+     * @param chain the chain of the entire history.
+     * @return the journal id, or 0 if it cannot be determined.
      */
     public static long origin(final EpochChain chain)
     {
@@ -35,18 +38,20 @@ public final class CommonPoint
             chain.ownerJournalId(0);
     }
 
-    /** Whether two histories are those of two clusters, by the journals in which they were begun. */
+    /**
+     * Returns whether two {@link #origin origins} are both known and differ, so that the histories belong to different clusters.
+     */
     public static boolean isForeign(final long origin, final long otherOrigin)
     {
         return 0 != origin && 0 != otherOrigin && origin != otherOrigin;
     }
 
     /**
-     * The newest epoch of one history that another one has, too.
+     * Finds the newest epoch that two histories share.
      *
      * @param a one chain.
      * @param b the other chain.
-     * @return its index in {@code a}, -1 when they share none.
+     * @return the index of that epoch in {@code a}, or -1 if they share none.
      */
     public static int newestShared(final EpochChain a, final EpochChain b)
     {
@@ -70,13 +75,13 @@ public final class CommonPoint
     }
 
     /**
-     * The last position at which two histories hold the same entry.
+     * Returns the last position at which two histories have the same entry.
      *
      * @param a     one chain.
-     * @param lastA last position of its history.
+     * @param lastA the last position of its history.
      * @param b     the other chain.
-     * @param lastB last position of its history.
-     * @return the position, 0 when they share nothing.
+     * @param lastB the last position of its history.
+     * @return the position, or 0 if they share no entry.
      */
     public static long position(final EpochChain a, final long lastA, final EpochChain b, final long lastB)
     {
@@ -86,13 +91,13 @@ public final class CommonPoint
     }
 
     /**
-     * The first txid behind the common point of two histories.
+     * Returns the first txid after the common prefix of two histories.
      *
      * @param a         one chain.
-     * @param lastTxidA last txid of its history.
+     * @param lastTxidA the last txid of its history.
      * @param b         the other chain.
-     * @param lastTxidB last txid of its history.
-     * @return the txid, which the two histories do not share.
+     * @param lastTxidB the last txid of its history.
+     * @return the first txid that the histories do not share.
      */
     public static long txidBehind(final EpochChain a, final long lastTxidA, final EpochChain b, final long lastTxidB)
     {
@@ -113,13 +118,16 @@ public final class CommonPoint
     }
 
     /**
-     * Whether a replica's history cannot be what an owner's was, or will be: it holds an established epoch that the
-     * owner lacks though the owner has later ones. An owner that has merely less, because its journal lost something,
-     * takes that back; and an owner that states only later epochs than the replica has may still have the others.
+     * Returns whether a replica's log has diverged from the owner's: the replica has an established epoch that the owner lacks,
+     * although the owner has later epochs.
+     * <p>
+     * Two cases do not count as divergence. If the owner's chain is a prefix of the replica's, the owner's journal has lost
+     * entries, and the owner fetches them from the replica. If the owner has sent only epochs newer than all of the replica's, it
+     * may have the older ones too.
      *
      * @param own    the replica's chain.
-     * @param owners the owner's chain, as far as it was stated.
-     * @return true when nothing may be superseded there.
+     * @param owners the part of its chain that the owner has sent.
+     * @return true if the logs have diverged, in which case the replica's entries must not be superseded.
      */
     public static boolean isAnother(final EpochChain own, final EpochChain owners)
     {
@@ -132,12 +140,12 @@ public final class CommonPoint
     }
 
     /**
-     * The newest epoch that is known to be established in one of two histories, where one goes on from the other.
+     * Returns the newest epoch that is known to be established in either of two histories. If the histories have diverged, the
+     * higher epoch wins, because a forced promotion advances the epoch number by a large step.
      *
      * @param own    a replica's chain.
-     * @param owners an owner's chain, as far as it was stated.
-     * @return its number; the higher one when the histories differ, since whoever is promoted by force leaps far ahead;
-     *     {@link Epoch#NONE} when there is none.
+     * @param owners the part of its chain that an owner has sent.
+     * @return the epoch, or {@link Epoch#NONE} if there is none.
      */
     public static long newestEstablished(final EpochChain own, final EpochChain owners)
     {
@@ -159,12 +167,12 @@ public final class CommonPoint
     }
 
     /**
-     * Whether a chain shows that a market went on without a node: it has an established epoch that the node does not
-     * know to be, behind all that the node does.
+     * Detects that a market has continued without a node: the other chain has an established epoch that is newer than every epoch
+     * the node knows to be established.
      *
      * @param own    the node's chain.
-     * @param others the other chain, as far as it was stated.
-     * @return number of that epoch, {@link Epoch#NONE} when there is none.
+     * @param others the part of its chain that the other node has sent.
+     * @return that epoch, or {@link Epoch#NONE} if there is none.
      */
     public static long successor(final EpochChain own, final EpochChain others)
     {
@@ -187,12 +195,12 @@ public final class CommonPoint
     }
 
     /**
-     * From which of its epochs on a replica states its chain to an owner: the newest one that both have, so that what
-     * the owner may lack comes with it.
+     * Returns the first epoch that a replica includes when it sends its chain to an owner. This is normally the newest shared
+     * epoch, so that the owner receives all epochs that it may lack.
      *
      * @param own    the replica's chain.
-     * @param owners the owner's chain, as far as it was stated.
-     * @return index of the first epoch to state.
+     * @param owners the part of its chain that the owner has sent.
+     * @return an index into {@code own}.
      */
     public static int statedFrom(final EpochChain own, final EpochChain owners)
     {
@@ -206,11 +214,11 @@ public final class CommonPoint
     }
 
     /**
-     * Whether a history holds the start of an established epoch behind a position, or at it.
+     * Returns whether an established epoch starts at or after a position.
      *
-     * @param chain    of the history.
-     * @param position first one that is looked at.
-     * @return true when it does.
+     * @param chain    the chain to search.
+     * @param position the first position to consider.
+     * @return true if there is such an epoch.
      */
     public static boolean isEstablishedFrom(final EpochChain chain, final long position)
     {

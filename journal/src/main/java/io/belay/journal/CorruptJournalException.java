@@ -1,14 +1,16 @@
 package io.belay.journal;
 
 /**
- * What was written cannot be read back: bytes are not what they were, or a file is gone or cannot be read.
+ * Thrown if entries that were written cannot be read back: a file is corrupt, missing or unreadable. Retrying does not help.
  */
 public final class CorruptJournalException extends JournalException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the problem, its location and the remedy.
      */
     public CorruptJournalException(final String message)
     {
@@ -16,8 +18,10 @@ public final class CorruptJournalException extends JournalException
     }
 
     /**
-     * @param message what was wrong, where, and what to do.
-     * @param cause   as the system told it.
+     * Creates the exception with a cause.
+     *
+     * @param message the problem, its location and the remedy.
+     * @param cause   the underlying error.
      */
     public CorruptJournalException(final String message, final Throwable cause)
     {

@@ -3,18 +3,20 @@ package io.belay.journal;
 import java.nio.file.Path;
 
 /**
- * One cycle of a journal, as it is known without reading its entries.
+ * The metadata of one cycle file that is available without reading its entries. Immutable.
  *
- * @param path          of its file.
- * @param cycle         its number.
- * @param firstSequence sequence of its first entry.
- * @param summary       what was found when it was sealed, or null.
+ * @param path          the path of the file.
+ * @param cycle         the cycle number, which increases from file to file but not necessarily by 1.
+ * @param firstSequence the sequence of the file's first entry.
+ * @param summary       the summary written when the file was sealed, or null if the file is not sealed.
  */
 public record Cycle(Path path, int cycle, long firstSequence, CycleSummary summary)
 {
     /**
-     * @param found summary of this cycle.
-     * @return the same cycle, sealed.
+     * Returns a copy of this cycle with a summary.
+     *
+     * @param found the summary of this cycle.
+     * @return the sealed cycle.
      */
     public Cycle sealed(final CycleSummary found)
     {

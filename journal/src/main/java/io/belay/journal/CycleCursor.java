@@ -10,31 +10,33 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * Walks the entries of one cycle file from its start, document by document, and stops at the first defect. Of one
- * thread.
+ * Iterates over the entries of one cycle file, and stops at the first invalid record. Obtain a cursor from
+ * {@link CycleFile#cursor()}; it is valid until that file is closed. Not thread-safe.
  * <p>
- * It reads the queue's own framing, a 32-bit word before each document, and nothing else of the queue: no index, no
- * metadata, no write position. So it can stand in a file that another process is writing.
+ * The cursor relies only on Chronicle Queue's framing, a 32-bit length word before each document. It ignores Chronicle's index,
+ * metadata and write position, so it can read a file that another process is writing.
  * <p>
- * A stored batch is verified as a whole and returned frame by frame, as WalFrames. They all have the file offsets of the batch.
+ * A stored batch is verified as a whole and returned frame by frame, as WalFrames. All its frames report the file offsets of the
+ * batch.
  */
 public final class CycleCursor
 {
-    /** What {@link #next()} came upon. */
+    /** The result of advancing the cursor. */
     public enum Step
     {
-        /** An entry, checked and whole. */
+        /** The cursor is at a valid entry. */
         ENTRY,
-        /** Nothing yet: the place where the next entry will be written. */
+        /** The cursor is at the end of the data written so far. More entries may be appended later. */
         END,
-        /** The end mark: the journal goes on in the next file. */
+        /** The cursor is at the end-of-file marker. Any further entries are in the next file. */
         SEALED,
-        /** A {@link #defect()}. Nothing behind it can be reached. */
+        /** The cursor is at an invalid record, described by {@link CycleCursor#defect()}, and cannot advance past it. */
         DEFECT
     }
 
     private static final int NOT_COMPLETE = 0x8000_0000;
     private static final int META_DATA = 0x4000_0000;
+    /** The length word that Chronicle Queue uses as the end-of-file marker. */
     public static final int END_OF_DATA = NOT_COMPLETE | META_DATA;
     private static final int LENGTH_MASK = 0x3FFF_FFFF;
     private static final int WORD = Integer.BYTES;
@@ -58,9 +60,11 @@ public final class CycleCursor
     private CycleDefect defect = CycleDefect.NONE;
 
     /**
-     * @param bytes         of the file.
-     * @param fromOffset    where to begin.
-     * @param firstSequence that must be found there.
+     * Creates a cursor.
+     *
+     * @param bytes         the contents of the file.
+     * @param fromOffset    the file offset at which to start.
+     * @param firstSequence the sequence expected at that offset.
      * @param hasBatches    whether the file's format allows batches.
      */
     CycleCursor(final CycleBytes bytes, final int fromOffset, final long firstSequence, final boolean hasBatches)
@@ -75,9 +79,10 @@ public final class CycleCursor
     }
 
     /**
-     * Goes on to the next entry. At {@link Step#END} it may be asked again later.
+     * Advances to the next entry and verifies its checksum and sequence. Does not wait for the writer: after {@link Step#END},
+     * call this again later to see new entries.
      *
-     * @return what stands there.
+     * @return what the cursor found.
      */
     public Step next()
     {
@@ -85,10 +90,10 @@ public final class CycleCursor
     }
 
     /**
-     * Goes on to the next entry, its sequence checked but not its bytes: for the way to a place that is to be read.
-     * A batch is always verified, because expansion would give corrupt frames a valid checksum.
+     * Advances to the next entry and verifies its sequence but not its checksum, for seeking to a later entry. A batch is always
+     * verified, because expansion would give corrupt frames a valid checksum.
      *
-     * @return what stands there.
+     * @return what the cursor found.
      */
     public Step skip()
     {
@@ -176,7 +181,7 @@ public final class CycleCursor
         }
     }
 
-    /** Whether the file still has so many bytes from the present place on. */
+    /** Returns whether the file still has at least this many bytes from the current offset. */
     private boolean isPresent(final int length)
     {
         final long end = (long)offset + length;
@@ -189,7 +194,7 @@ public final class CycleCursor
         return end <= presentEnd;
     }
 
-    /** Time has passed: the next step asks the file again how long it is. */
+    /** Discards the cached file length, so that the next step detects a truncation. Call this before resuming after a pause. */
     public void forgetLength()
     {
         presentEnd = 0;
@@ -278,13 +283,15 @@ public final class CycleCursor
         return (offset + WORD + length + Envelope.ALIGNMENT - 1) & -Envelope.ALIGNMENT;
     }
 
-    /** Whether the defect may come of a write that is under way. No writer cuts a file. */
+    /**
+     * Returns whether the defect could be caused by a write in progress. A truncation cannot, since the writer never truncates.
+     */
     public boolean mayBeInFlight()
     {
         return CycleDefect.CUT_SHORT != defect;
     }
 
-    /** Takes the sequence found instead of the one expected. */
+    /** Clears a sequence mismatch and rereads the record, accepting the sequence that it has. */
     Step acceptSequence()
     {
         expectedSequence = Envelope.sequence(buffer, envelopeIndex());
@@ -293,7 +300,7 @@ public final class CycleCursor
         return next(true);
     }
 
-    /** Hands the entry out again: the next call of {@link #next()} finds the same one. */
+    /** Moves back by one entry, so that the next call of {@link #next()} returns the current entry again. */
     public void stepBack()
     {
         isFrameRepeated = isInBatch;
@@ -307,7 +314,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return what holds the entry, until the next step.
+     * Returns the buffer that contains the current entry. The cursor owns it; it is valid until the cursor advances.
      */
     public DirectBuffer buffer()
     {
@@ -325,7 +332,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return offset in the file of the document, the end or the defect found.
+     * Returns the file offset of the current record, the end of the data, or the defect.
      */
     public int offset()
     {
@@ -333,7 +340,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return offset in the file behind the last entry.
+     * Returns the file offset just after the last entry that was read.
      */
     public int nextOffset()
     {
@@ -341,7 +348,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return index of the entry's message in the {@link #buffer()}.
+     * Returns the offset of the current entry's message in {@link #buffer()}.
      */
     public int messageOffset()
     {
@@ -349,7 +356,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return length of the entry's message in bytes.
+     * Returns the length of the current entry's message in bytes.
      */
     public int messageLength()
     {
@@ -357,7 +364,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return sequence of the entry.
+     * Returns the sequence of the current entry.
      */
     public long sequence()
     {
@@ -365,7 +372,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return sequence that must come next.
+     * Returns the sequence that the next entry must have.
      */
     public long nextSequence()
     {
@@ -373,7 +380,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return the last sequence known to be on the disk when the entry was written.
+     * Returns the highest sequence that was known to be fsynced when the current entry was written.
      */
     public long syncedSequence()
     {
@@ -381,7 +388,7 @@ public final class CycleCursor
     }
 
     /**
-     * @return what is wrong at {@link #offset()}, after {@link Step#DEFECT}.
+     * Returns what is wrong at {@link #offset()}. Only meaningful after {@link Step#DEFECT}.
      */
     public CycleDefect defect()
     {

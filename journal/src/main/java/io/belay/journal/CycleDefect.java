@@ -1,27 +1,27 @@
 package io.belay.journal;
 
 /**
- * What is wrong at a place in a cycle file.
+ * The ways in which a record in a cycle file can be invalid.
  */
 public enum CycleDefect
 {
-    /** Nothing. */
+    /** The record is valid. */
     NONE("nothing"),
-    /** The queue's header says that a document was begun and never ended. */
+    /** The length word marks the document as incomplete: a write was started but not finished. */
     INCOMPLETE("an entry that was never ended"),
-    /** A length that reaches past the file. */
+    /** The record's length extends past the end of the file, or does not match the length in its envelope. */
     LENGTH("a length that reaches past the end"),
-    /** The file has become shorter since it was opened. */
+    /** The file was truncated after it was opened. */
     CUT_SHORT("an end that was cut off while it was read"),
-    /** A document that does not begin with our magic. */
+    /** The document does not start with Belay's magic number, or is a malformed batch. */
     MAGIC("bytes that are no entry"),
     /** The checksum does not match. */
     CRC("a wrong checksum"),
-    /** Not the sequence that should follow. */
+    /** The record does not have the expected sequence. */
     SEQUENCE("a wrong sequence"),
-    /** The first entry is no cycle header, or that of another file. */
+    /** The first record is not a valid cycle header, or is the header of another file. */
     CYCLE_HEADER("a wrong cycle header"),
-    /** The cycle header says that a newer version of this program wrote the file. */
+    /** The cycle header has a format version that only a newer version of Belay can read. */
     NEWER_FORMAT("a newer format");
 
     private final String words;
@@ -32,7 +32,7 @@ public enum CycleDefect
     }
 
     /**
-     * @return the defect in words.
+     * Returns a noun phrase that describes the defect, for use in messages.
      */
     public String words()
     {

@@ -15,8 +15,24 @@ import io.belay.wire.Crc32c;
 import org.agrona.DirectBuffer;
 
 /**
- * One cycle file of a journal, for reading only. Nothing is written, locked or created by it, so the file may be that of
- * a running node, or a copy. Of one thread.
+ * A read-only view of one cycle file. It never writes, locks or creates anything, so it can be used on the files of a running
+ * node as well as on copies. Not thread-safe. Most programs should use {@link JournalFiles#newReader}, which reads across files.
+ * <pre>{@code
+ * try (CycleFile file = CycleFile.open(path))
+ * {
+ *     CycleCursor cursor = file.cursor();
+ *     CycleCursor.Step step;
+ *     while (CycleCursor.Step.ENTRY == (step = cursor.next()))
+ *     {
+ *         System.out.println(cursor.sequence() + ": " + cursor.messageLength() + " bytes");
+ *     }
+ *
+ *     if (CycleCursor.Step.DEFECT == step)
+ *     {
+ *         System.err.println(cursor.defect().words() + " at offset " + cursor.offset());
+ *     }
+ * }
+ * }</pre>
  */
 public final class CycleFile implements AutoCloseable
 {
@@ -57,11 +73,11 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * Maps a cycle file and reads its header. A file without a good one can be opened too: see {@link #defect()}.
+     * Memory-maps a cycle file and reads its header. An invalid header does not cause an exception; check {@link #defect()}.
      *
-     * @param path of the file.
-     * @return the open file.
-     * @throws IOException when it cannot be read.
+     * @param path the path of the file.
+     * @return the open file; the caller must close it.
+     * @throws IOException if the file cannot be read.
      */
     public static CycleFile open(final Path path) throws IOException
     {
@@ -71,10 +87,13 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * Opens a finished file that is to be walked once from its first entry to its end mark, past the page cache.
+     * Opens a finished file for a single sequential pass with direct I/O, which leaves the page cache untouched.
      *
-     * @param directBytes in which blocks it can be read so.
-     * @param isDigested  whether its digest will be asked for.
+     * @param path        the path of the file.
+     * @param directBytes the block size for direct I/O, in bytes.
+     * @param isDigested  whether to compute the digest while reading, so that {@link #sha256} can be called.
+     * @return the open file; the caller must close it.
+     * @throws IOException if the file cannot be read.
      */
     public static CycleFile openInPassing(final Path path, final int directBytes, final boolean isDigested) throws IOException
     {
@@ -84,10 +103,10 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * Reads the header of a file whose bytes are already open.
+     * Reads the header of a file whose contents are already open.
      *
-     * @param path  of the file.
-     * @param bytes of the file; closed with it.
+     * @param path  the path of the file.
+     * @param bytes the contents; closing the returned file closes them.
      * @return the open file.
      */
     public static CycleFile of(final Path path, final CycleBytes bytes)
@@ -99,7 +118,7 @@ public final class CycleFile implements AutoCloseable
     {
         final CycleCursor.Step step = cursor.next();
 
-        // The header's envelope carries the sequence before the first, which nobody knows yet.
+        // The header's envelope carries the sequence before the file's first entry, which is not known until the header is read.
         return CycleCursor.Step.DEFECT == step && CycleDefect.SEQUENCE == cursor.defect() ?
             cursor.acceptSequence() : step;
     }
@@ -133,7 +152,7 @@ public final class CycleFile implements AutoCloseable
         if (messageHeader.blockLength() < CycleHeaderDecoder.BLOCK_LENGTH || walIrOffset > length ||
             header.walIrLength() < 0 || header.walIrLength() > length - walIrOffset)
         {
-            // The checksum may be right over a length that is not.
+            // A valid checksum does not guarantee valid lengths.
             return CycleDefect.CYCLE_HEADER;
         }
 
@@ -150,8 +169,9 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return what is wrong with the header: {@link CycleDefect#CYCLE_HEADER} also when nothing was written yet. With
-     * any but {@link CycleDefect#NONE} the fields of the header must not be asked for.
+     * Returns what is wrong with the header. The header's fields are only meaningful if this is {@link CycleDefect#NONE}.
+     *
+     * @return the defect; {@link CycleDefect#CYCLE_HEADER} also if nothing has been written to the file yet.
      */
     public CycleDefect defect()
     {
@@ -159,7 +179,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return offset in the file at which the header's defect was found.
+     * Returns the file offset at which the header's {@link #defect()} was found.
      */
     public int defectOffset()
     {
@@ -167,7 +187,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return where the file is.
+     * Returns the path of the file.
      */
     public Path path()
     {
@@ -175,7 +195,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return random number of the journal.
+     * Returns the id of the journal to which the file belongs.
      */
     public long journalId()
     {
@@ -183,7 +203,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return version of the format, readable also when it is newer than {@link #BATCH_FORMAT_VERSION}.
+     * Returns the format version from the header. It is valid even if the defect is {@link CycleDefect#NEWER_FORMAT}.
      */
     public long formatVersion()
     {
@@ -191,7 +211,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return number of the cycle.
+     * Returns the cycle number.
      */
     public int cycle()
     {
@@ -199,7 +219,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return sequence of the first entry in the file.
+     * Returns the sequence of the first entry in the file.
      */
     public long firstSequence()
     {
@@ -207,7 +227,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return when the file was begun, Unix time in milliseconds.
+     * Returns the time at which the journal started this file, in milliseconds since the Unix epoch.
      */
     public long createdMs()
     {
@@ -215,7 +235,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return intermediate representation of the layouts with which the file's entries were encoded.
+     * Returns a copy of the SBE intermediate representation (IR) of the schema with which the file's entries were encoded.
      */
     public byte[] walIr()
     {
@@ -223,7 +243,10 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return a walk over the entries from the first on; over nothing when the header has a defect.
+     * Creates a cursor positioned before the first entry.
+     *
+     * @return a new cursor, valid until this file is closed.
+     * @throws IllegalStateException if the header has a {@link #defect()}.
      */
     public CycleCursor cursor()
     {
@@ -236,7 +259,7 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @return length of the file in bytes, as it was when it was opened.
+     * Returns the length in bytes that the file had when it was opened, including preallocated space.
      */
     public int length()
     {
@@ -244,21 +267,24 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * @param endOffset where the valid bytes end.
-     * @return digest of the bytes before it.
+     * Computes the SHA-256 digest of a prefix of the file.
+     *
+     * @param endOffset the file offset at which the valid bytes end.
+     * @return the digest of the bytes before that offset.
      */
     public Sha256 sha256(final int endOffset)
     {
         return bytes.sha256(endOffset);
     }
 
+    /** Returns the underlying contents of the file, which this object owns and closes. */
     public CycleBytes bytes()
     {
         return bytes;
     }
 
     /**
-     * @return the file's bytes; all of them, unless it is read in passing.
+     * Returns the contents of the file, valid until it is closed. After {@link #openInPassing}, the buffer covers only a part.
      */
     public DirectBuffer buffer()
     {
@@ -266,17 +292,18 @@ public final class CycleFile implements AutoCloseable
     }
 
     /**
-     * Looks for whole entries from a place on, in steps of four bytes, no matter what stands between.
+     * Scans for the next intact record in steps of four bytes, skipping any invalid data in between.
      *
-     * @param fromOffset where to begin.
-     * @param endOffset  behind which only zeros are left.
-     * @return offset of the next whole entry's envelope, or -1.
+     * @param fromOffset the file offset at which to start.
+     * @param endOffset  the file offset from which the file contains only zeros.
+     * @param crc        used to verify the checksums of candidates.
+     * @return the file offset of the record's envelope, or -1 if there is none.
      */
     public int findEntry(final int fromOffset, final int endOffset, final Crc32c crc)
     {
         final DirectBuffer buffer = buffer();
 
-        // An entry begins with its magic, so none begins behind the last byte that is not zero.
+        // A record starts with its magic number, so none can start after the last non-zero byte.
         final int last = Math.min(buffer.capacity() - Envelope.LENGTH, endOffset - 1);
         for (int i = (fromOffset + Envelope.ALIGNMENT - 1) & -Envelope.ALIGNMENT; i <= last; i += Envelope.ALIGNMENT)
         {
@@ -289,6 +316,7 @@ public final class CycleFile implements AutoCloseable
         return -1;
     }
 
+    /** Closes and unmaps the file. Its cursors and buffers must not be used afterwards. */
     @Override
     public void close()
     {

@@ -5,17 +5,18 @@ import java.util.List;
 import io.belay.sbe.wal.Alone;
 
 /**
- * What a sealed cycle file holds: its index, its entry in a manifest and what a verification compares.
+ * The summary of a sealed cycle file, stored next to it in a {@code .summary} file. It serves as an index for seeking, as a
+ * checkpoint of the markets' state, and as the reference against which the file is verified. Do not modify the lists.
  *
- * @param journalId     random number of the journal.
- * @param cycle         number of the cycle.
- * @param firstSequence sequence of the first entry.
- * @param lastSequence  sequence of the last entry.
- * @param bytesLength   length of the file's valid bytes, end mark included.
- * @param sealedMs      when it was sealed, Unix time in milliseconds.
- * @param sha256        of the valid bytes, 32 bytes.
- * @param markets       every market of the journal, as it stood at the end of this cycle.
- * @param epochs        the live epochs of all markets, each market's oldest first.
+ * @param journalId     the id of the journal.
+ * @param cycle         the cycle number.
+ * @param firstSequence the sequence of the first entry.
+ * @param lastSequence  the sequence of the last entry.
+ * @param bytesLength   the number of valid bytes in the file, including the end-of-file marker.
+ * @param sealedMs      when the file was sealed, in milliseconds since the Unix epoch.
+ * @param sha256        the digest of the valid bytes.
+ * @param markets       the state of every market in the journal at the end of this cycle.
+ * @param epochs        the live epochs of all markets, oldest first within each market.
  */
 public record CycleSummary(
     long journalId,
@@ -29,21 +30,21 @@ public record CycleSummary(
     List<LiveEpoch> epochs)
 {
     /**
-     * A market at the end of a cycle.
+     * The state of one market at the end of a cycle.
      *
-     * @param marketId      of the market.
-     * @param firstPosition lowest position of its entries in this cycle, 0 when it has none there.
-     * @param lastPosition  of its last live entry.
-     * @param firstTxid     lowest txid of its frames in this cycle, 0 when it has none there.
-     * @param lastTxid      of its last live frame.
-     * @param lastEpoch     of its last live entry.
-     * @param highestEpoch  of any of its entries, dead ones included.
-     * @param committedTxid highest txid known to be committed.
-     * @param lastHlc       highest timestamp.
-     * @param entries       how many entries of this cycle are its.
-     * @param ceilingMs     highest Unix millisecond that the clock was ever allowed to issue, 0 when none was set.
-     * @param basePosition  behind which its history begins in this journal, see {@link EpochChain#base}.
-     * @param baseTxid      of the last frame up to there.
+     * @param marketId      the market.
+     * @param firstPosition the lowest position of the market's entries in this cycle, or 0 if there are none.
+     * @param lastPosition  the position of the last live entry.
+     * @param firstTxid     the lowest txid of the market's frames in this cycle, or 0 if there are none.
+     * @param lastTxid      the txid of the last live frame.
+     * @param lastEpoch     the epoch of the last live entry.
+     * @param highestEpoch  the highest epoch of any entry, including superseded ones.
+     * @param committedTxid the highest txid known to be committed.
+     * @param lastHlc       the highest timestamp.
+     * @param entries       the number of the market's entries in this cycle.
+     * @param ceilingMs     the highest timestamp upper bound, in milliseconds since the Unix epoch, or 0 if none was set.
+     * @param basePosition  the position after which this journal's history of the market starts; see {@link EpochChain#base}.
+     * @param baseTxid      the txid of the last frame up to {@code basePosition}.
      */
     public record Market(
         long marketId,
@@ -63,19 +64,19 @@ public record CycleSummary(
     }
 
     /**
-     * An epoch of a market.
+     * One epoch in the live history of a market.
      *
-     * @param marketId         of the market.
-     * @param epoch            its number.
-     * @param position         of its start.
-     * @param firstTxid        first that it may number.
-     * @param established      whether its start is known to be durable on W replicas.
-     * @param ownerJournalId   journal of its owner.
-     * @param standbyJournalId journal of its standby, or 0.
-     * @param ownerNodeId      node that owned the market.
-     * @param standbyNodeId    node that stood by, or 0.
-     * @param w                on how many disks a frame had to be.
-     * @param alone            who may go on alone in it.
+     * @param marketId         the market.
+     * @param epoch            the epoch number.
+     * @param position         the position of the epoch's EpochStart entry.
+     * @param firstTxid        the first txid that the epoch may assign.
+     * @param established      whether the EpochStart is known to be fsynced at W replicas.
+     * @param ownerJournalId   the id of the owner's journal.
+     * @param standbyJournalId the id of the standby's journal, or 0 if there is no standby.
+     * @param ownerNodeId      the owner's node id.
+     * @param standbyNodeId    the standby's node id, or 0 if there is no standby.
+     * @param w                the number of replicas that must fsync a frame before it is committed.
+     * @param alone            which party has the permission to run the market degraded, at W=1.
      */
     public record LiveEpoch(
         long marketId,
@@ -93,8 +94,10 @@ public record CycleSummary(
     }
 
     /**
-     * @param marketId to look up.
-     * @return the market, or null.
+     * Looks up the state of a market.
+     *
+     * @param marketId the market.
+     * @return the state, or null if the summary does not contain the market.
      */
     public Market market(final long marketId)
     {
@@ -110,14 +113,18 @@ public record CycleSummary(
     }
 
     /**
-     * @return how many entries the cycle holds.
+     * Returns the number of entries in the cycle.
      */
     public long entries()
     {
         return lastSequence - firstSequence + 1;
     }
 
-    /** Puts the markets in place as they stood at the end of this cycle. */
+    /**
+     * Restores the state of all markets as of the end of this cycle, except for their deduplication tables.
+     *
+     * @param target an empty instance to fill.
+     */
     public void restore(final Markets target)
     {
         for (final Market market : markets)

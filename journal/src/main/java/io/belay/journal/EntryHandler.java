@@ -4,26 +4,28 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes one entry of a journal.
+ * A callback that receives the entries of a journal. It runs on the thread that calls {@link JournalReader#poll}.
  */
 @FunctionalInterface
 public interface EntryHandler
 {
     /**
-     * @param sequence of the entry.
-     * @param buffer   that holds it, valid during the call only.
-     * @param offset   where it begins.
-     * @param length   of the entry in bytes.
-     * @return false when it cannot be taken now and must be handed over again.
+     * Handles one entry. Use {@link io.belay.wire.Entry} to read the fields that all entries share.
+     *
+     * @param sequence the entry's sequence in the journal.
+     * @param buffer   contains the entry. It is valid only during the call and must not be modified; copy any bytes needed later.
+     * @param offset   the offset of the entry in the buffer.
+     * @param length   the length of the entry in bytes.
+     * @return true if the entry was consumed; false to end the poll and receive the same entry again in the next one.
      */
     boolean onEntry(long sequence, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Reports frames that were appended as a batch. By default each is passed to {@link #onEntry}, whose result is ignored.
+     * Handles frames that were appended as a batch. The default passes each frame to {@link #onEntry} and ignores the result.
      *
-     * @param firstSequence of the first frame in the journal.
-     * @param batch         valid during the call only.
-     * @param count         of its leading frames that were appended.
+     * @param firstSequence the sequence of the first frame.
+     * @param batch         the batch, valid only during the call.
+     * @param count         the number of frames, from the start of the batch, that were appended.
      */
     default void onBatch(final long firstSequence, final FrameBatch batch, final int count)
     {
@@ -35,7 +37,10 @@ public interface EntryHandler
     }
 
     /**
-     * @return whether a reader may now pass a whole stored batch to {@link #onBatch}, even if that exceeds the limit of the poll.
+     * Returns whether the reader may pass a whole stored batch to {@link #onBatch}, even if that exceeds the limit of the poll.
+     * The reader checks this before each delivery.
+     *
+     * @return false by default, so that all frames are passed to {@link #onEntry}.
      */
     default boolean acceptsBatch()
     {

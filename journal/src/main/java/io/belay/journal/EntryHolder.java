@@ -3,8 +3,17 @@ package io.belay.journal;
 import java.util.Collection;
 
 /**
- * Somebody who still needs entries of a journal, so that retention leaves them. Each has a holder of its own, and the lowest
- * sequence of all counts. Any thread may use it.
+ * Stops retention from deleting entries that a consumer still needs, like a replication slot in PostgreSQL, except that it is not
+ * persistent. Each consumer has its own holder, and retention respects the lowest sequence among them. Thread-safe.
+ * <pre>{@code
+ * try (EntryHolder holder = journal.newHolder("backup"))
+ * {
+ *     holder.holdFrom(fromSequence);
+ *     // Read the entries, and call holdFrom again after making progress.
+ * }
+ * }</pre>
+ *
+ * @see ChronicleJournal#newHolder(String)
  */
 public final class EntryHolder implements AutoCloseable
 {
@@ -14,10 +23,10 @@ public final class EntryHolder implements AutoCloseable
     private volatile long fromSequence = Long.MAX_VALUE;
 
     /**
-     * Holds nothing yet.
+     * Creates a holder that retains nothing yet. Applications use {@link ChronicleJournal#newHolder(String)} instead.
      *
-     * @param name    of who needs the entries.
-     * @param holders that count, this one among them until it is closed.
+     * @param name    identifies the consumer in diagnostics.
+     * @param holders the thread-safe collection of active holders, which contains this one until it is closed.
      */
     public EntryHolder(final String name, final Collection<EntryHolder> holders)
     {
@@ -25,11 +34,11 @@ public final class EntryHolder implements AutoCloseable
     }
 
     /**
-     * Holds nothing yet, and later only as long as that costs no more than so much room.
+     * Creates a holder that retains nothing yet, with a limit on the disk space that it can retain.
      *
-     * @param name     of who needs the entries.
-     * @param holders  that count, this one among them until it is closed.
-     * @param bytesMax of files that are kept though they are due to go.
+     * @param name     identifies the consumer in diagnostics.
+     * @param holders  the thread-safe collection of active holders, which contains this one until it is closed.
+     * @param bytesMax the maximum total size, in bytes, of files that are retained although they are due for deletion.
      */
     public EntryHolder(final String name, final Collection<EntryHolder> holders, final long bytesMax)
     {
@@ -40,9 +49,9 @@ public final class EntryHolder implements AutoCloseable
     }
 
     /**
-     * Holds this sequence and all later ones from now on, and no earlier one any more.
+     * Retains the given sequence and all later ones, and releases all earlier ones.
      *
-     * @param sequence first one that stays, whatever the policy says; {@link Long#MAX_VALUE} holds nothing.
+     * @param sequence the first sequence to retain regardless of the retention policy; {@link Long#MAX_VALUE} retains nothing.
      */
     public void holdFrom(final long sequence)
     {
@@ -50,7 +59,7 @@ public final class EntryHolder implements AutoCloseable
     }
 
     /**
-     * @return first sequence that stays.
+     * Returns the first retained sequence, or {@link Long#MAX_VALUE} if nothing is retained.
      */
     public long fromSequence()
     {
@@ -58,16 +67,18 @@ public final class EntryHolder implements AutoCloseable
     }
 
     /**
-     * @param sequence last one of the oldest file.
-     * @param dueBytes of all files that are due to go, that one among them.
-     * @return whether that file stays.
+     * Returns whether this holder prevents the deletion of the oldest file.
+     *
+     * @param sequence the last sequence in the oldest file.
+     * @param dueBytes the total size, in bytes, of all files that are due for deletion, including the oldest.
+     * @return true if the file must be kept.
      */
     public boolean isHolding(final long sequence, final long dueBytes)
     {
         return fromSequence <= sequence && dueBytes <= bytesMax;
     }
 
-    /** Holds nothing any more, whatever it is told. */
+    /** Releases all entries. Later calls of {@link #holdFrom} have no effect on retention. Idempotent. */
     @Override
     public void close()
     {

@@ -6,7 +6,7 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * Which entry may follow which in one market's history.
+ * The rules for which entry may follow which in a market's history.
  */
 public final class EntryOrder
 {
@@ -15,13 +15,13 @@ public final class EntryOrder
     }
 
     /**
-     * Whether an entry continues a history.
+     * Checks whether an entry is a valid continuation of a history. The caller checks the position.
      *
-     * @param history      that it would be the next entry of; its position is checked by the caller.
-     * @param sessionEpoch highest epoch that may be begun.
-     * @param buffer       that holds the entry.
-     * @param offset       where it begins.
-     * @return false when its epoch or its txid leaves a hole or goes back, or when it is no entry that is ever sent.
+     * @param history      the history to which the entry would be appended.
+     * @param sessionEpoch the highest epoch that an EpochStart may start.
+     * @param buffer       contains the entry.
+     * @param offset       the offset of the entry in the buffer.
+     * @return false if the epoch or the txid is not the expected one, or if entries of this type are never replicated.
      */
     public static boolean continues(
         final MarketHistory history, final long sessionEpoch, final DirectBuffer buffer, final int offset)
@@ -36,7 +36,7 @@ public final class EntryOrder
                 epoch > history.lastEpoch() && epoch <= sessionEpoch && txid == history.lastTxid() + 1;
             case Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE, Entry.CLIENT_SESSION ->
                 epoch == history.lastEpoch() && txid == history.lastTxid();
-            default -> false; // What one journal says of itself is never sent.
+            default -> false; // Superseded and HistoryBase entries are local to one journal.
         };
     }
 

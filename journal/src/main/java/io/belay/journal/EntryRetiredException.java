@@ -1,14 +1,16 @@
 package io.belay.journal;
 
 /**
- * An entry was asked for that retention has deleted.
+ * Thrown if a requested entry has been deleted by retention. Resume from the oldest remaining entry, or from a snapshot.
  */
 public final class EntryRetiredException extends JournalException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the problem, its location and the remedy.
      */
     public EntryRetiredException(final String message)
     {
@@ -16,8 +18,10 @@ public final class EntryRetiredException extends JournalException
     }
 
     /**
-     * @param message what was wrong, where, and what to do.
-     * @param cause   as the system told it.
+     * Creates the exception with a cause.
+     *
+     * @param message the problem, its location and the remedy.
+     * @param cause   the underlying error.
      */
     public EntryRetiredException(final String message, final Throwable cause)
     {

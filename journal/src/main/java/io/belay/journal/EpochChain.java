@@ -8,14 +8,17 @@ import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 
 /**
- * The epochs of one market's live history, oldest first: where each began and whether it was established. Of one
- * thread.
+ * The epochs of one market's live history, oldest first, similar to Kafka's leader epoch cache. For each epoch the chain records
+ * the start position, the replica set, and whether the epoch is <i>established</i>, which means that its EpochStart entry is
+ * fsynced at W replicas. Not thread-safe.
+ * <p>
+ * An {@code index} parameter ranges from 0, the oldest epoch, to {@code size() - 1}. Accessors do not check it.
  */
 public final class EpochChain
 {
     /**
-     * How many epochs are stated in one message, the newest ones: an owner that is started again and again must not end
-     * with a chain that no message can hold.
+     * The maximum number of epochs sent in one message; only the newest are sent. Without a limit, an owner that restarts
+     * repeatedly would build a chain that does not fit into a message.
      */
     public static final int STATED_COUNT_MAX = 128;
 
@@ -34,13 +37,13 @@ public final class EpochChain
     private long baseTxid;
 
     /**
-     * Adds the newest epoch.
+     * Appends an epoch that is not yet established. Call {@link #keptBy} next to complete it.
      *
-     * @param epoch            its number.
-     * @param position         of its EpochStart.
-     * @param firstTxid        first that it may number.
-     * @param ownerJournalId   journal of the owner.
-     * @param standbyJournalId journal of the standby, 0 when it has none.
+     * @param epoch            the epoch number.
+     * @param position         the position of the epoch's EpochStart entry.
+     * @param firstTxid        the first txid that the epoch may assign.
+     * @param ownerJournalId   the id of the owner's journal.
+     * @param standbyJournalId the id of the standby's journal, or 0 if there is no standby.
      */
     public void add(
         final long epoch,
@@ -78,12 +81,12 @@ public final class EpochChain
     }
 
     /**
-     * Says who keeps the market in the newest epoch.
+     * Sets the placement and the replication settings of the newest epoch.
      *
-     * @param ownerNodeId   node that owns it.
-     * @param standbyNodeId node that stands by, 0 when none does.
-     * @param w             on how many disks a frame must be.
-     * @param alone         who may go on alone.
+     * @param ownerNodeId   the owner's node id.
+     * @param standbyNodeId the standby's node id, or 0 if there is no standby.
+     * @param w             the number of replicas that must fsync a frame before it is committed.
+     * @param alone         which party has the permission to run the market degraded, at W=1.
      */
     public void keptBy(final int ownerNodeId, final int standbyNodeId, final int w, final Alone alone)
     {
@@ -94,10 +97,10 @@ public final class EpochChain
     }
 
     /**
-     * Adds an epoch of another chain, as it stands there.
+     * Appends a copy of one epoch of another chain.
      *
-     * @param other chain.
-     * @param index of the epoch in it.
+     * @param other the source chain.
+     * @param index the index of the epoch in the source chain.
      */
     public void addFrom(final EpochChain other, final int index)
     {
@@ -112,10 +115,10 @@ public final class EpochChain
     }
 
     /**
-     * Adds the oldest epochs of another chain, as they stand there.
+     * Appends copies of the oldest epochs of another chain.
      *
-     * @param other chain.
-     * @param count of epochs.
+     * @param other the source chain.
+     * @param count the number of epochs to copy.
      */
     public void addFirst(final EpochChain other, final int count)
     {
@@ -126,9 +129,9 @@ public final class EpochChain
     }
 
     /**
-     * Marks an epoch as established: its start is durable on W replicas.
+     * Marks an epoch as established. Does nothing if the chain does not contain the epoch.
      *
-     * @param epoch to mark.
+     * @param epoch the epoch number.
      */
     public void establish(final long epoch)
     {
@@ -140,12 +143,12 @@ public final class EpochChain
     }
 
     /**
-     * Whether an entry found in a journal belongs to this history, and was not superseded there: the one answer to which entries
-     * are alive.
+     * Returns whether an entry read from the journal belongs to this history. This is the definition of a <i>live</i> entry.
      *
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @return true when the history has the entry's epoch at the entry's position.
+     * @param buffer contains the entry.
+     * @param offset the offset of the entry in the buffer.
+     * @return true if the entry has a position after the {@link #base base}, and the chain has the entry's epoch at that
+     *         position; false if the entry was superseded, for example.
      */
     public boolean holds(final DirectBuffer buffer, final int offset)
     {
@@ -167,9 +170,9 @@ public final class EpochChain
     }
 
     /**
-     * Drops the epochs that begin at or behind a position.
+     * Removes the epochs that start at or after a position, and clears the base if it is at or after that position.
      *
-     * @param position first one that is dead.
+     * @param position the first superseded position.
      */
     public void truncateFrom(final long position)
     {
@@ -185,11 +188,11 @@ public final class EpochChain
     }
 
     /**
-     * Says behind which entry the history begins in this journal: what came up to there is known from a snapshot, and
-     * entries of it that the journal may hold count no more.
+     * Sets the base: the entry after which this journal's history of the market starts. A snapshot replaces everything up to the
+     * base, so any entries up to it that remain in the journal are not live.
      *
-     * @param position of the last entry that the snapshot covers, 0 when all entries are, or were, here.
-     * @param txid     of the last frame that it covers.
+     * @param position the position of the last entry that the snapshot covers, or 0 if the journal has had every entry.
+     * @param txid     the txid of the last frame that the snapshot covers.
      */
     public void base(final long position, final long txid)
     {
@@ -198,7 +201,7 @@ public final class EpochChain
     }
 
     /**
-     * @return position behind which the history begins in this journal, 0 when it began with its first entry.
+     * Returns the position of the {@link #base base}, or 0 if this journal's history started with the market's first entry.
      */
     public long basePosition()
     {
@@ -206,14 +209,14 @@ public final class EpochChain
     }
 
     /**
-     * @return txid behind which the history begins in this journal, 0 when it began with its first frame.
+     * Returns the txid of the {@link #base base}, or 0 if this journal's history started with the market's first frame.
      */
     public long baseTxid()
     {
         return baseTxid;
     }
 
-    /** Forgets all. */
+    /** Removes all epochs and clears the base. */
     public void clear()
     {
         size = 0;
@@ -221,8 +224,10 @@ public final class EpochChain
     }
 
     /**
-     * @param epoch to look for.
-     * @return its index, or -1.
+     * Finds an epoch by its number.
+     *
+     * @param epoch the epoch number.
+     * @return the index, or -1 if the chain does not contain the epoch.
      */
     public int indexOf(final long epoch)
     {
@@ -238,10 +243,10 @@ public final class EpochChain
     }
 
     /**
-     * Whether a journal is one of those that hold the newest epoch, and so all that was acknowledged up to it.
+     * Returns whether a journal is a replica in the newest epoch, and so has everything that was acknowledged up to that epoch.
      *
-     * @param journalId of the journal.
-     * @return true when the newest epoch names it as its owner's or its standby's.
+     * @param journalId the id of the journal.
+     * @return true if the newest epoch names it as the owner's or the standby's journal.
      */
     public boolean isNewestHeldBy(final long journalId)
     {
@@ -249,11 +254,11 @@ public final class EpochChain
     }
 
     /**
-     * Whether a journal holds all that is known to have been acknowledged: later epochs that are not known to be
-     * established, as that in which a standby is released, need not name it.
+     * Returns whether a journal has everything that is known to have been acknowledged. The journal need not be a replica in
+     * later epochs that are not known to be established, such as an epoch that removes the standby.
      *
-     * @param journalId of the journal.
-     * @return true when the newest epoch names it, or the newest one that is known to be established.
+     * @param journalId the id of the journal.
+     * @return true if it is a replica in the newest epoch or in the newest established epoch.
      */
     public boolean isAllKnownHeldBy(final long journalId)
     {
@@ -268,7 +273,7 @@ public final class EpochChain
     }
 
     /**
-     * @return index of the newest epoch that is known to be established, -1 when there is none.
+     * Returns the index of the newest epoch that is known to be established, or -1 if there is none.
      */
     public int newestEstablished()
     {
@@ -282,11 +287,12 @@ public final class EpochChain
     }
 
     /**
-     * Whether a journal holds the right to go on alone. It is given by the newest established epoch, and lost to every
-     * later attempt that would give it to another one: whoever made that attempt may have established it.
+     * Returns whether a journal has the permission to run the market degraded, at W=1. The newest established epoch grants the
+     * permission. Any later epoch that does not grant it to the same journal revokes it, because that epoch may have been
+     * established without this node's knowledge.
      *
-     * @param journalId of the journal.
-     * @return true when no other journal can hold that right.
+     * @param journalId the id of the journal.
+     * @return true if this journal has the permission and no other journal can have it.
      */
     public boolean mayGoAlone(final long journalId)
     {
@@ -303,11 +309,11 @@ public final class EpochChain
     }
 
     /**
-     * Whether an arbiter may let a journal go on alone: it is one of those that hold everything, and no other one has the right
-     * by itself.
+     * Returns whether the arbiter may grant a journal the permission to run degraded. The journal must be a replica in an epoch
+     * that leaves the decision to the arbiter, and no other journal may have the permission already.
      *
-     * @param journalId of the journal.
-     * @return true when it may be asked for.
+     * @param journalId the id of the journal.
+     * @return true if the node may request the permission from the arbiter.
      */
     public boolean mayBeLetAlone(final long journalId)
     {
@@ -330,8 +336,10 @@ public final class EpochChain
     }
 
     /**
-     * @return who may go on alone now, of the two that keep the market in the newest established epoch: whoever an arbiter lets,
-     *         or nobody while a later attempt may have given the right to another one.
+     * Returns which replica of the newest established epoch currently has the permission to run degraded.
+     *
+     * @return {@link Alone#OWNER} or {@link Alone#STANDBY}; {@link Alone#ARBITER} if the arbiter decides; or {@link Alone#NONE}
+     *         if neither has it, which includes the case that a later epoch may have given it to another journal.
      */
     public Alone alone()
     {
@@ -367,7 +375,7 @@ public final class EpochChain
     }
 
     /**
-     * @return index of the oldest epoch that is stated in a message.
+     * Returns the index of the oldest epoch that is sent in a message; see {@link #STATED_COUNT_MAX}.
      */
     public int firstStated()
     {
@@ -375,7 +383,7 @@ public final class EpochChain
     }
 
     /**
-     * @return how many epochs there are.
+     * Returns the number of epochs.
      */
     public int size()
     {
@@ -383,7 +391,7 @@ public final class EpochChain
     }
 
     /**
-     * @return whether there are none.
+     * Returns whether the chain has no epochs.
      */
     public boolean isEmpty()
     {
@@ -391,8 +399,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch, 0 is the oldest.
-     * @return its number.
+     * Returns the number of the epoch at an index.
      */
     public long epoch(final int index)
     {
@@ -400,8 +407,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return position of its EpochStart.
+     * Returns the position of the EpochStart entry of the epoch at an index.
      */
     public long position(final int index)
     {
@@ -409,8 +415,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return first txid that it may number.
+     * Returns the first txid that the epoch at an index may assign.
      */
     public long firstTxid(final int index)
     {
@@ -418,8 +423,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return journal of its owner.
+     * Returns the id of the owner's journal in the epoch at an index.
      */
     public long ownerJournalId(final int index)
     {
@@ -427,8 +431,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return journal of its standby, 0 when it has none.
+     * Returns the id of the standby's journal in the epoch at an index, or 0 if that epoch has no standby.
      */
     public long standbyJournalId(final int index)
     {
@@ -436,8 +439,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return node that owned the market.
+     * Returns the owner's node id in the epoch at an index.
      */
     public int ownerNodeId(final int index)
     {
@@ -445,8 +447,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return node that stood by, 0 when none did.
+     * Returns the standby's node id in the epoch at an index, or 0 if that epoch has no standby.
      */
     public int standbyNodeId(final int index)
     {
@@ -454,8 +455,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return on how many disks a frame had to be.
+     * Returns W, the number of replicas that must fsync a frame, for the epoch at an index.
      */
     public int w(final int index)
     {
@@ -463,8 +463,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return who may go on alone in it.
+     * Returns the party to which the epoch at an index gives the permission to run degraded.
      */
     public Alone alone(final int index)
     {
@@ -472,8 +471,7 @@ public final class EpochChain
     }
 
     /**
-     * @param index of an epoch.
-     * @return whether its start is known to be durable on W replicas.
+     * Returns whether the epoch at an index is known to be established.
      */
     public boolean isEstablished(final int index)
     {

@@ -3,18 +3,18 @@ package io.belay.journal;
 import io.belay.wire.Epoch;
 
 /**
- * The numbers of one owner's epochs of one market: each new one is above all that were ever seen.
+ * Allocates the epoch numbers of one owner for one market. Each new number is higher than every number observed so far.
  * <p>
- * A disk that was replaced, or an old copy of one, does not know all that it has seen. Where no other node is asked that
- * might know, numbers leap by what differs between the lives of a process, so that two of them do not begin two histories
- * by one number.
+ * A disk that was replaced or restored from an old backup has forgotten some of the epochs that the node has used. If no other
+ * node can supply them, the allocator skips ahead by an amount that depends on the process's random instance id, so that two
+ * incarnations of the node do not start different histories with the same epoch number.
  */
 public final class EpochNumbers
 {
-    /** More attempts than one life of a process makes without keeping one. */
+    /** The minimum skip: more epochs than one process proposes without persisting any of them. */
     private static final int LEAP = 100;
     private static final int LEAP_MORE_MAX = 1 << 12;
-    /** More terms than any node begins on its own while it is not heard. */
+    /** The minimum skip of a forced promotion: more terms than any node can start while it is partitioned. */
     private static final int FAR_LEAP = 1 << 24;
     private static final int FAR_LEAP_MORE_MAX = 1 << 20;
 
@@ -25,7 +25,9 @@ public final class EpochNumbers
     private long present;
 
     /**
-     * @param instance random number of this start of the node.
+     * Creates an allocator whose first epoch follows {@code highestEver}.
+     *
+     * @param instance a random number that identifies this incarnation of the node.
      */
     public EpochNumbers(final int nodeId, final long highestEver, final long instance)
     {
@@ -36,7 +38,7 @@ public final class EpochNumbers
     }
 
     /**
-     * The epoch that is proposed or established now.
+     * Returns the epoch that is currently proposed or established.
      */
     public long present()
     {
@@ -44,7 +46,7 @@ public final class EpochNumbers
     }
 
     /**
-     * A number that the next epoch of this node will have, or a higher one.
+     * Returns a lower bound for this node's next epoch, without allocating it.
      */
     public long proposal()
     {
@@ -52,10 +54,11 @@ public final class EpochNumbers
     }
 
     /**
-     * Before the first epoch of this process that no other node is asked about, or only one that knows nothing: an earlier
-     * life may have proposed numbers that another disk has kept and the own one has lost. None of them may be made again.
+     * Skips ahead, at most once per process. Call this before starting an epoch without consulting another node that knows the
+     * market. An earlier incarnation may have proposed epochs that another replica has stored and the local disk has lost, and
+     * those numbers must not be reused.
      *
-     * @return false when it was done before.
+     * @return false if the allocator has already skipped ahead.
      */
     public boolean leap()
     {
@@ -71,15 +74,15 @@ public final class EpochNumbers
     }
 
     /**
-     * Before a term that an operator forces: another node may go on meanwhile, unheard. When two histories meet, the one
-     * with the higher established epoch stays.
+     * Skips far ahead before a forced promotion, because another node may still be running the market behind a partition. When
+     * the two nodes reconnect, the history with the higher established epoch wins.
      */
     public void leapFar()
     {
         highest = Epoch.after(highest, FAR_LEAP + (instance & (FAR_LEAP_MORE_MAX - 1)), nodeId);
     }
 
-    /** Whether an operator has forced this epoch, or one before it. */
+    /** Returns whether this epoch or an earlier one resulted from a forced promotion. */
     public static boolean isForced(final long epoch)
     {
         return Epoch.counter(epoch) >= FAR_LEAP;
@@ -90,7 +93,7 @@ public final class EpochNumbers
         return Epoch.nodeId(epoch) == nodeId;
     }
 
-    /** A number that no maker can have made is damage, not an epoch. */
+    /** Records an observed epoch. Ignores values that no node can have allocated, since they indicate corruption. */
     public void note(final long epoch)
     {
         if (epoch >= 0 && Epoch.counter(epoch) < Epoch.counter(Long.MAX_VALUE))

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import io.belay.wire.Epoch;
 
 /**
- * In which epoch each frame of a market was made: since frames of one follow each other, only where each begins is kept.
+ * Maps the txids of a market to their epochs. The frames of an epoch are contiguous, so only the first txid of each run is
+ * stored.
  */
 final class EpochRuns
 {
@@ -38,7 +39,7 @@ final class EpochRuns
         return run < 0 ? Epoch.NONE : epochs[run];
     }
 
-    /** The run in which a frame stands, or -1. */
+    /** Returns the index of the run that contains a txid, or -1 if the txid precedes all runs. */
     int runOf(final long txid)
     {
         int run = size - 1;

@@ -23,11 +23,11 @@ import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
 
 /**
- * Snapshots in files, a folder for each market.
+ * A {@link SnapshotStore} that keeps each snapshot in a file, with one directory per market. Thread-safe.
  * <p>
- * A file is written under another name, forced, renamed, and the folder forced: whenever the process or the power is
- * cut, the next start finds the whole one or none. What an application had begun to hand over is deleted then; a copy
- * of another node's snapshot is kept, to be gone on with.
+ * A snapshot is written under a temporary name, fsynced and renamed, and then the directory is fsynced. After a crash or power
+ * loss, a snapshot is therefore either complete or absent. Opening the store deletes unfinished snapshots of the local
+ * application, but keeps a partial download from another node so that it can be resumed.
  */
 public final class FileSnapshotStore implements SnapshotStore
 {
@@ -46,12 +46,14 @@ public final class FileSnapshotStore implements SnapshotStore
     }
 
     /**
-     * Opens the store of a node. It belongs to the process that holds the journal's lock.
+     * Opens a node's snapshot store, creating the directory if necessary. Blocks while it reads the header of each snapshot.
+     * Opening deletes files, so only the process that holds the journal's lock may call this; other processes use
+     * {@link SnapshotFiles}.
      *
-     * @param config       how snapshots are kept.
-     * @param errorHandler is told of files that are damaged, or that cannot be deleted.
-     * @return the store; it holds nothing open itself.
-     * @throws SnapshotException with FAILED or FULL when the folders cannot be read or made.
+     * @param config       the directory and the retention settings.
+     * @param errorHandler notified of files that are corrupt, unreadable or cannot be deleted.
+     * @return the store, which keeps no files open and does not need to be closed.
+     * @throws SnapshotException with reason {@code FAILED} if the directories cannot be read or created.
      */
     public static FileSnapshotStore open(final SnapshotConfig config, final ErrorHandler errorHandler)
     {

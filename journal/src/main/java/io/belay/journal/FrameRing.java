@@ -27,11 +27,11 @@ final class FrameRing
     private static final int TXID_BITS = 20;
     private static final int SEQUENCE_BITS = Long.SIZE - TXID_BITS - NUMBER_BITS;
 
-    /** At the last frame that was removed. */
+    /** Positioned at the last frame that was removed. */
     private final Cursor head = new Cursor();
-    /** At the newest frame. */
+    /** Positioned at the newest frame. */
     private final Cursor tail = new Cursor();
-    /** At the last frame that was read. */
+    /** Positioned at the last frame that was read. */
     private final Cursor reader = new Cursor();
     private int[] crcs = new int[CRCS_MIN];
     private long[] changes = new long[CHANGES_MIN];
@@ -262,13 +262,13 @@ final class FrameRing
         return tail.txid;
     }
 
-    /** Returns the index from which reading is cheapest; 0 if the last frame that was read is gone. */
+    /** Returns the index from which reading is cheapest, or 0 if the last frame that was read has been removed. */
     int lastReadIndex()
     {
         return (int)Math.max(0, reader.count - head.count - 1);
     }
 
-    /** Does not modify the source. */
+    /** Replaces the contents with those of the source. Does not modify the source, not even its read cursor. */
     void copyFrom(final FrameRing source)
     {
         crcs = source.crcs.clone();

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Reads a head that stands for itself and is stored nowhere, as a snapshot without an application's bytes is read.
+ * Presents an in-memory {@link SnapshotHead} as a snapshot without application data.
  */
 final class HeadReader implements SnapshotReader
 {
@@ -33,6 +33,6 @@ final class HeadReader implements SnapshotReader
     @Override
     public void close()
     {
-        // Nothing is open.
+        // There are no resources to release.
     }
 }

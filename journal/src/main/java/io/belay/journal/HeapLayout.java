@@ -34,7 +34,7 @@ public final class HeapLayout
         void listHotObjects(Consumer<Object> list);
     }
 
-    /** Call it as soon as a market's objects exist: once they are in the old generation, they keep their order. */
+    /** Registers a market. Call this as soon as its objects exist: once they are in the old generation, their order is fixed. */
     public void add(final Source source)
     {
         if (sources.size() * ROW_LENGTH == objects.length)

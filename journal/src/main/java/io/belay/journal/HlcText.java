@@ -6,13 +6,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * Hybrid logical timestamps for people: 48 bits of Unix milliseconds as a UTC instant, 16 bits of counter behind it.
+ * Formats and parses hybrid logical timestamps: Unix milliseconds in the high 48 bits, and a logical counter in the low 16.
  */
 public final class HlcText
 {
-    /** How many of the low bits count events within a millisecond. */
+    /** The number of low bits that count events within a millisecond. */
     public static final int LOGICAL_BITS = 16;
-    /** Those bits. */
+    /** The mask that selects the logical counter. */
     public static final long LOGICAL_MASK = (1L << LOGICAL_BITS) - 1;
 
     private static final DateTimeFormatter FORMAT =
@@ -28,11 +28,11 @@ public final class HlcText
     }
 
     /**
-     * Reads a timestamp: a 64-bit number, decimal or {@code 0x}, or {@code MILLISECONDS.COUNTER}.
+     * Parses a timestamp.
      *
-     * @param text to read.
+     * @param text a 64-bit number, in decimal or in hexadecimal with the prefix {@code 0x}, or {@code MILLISECONDS.COUNTER}.
      * @return the timestamp.
-     * @throws NumberFormatException when it is none.
+     * @throws NumberFormatException if the text is malformed or out of range.
      */
     public static long parse(final String text)
     {

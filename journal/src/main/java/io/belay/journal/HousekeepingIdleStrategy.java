@@ -6,12 +6,12 @@ import java.util.function.LongConsumer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Schedules a journal's housekeeping: goes on at once where that is urgent, pauses after each piece where it is not, and
- * parks ever longer when there is nothing to do. Of one thread.
+ * The idle strategy for {@link JournalHousekeeping}. It continues immediately after urgent work, pauses for 10 ms after other
+ * work, and backs off to 20 ms when there is no work. Not thread-safe. {@link ChronicleJournal} has an example.
  */
 public final class HousekeepingIdleStrategy implements IdleStrategy
 {
-    /** Long beside a piece, since each of these lengthens the syncs beside it. */
+    /** Long compared with one unit of housekeeping work, because each unit slows down concurrent fsyncs of the journal. */
     static final long PAUSE_NS = 10_000_000;
     static final long PARK_NS_MIN = PAUSE_NS;
     static final long PARK_NS_MAX = 20_000_000;
@@ -19,7 +19,7 @@ public final class HousekeepingIdleStrategy implements IdleStrategy
     private final LongConsumer parking;
     private long parkNs = PARK_NS_MIN;
 
-    /** Not idle. */
+    /** Creates the strategy. */
     public HousekeepingIdleStrategy()
     {
         this(LockSupport::parkNanos);

@@ -1,9 +1,9 @@
 package io.belay.journal;
 
 /**
- * The newest incarnations of one client, so that a dead one is taken back. When more than these die at once, the
- * highest of the dead ones before them stands: an incarnation too high refuses, and one too low would let a client in
- * that was replaced.
+ * The most recent incarnations of one client, stored so that superseded ones can be rolled back. If more than {@link #HELD_MAX}
+ * are superseded at once, the highest of those already dropped remains in effect. That errs on the safe side: an incarnation that
+ * is too high only rejects appends, whereas one that is too low would admit a fenced client.
  */
 final class Incarnations
 {
@@ -62,13 +62,13 @@ final class Incarnations
         }
     }
 
-    /** 0 when there is none. */
+    /** Returns the highest incarnation, or 0 if there is none. */
     long highest()
     {
         return highest;
     }
 
-    /** The one that made a frame of the client; 0 when an earlier one than these did, or none. */
+    /** Returns the incarnation that appended the client's frame with this txid, or 0 if there was none or it is unknown. */
     long makerOf(final long txid)
     {
         for (int i = size - 1; i >= 0; i--)
@@ -82,7 +82,7 @@ final class Incarnations
         return droppedTxid < txid ? droppedNumber : 0;
     }
 
-    /** Of the last frame before the newest one. */
+    /** Returns the txid of the market's last frame before the newest incarnation started. */
     long lastTxid()
     {
         return 0 == size ? droppedTxid : txids[size - 1];

@@ -4,37 +4,58 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /**
- * A node's one append-only log. The storage seam: Chronicle Queue on a disk, or memory in tests.
+ * A node's append-only log, shared by all its markets. {@link ChronicleJournal} stores the log on disk, and {@link MemoryJournal}
+ * in memory for tests.
  * <p>
- * Of one thread, but for {@link #durableSequence()} and {@link #newReader(long)}. An entry is an SBE message, see
- * {@link io.belay.wire.Entry}; its bytes are kept as they are. Entries are numbered 1, 2, 3 … by their sequence.
+ * An entry is an SBE message (see {@link io.belay.wire.Entry}), and is stored byte for byte. The journal numbers its entries
+ * consecutively from 1; this number is the entry's <i>sequence</i>. A journal is local storage only: it does not replicate, and
+ * <i>durable</i> in this interface means fsynced on the local disk.
+ * <p>
+ * A journal has a single <i>writer thread</i>. Other threads may call only the methods that are marked thread-safe.
+ * <p>
+ * One {@link #sync()} covers all preceding appends, so append in groups to share the cost of an fsync:
+ * <pre>{@code
+ * for (DirectBuffer entry : entries)
+ * {
+ *     journal.append(entry, 0, entry.capacity());
+ * }
+ *
+ * journal.sync(); // all entries are durable and visible to readers when this returns
+ * }</pre>
+ *
+ * @see JournalReader
  */
 public interface Journal extends AutoCloseable
 {
     /**
-     * @return random number made with the journal; a wiped disk comes back with another one.
+     * Returns the random id that was assigned when the journal was created. A journal recreated on a wiped disk has a new id.
      */
     long journalId();
 
     /**
-     * Appends one entry. It is readable by readers of this process after the next {@link #sync()} and durable only
-     * when that has returned.
+     * Appends one entry. The entry is not durable, and not visible to readers from {@link #newReader}, until the next
+     * {@link #sync()}. This method does not wait for an fsync of the entry, but may block on disk I/O, in particular if the next
+     * file has not been preallocated.
+     * <p>
+     * The journal checks the length of the entry, but not its checksum or its order within the market.
      *
-     * @param buffer that holds the entry.
-     * @param offset where it begins.
-     * @param length of the entry in bytes.
-     * @return its sequence.
-     * @throws JournalFullException   when there is no room on the disk; nothing was appended, and a later attempt may
-     *                                succeed.
-     * @throws JournalFailedException when the journal has failed for good; nothing is appended any more.
+     * @param buffer contains the entry. The bytes are copied, so the caller may reuse the buffer after the call.
+     * @param offset the offset of the entry in the buffer.
+     * @param length the length of the entry in bytes, from {@link io.belay.wire.Entry#HEADER_LENGTH} to
+     *               {@link #entryLengthMax()}.
+     * @return the sequence of the entry.
+     * @throws JournalFullException if the disk is full. Nothing was appended, and a retry may succeed.
+     * @throws JournalFailedException if the journal has failed permanently; it must be closed and reopened.
+     * @throws IllegalArgumentException if the length is out of range.
+     * @throws IllegalStateException if the journal is closed.
      */
     long append(DirectBuffer buffer, int offset, int length);
 
     /**
-     * Appends the frames of a batch. Each frame takes one sequence, and readers get it as a WalFrame. Fails as {@link #append}
-     * does, possibly after the first frames were appended: {@link #appendedSequence()} tells how many.
+     * Appends the frames of a batch. Each frame takes one sequence, and readers receive it as a WalFrame. Throws the same
+     * exceptions as {@link #append}, possibly after appending the first frames; {@link #appendedSequence()} then shows how many.
      *
-     * @param batch with a valid structure and checksum.
+     * @param batch a batch whose structure and checksum the caller has verified. Its bytes are copied.
      */
     default void appendBatch(final FrameBatch batch)
     {
@@ -46,10 +67,11 @@ public interface Journal extends AutoCloseable
     }
 
     /**
-     * Whether an owner should number more frames. When a journal finds no room for its next file, the rest of the present
-     * one is for what is on its way already: so whoever sends more can be told that it was not appended. Any thread may ask.
+     * Returns whether owners should accept new appends. This is the back pressure signal for a full disk. If the next file cannot
+     * be created, the second half of the current file is reserved for entries that are already in flight, so that new appends can
+     * be rejected with a definite outcome. Thread-safe.
      *
-     * @return false from then on, until there is room.
+     * @return false from the time only that reserve is left until the next file can be created.
      */
     default boolean hasRoom()
     {
@@ -57,50 +79,57 @@ public interface Journal extends AutoCloseable
     }
 
     /**
-     * @return longest entry in bytes that can be appended.
+     * Returns the maximum length of an entry in bytes.
      */
     int entryLengthMax();
 
     /**
-     * Returns when every entry appended so far is on the disk, and can be found again there.
+     * Blocks until all entries appended so far are fsynced and would be recovered after a crash. Returns immediately if there are
+     * no new entries.
      *
-     * @throws JournalFailedException when the disk refused. What was appended since the last sync that succeeded may or
-     *                                may not be there; the journal must be closed, opened and so verified again.
+     * @throws JournalFailedException if an I/O error occurs, or the journal has already failed. The entries appended since the
+     *         last successful sync may or may not be on disk. Close and reopen the journal, which verifies it.
+     * @throws IllegalStateException if the journal is closed.
      */
     void sync();
 
     /**
-     * @return sequence of the last entry appended, 0 when there is none.
+     * Returns the sequence of the last appended entry, durable or not, or 0 if the journal has never had an entry.
      */
     long appendedSequence();
 
     /**
-     * @return sequence up to which all is on the disk, 0 when nothing is. Any thread may ask.
+     * Returns the sequence up to which all entries are durable, or 0 if none is. Thread-safe.
      */
     long durableSequence();
 
     /**
-     * @return what the journal holds of each market, as recovered when it was opened and kept up by each append.
+     * Returns the state of each market, which is recovered when the journal is opened and updated by each append.
+     *
+     * @return the journal's own mutable state, for use on the writer thread only. It includes entries that are not yet durable.
      */
     Markets markets();
 
     /**
-     * Reads durable entries from a sequence on, in order, without end. Any thread may ask for a reader; the reader is
-     * of one thread.
+     * Creates a reader of the durable entries from a sequence on, including those that become durable later. This method is
+     * thread-safe; the reader is not. A reader does not stop retention from deleting entries; see {@link EntryHolder}.
      *
-     * @param fromSequence first sequence wanted, at least 1.
-     * @return a reader that stands before it.
-     * @throws EntryRetiredException when retention has already deleted it.
+     * @param fromSequence the sequence of the first entry to read, at least 1.
+     * @return a new reader; the caller must close it.
+     * @throws EntryRetiredException if retention has already deleted that entry.
+     * @throws IllegalArgumentException if {@code fromSequence} is less than 1.
      */
     JournalReader newReader(long fromSequence);
 
     /**
-     * Reads as {@link #newReader} does, for a thread that must not wait for a disk: where there is one, entries are read
-     * ahead by another thread. There may be nothing to hand over for a moment though there are more entries.
+     * Creates a reader like {@link #newReader}, for a thread that must not block on disk I/O. An on-disk journal starts a
+     * background thread that prefetches entries until the reader is closed, so a poll may return 0 although more entries exist.
+     * Thread-safe.
      *
-     * @param fromSequence first sequence wanted, at least 1.
-     * @return a reader that stands before it.
-     * @throws EntryRetiredException when retention has already deleted it.
+     * @param fromSequence the sequence of the first entry to read, at least 1.
+     * @return a new reader; the caller must close it.
+     * @throws EntryRetiredException if retention has already deleted that entry.
+     * @throws IllegalArgumentException if {@code fromSequence} is less than 1.
      */
     default JournalReader readAhead(final long fromSequence)
     {
@@ -108,37 +137,46 @@ public interface Journal extends AutoCloseable
     }
 
     /**
-     * The sequence at or before which an entry of a market stands: a place to start a reader when its entries from a
-     * position on are wanted. Any thread may ask.
+     * Returns a sequence at which to start a reader in order to find a market's entries from a position on. The result is
+     * approximate, so the caller must skip earlier entries. Thread-safe.
      *
-     * @param marketId of the entry.
-     * @param position of the entry in its market.
-     * @return a sequence not behind the live entry with that position; 1 when nothing better is known.
+     * @param marketId the market.
+     * @param position the position of the first entry needed.
+     * @return a sequence at or before that of the live entry with this position; the journal's first sequence if no better one is
+     *         known.
      */
     long sequenceNotAfter(long marketId, long position);
 
     /**
-     * From which frame on all live frames of a market are held, retention and snapshots considered. Any thread may ask;
-     * a snapshot behind which the history went on a short time ago may not be seen yet.
+     * Returns the txid from which the journal has all live frames of a market, taking retention and installed snapshots into
+     * account. A snapshot that was installed very recently may not be reflected yet. Thread-safe.
      *
-     * @param marketId of the market.
-     * @return the lowest such txid; one above the last when no frame is held.
+     * @param marketId the market.
+     * @return the lowest such txid, or the last txid plus 1 if the journal has no frame of the market.
      */
     long firstTxid(long marketId);
 
     /**
-     * From which entry on all live entries of a market are held, control entries among them: these may be gone though the
-     * frame behind them is there. Any thread may ask.
+     * Returns the position from which the journal has all live entries of a market, including control entries. Retention may have
+     * deleted control entries that precede the frame at {@link #firstTxid}. Thread-safe.
      *
-     * @param marketId of the market.
-     * @return the lowest such position; one above the last when no entry is held.
+     * @param marketId the market.
+     * @return the lowest such position, or the last position plus 1 if the journal has no entry of the market.
      */
     long firstPosition(long marketId);
 
+    /**
+     * Makes all appended entries durable, unless the journal has failed, and releases its resources. Idempotent.
+     *
+     * @throws JournalFailedException if the final sync fails.
+     */
     @Override
     void close();
 
-    /** Does work that was deferred so that it would not delay an acknowledgement. Calling it is optional. */
+    /**
+     * Performs work that was deferred so that it would not delay an acknowledgement. The writer thread may call this when it is
+     * idle; doing so is optional.
+     */
     default void onIdle()
     {
     }

@@ -6,25 +6,37 @@ import java.util.Objects;
 import io.belay.journal.cycle.CycleName;
 
 /**
- * Where a journal lives and how large it may become.
+ * The configuration of a {@link ChronicleJournal}: its directory, size limits, retention and write mode. Immutable.
+ * <pre>{@code
+ * JournalConfig config = JournalConfig.of(Path.of("data/journal"))
+ *     .withCycleBytes(128 << 20)
+ *     .withRetention(100L << 30, TimeUnit.DAYS.toMillis(7));
+ * }</pre>
  * <p>
- * Retention waits for what {@link ChronicleJournal#newHolder(String) holders} hold, and asks no other node. With what it has
- * deleted nobody can be filled again but by a snapshot: at W=2 neither a standby that was away for longer than is kept,
- * nor a node whose disk was lost, and a market without one stands still then. To keep all is the default.
+ * Each {@code with} method validates the whole configuration, and throws {@link IllegalArgumentException} if it is invalid. To
+ * allow much longer entries, therefore, raise the cycle size first.
+ * <p>
+ * By default nothing is deleted. If retention is enabled, it respects {@link ChronicleJournal#newHolder(String) holders}, but
+ * does not consult other nodes. Only a snapshot can replace deleted entries. At W=2, a standby that was down for longer than the
+ * retention period, or a node that has lost its disk, cannot catch up without a snapshot, and the market then stalls.
  *
- * @param directory       of the journal; made when it is not there.
- * @param cycleBytes      size of a cycle file; the journal goes on in the next one when an entry does not fit any more.
- * @param entryBytesMax   longest entry that can be appended.
- * @param blockBytes      how much of a cycle file the queue maps at a time. From {@code cycleBytes} on there is one
- *                        mapping a file.
- * @param retentionBytes  whole sealed files are deleted, oldest first, while the journal is larger than this; 0 keeps
- *                        all.
- * @param retentionAgeMs  whole sealed files are deleted when more time than this has passed since they were
- *                        sealed, whatever the wall clock says; 0 keeps all.
- * @param reserveBytes    free space that is never taken for a new cycle file.
- * @param checkedBytes    how many of the newest sealed files are read and checked when the journal is opened, in bytes;
- *                        of older ones the summary is believed until they are read.
- * @param writeMode       how entries get into the files.
+ * @param directory      the journal's directory, which is created if it does not exist.
+ * @param cycleBytes     the size of a cycle file in bytes; the journal rolls to the next file when an entry does not fit. It must
+ *                       be a multiple of 4096, at most 1 GiB, and at least twice {@code entryBytesMax} plus 272 KiB. Default: 64
+ *                       MiB.
+ * @param entryBytesMax  the maximum length of an entry in bytes. Default: 1 MiB plus 4 KiB.
+ * @param blockBytes     Chronicle Queue's block size: how many bytes of a file it maps at a time with {@link WriteMode#QUEUE}. It
+ *                       must be a multiple of 4096, at least 272 KiB, and at least four times the sum of {@code entryBytesMax}
+ *                       and 4 KiB. In both write modes, each file is extended to whole blocks plus a quarter with a sparse
+ *                       region. Default: the cycle size, which gives one mapping per file.
+ * @param retentionBytes the size limit of the journal in bytes, above which sealed files are deleted, oldest first. Default: 0,
+ *                       for no limit.
+ * @param retentionAgeMs the time in milliseconds after which a sealed file is deleted. It is measured as elapsed time since
+ *                       sealing, so steps of the wall clock do not affect it. Default: 0, for no limit.
+ * @param reserveBytes   the disk space in bytes that must remain free after a cycle file is created. Default: 16 MiB.
+ * @param checkedBytes   how many bytes of the newest sealed files are read and verified when the journal is opened. For older
+ *                       files the summary is trusted until they are read. Default: 256 MiB.
+ * @param writeMode      how entries are written to the files. Default: {@link WriteMode#DIRECT}.
  */
 public record JournalConfig(
     Path directory,
@@ -37,21 +49,26 @@ public record JournalConfig(
     long checkedBytes,
     WriteMode writeMode)
 {
-    /** Default of {@link #cycleBytes()}. */
+    /** The default of {@link #cycleBytes()}: 64 MiB. */
     public static final int CYCLE_BYTES_DEFAULT = 64 << 20;
-    /** Default of {@link #entryBytesMax()}: a frame of 1 MiB and its header. */
+    /** The default of {@link #entryBytesMax()}: a payload of 1 MiB, plus 4 KiB for the entry's header. */
     public static final int ENTRY_BYTES_MAX_DEFAULT = (1 << 20) + 4096;
-    /** Default of {@link #reserveBytes()}. */
+    /** The default of {@link #reserveBytes()}: 16 MiB. */
     public static final long RESERVE_BYTES_DEFAULT = 16 << 20;
-    /** Default of {@link #checkedBytes()}: what a disk of today reads in about a second. */
+    /** The default of {@link #checkedBytes()}: 256 MiB, which a typical disk reads in about a second. */
     public static final long CHECKED_BYTES_DEFAULT = 256 << 20;
 
     private static final int PAGE = 4096;
     private static final int CYCLE_BYTES_MAX = 1 << 30;
-    /** What a cycle file holds beside entries: the queue's header and first index, and the cycle header. */
+    /** The space in a cycle file that is reserved for Chronicle Queue's header and first index, and for the cycle header. */
     private static final int OVERHEAD_BYTES = 4 * CycleName.INDEX_BYTES;
 
-    /** Checks the values. */
+    /**
+     * Validates the configuration.
+     *
+     * @throws IllegalArgumentException if a value is out of range or inconsistent with another one.
+     * @throws NullPointerException if {@code directory} or {@code writeMode} is null.
+     */
     public JournalConfig
     {
         Objects.requireNonNull(directory, "directory");
@@ -71,10 +88,10 @@ public record JournalConfig(
     }
 
     /**
-     * A journal with all defaults. It keeps everything, and writes in {@link WriteMode#DIRECT} as nodes do.
+     * Returns the default configuration, which never deletes entries and uses {@link WriteMode#DIRECT}, as nodes do.
      *
-     * @param directory of the journal.
-     * @return its configuration.
+     * @param directory the journal's directory.
+     * @return the configuration.
      */
     public static JournalConfig of(final Path directory)
     {
@@ -84,8 +101,11 @@ public record JournalConfig(
     }
 
     /**
-     * @param bytes size of a cycle file.
-     * @return the same, but for that; the file is one mapping.
+     * Returns a copy with a different {@link #cycleBytes()}. This also resets {@link #blockBytes()} to one mapping per file, so
+     * call {@link #withBlockBytes} afterwards if a different block size is needed.
+     *
+     * @param bytes the size of a cycle file in bytes.
+     * @return the new configuration.
      */
     public JournalConfig withCycleBytes(final int bytes)
     {
@@ -98,8 +118,10 @@ public record JournalConfig(
     }
 
     /**
-     * @param bytes longest entry.
-     * @return the same, but for that.
+     * Returns a copy with a different {@link #entryBytesMax()}.
+     *
+     * @param bytes the maximum length of an entry in bytes.
+     * @return the new configuration.
      */
     public JournalConfig withEntryBytesMax(final int bytes)
     {
@@ -109,8 +131,10 @@ public record JournalConfig(
     }
 
     /**
-     * @param bytes that the queue maps at a time.
-     * @return the same, but for that.
+     * Returns a copy with a different {@link #blockBytes()}.
+     *
+     * @param bytes how many bytes Chronicle Queue maps at a time.
+     * @return the new configuration.
      */
     public JournalConfig withBlockBytes(final int bytes)
     {
@@ -120,9 +144,11 @@ public record JournalConfig(
     }
 
     /**
-     * @param bytes to keep at the most, 0 for all.
-     * @param ageMs to keep at the longest, 0 for ever.
-     * @return the same, but for that.
+     * Returns a copy with different retention limits. A sealed file is deleted if either limit is exceeded.
+     *
+     * @param bytes the size limit of the journal in bytes, or 0 for no limit.
+     * @param ageMs the age limit of a sealed file in milliseconds, or 0 for no limit.
+     * @return the new configuration.
      */
     public JournalConfig withRetention(final long bytes, final long ageMs)
     {
@@ -132,8 +158,10 @@ public record JournalConfig(
     }
 
     /**
-     * @param bytes of free space never taken.
-     * @return the same, but for that.
+     * Returns a copy with a different {@link #reserveBytes()}.
+     *
+     * @param bytes the disk space in bytes that must remain free.
+     * @return the new configuration.
      */
     public JournalConfig withReserveBytes(final long bytes)
     {
@@ -143,8 +171,10 @@ public record JournalConfig(
     }
 
     /**
-     * @param bytes of sealed files to check when the journal is opened.
-     * @return the same, but for that.
+     * Returns a copy with a different {@link #checkedBytes()}.
+     *
+     * @param bytes how many bytes of sealed files to verify when the journal is opened.
+     * @return the new configuration.
      */
     public JournalConfig withCheckedBytes(final long bytes)
     {
@@ -154,8 +184,10 @@ public record JournalConfig(
     }
 
     /**
-     * @param mode how entries get into the files.
-     * @return the same, but for that.
+     * Returns a copy with a different {@link #writeMode()}.
+     *
+     * @param mode how entries are written to the files.
+     * @return the new configuration.
      */
     public JournalConfig withWriteMode(final WriteMode mode)
     {

@@ -1,7 +1,7 @@
 package io.belay.journal;
 
 /**
- * What a journal could not do.
+ * The base class of the unchecked exceptions that a journal and its readers throw.
  */
 public abstract sealed class JournalException extends RuntimeException
     permits JournalFullException, JournalFailedException, CorruptJournalException, EntryRetiredException,

@@ -1,14 +1,18 @@
 package io.belay.journal;
 
 /**
- * The disk refused: this journal appends and promises nothing any more until it was opened again.
+ * Thrown if an I/O error has made the journal fail, or prevents it from being opened. A failed journal rejects all appends and
+ * syncs until it is closed and reopened. A failed fsync is never retried, because the kernel may have discarded the unwritten
+ * data.
  */
 public final class JournalFailedException extends JournalException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the problem, its location and the remedy.
      */
     public JournalFailedException(final String message)
     {
@@ -16,8 +20,10 @@ public final class JournalFailedException extends JournalException
     }
 
     /**
-     * @param message what was wrong, where, and what to do.
-     * @param cause   as the system told it.
+     * Creates the exception with a cause.
+     *
+     * @param message the problem, its location and the remedy.
+     * @param cause   the underlying error.
      */
     public JournalFailedException(final String message, final Throwable cause)
     {

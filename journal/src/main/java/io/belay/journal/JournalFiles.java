@@ -18,24 +18,46 @@ import io.belay.journal.cycle.Retained;
 import io.belay.journal.cycle.SummaryFile;
 
 /**
- * The files of a journal, read only: for tools and for readers in other processes. Nothing is written, locked, made or
- * deleted, so the journal may belong to a running node, may be a copy, or may have died.
+ * Read-only access to the files of a journal, for tools and for readers in other processes. This class never writes, creates or
+ * deletes a file, so it works on the journal of a running node, on that of a crashed node, and on a copy.
  * <p>
- * A journal's directory holds:
+ * Use an instance and its readers on one thread. Methods that access the directory block on disk I/O. An instance keeps no files
+ * open, but its readers must be closed.
+ * <pre>{@code
+ * JournalFiles files = JournalFiles.open(nodeDirectory.resolve("journal"));
+ * EntryHandler printer = (sequence, buffer, offset, length) ->
+ * {
+ *     System.out.println(sequence + ": txid " + Entry.txid(buffer, offset));
+ *     return true;
+ * };
+ *
+ * try (JournalReader reader = files.newReader(files.firstSequence()))
+ * {
+ *     while (reader.poll(printer, 1024) > 0)
+ *     {
+ *         // Continue until the current end of the journal.
+ *     }
+ * }
+ * }</pre>
+ * <p>
+ * Such a reader returns the raw log: the entries of all markets, including control entries and entries that are uncommitted or
+ * superseded. To receive only the committed frames of a market, use {@code io.belay.fanout.BelayReader}.
+ * <p>
+ * The directory of a journal contains:
  * <pre>
- *   lock              held by the process that writes, with its pid
- *   identity          the journal's id and the version of its format
- *   clean-stop        what the journal ended with; only there when it was closed in order
- *   retained-from     the sequence before which retention has deleted; only there when it has
- *   ages              how long ago files were sealed; only there when retention asks
- *   cycles/           whole files of earlier runs, one a cycle, in order of their names
- *     20261121-094432B.cq4        entries
- *     20261121-094432B.summary    what they are, once the file was sealed
- *     20261121-094432B.clients    what markets remember of their clients; for one recent sealed file only
- *   queue/            files of the present or last run, where the queue writes
+ * lock              locked by the writing process; contains its pid
+ * identity          the journal's id and format version
+ * clean-stop        the last sequence; exists only after a clean shutdown
+ * retained-from     the first sequence that retention has kept; exists once retention has deleted a file
+ * ages              the ages of the sealed files; exists only with age-based retention
+ * cycles/           the recovered files of earlier runs, one per cycle, ordered by name
+ *     20261121-094432B.cq4        the entries, in Chronicle Queue's file format
+ *     20261121-094432B.summary    the file's summary, once it is sealed
+ *     20261121-094432B.clients    the deduplication tables; only for one recent sealed file
+ * queue/            the files of the current or most recent run
  *     20261121-101500B.cq4
- *     next.filling, next.ready    the next file
- *     metadata.cq4t               of the queue; never read
+ *     next.filling, next.ready    the next file, during and after preallocation
+ *     metadata.cq4t               Chronicle Queue's metadata, written in the mode QUEUE; Belay never reads it
  * </pre>
  */
 public final class JournalFiles
@@ -53,11 +75,12 @@ public final class JournalFiles
     }
 
     /**
-     * Lists the files of a journal.
+     * Lists the files of a journal, and reads their headers and summaries.
      *
-     * @param directory of the journal, or one that holds nothing but cycle files.
-     * @return its files.
-     * @throws IOException when it cannot be read, or is not a journal.
+     * @param directory the journal's directory, or a plain directory of cycle files.
+     * @return the journal's files.
+     * @throws NoSuchFileException if the directory does not exist or is not a journal.
+     * @throws IOException if the directory or a file cannot be read.
      */
     public static JournalFiles open(final Path directory) throws IOException
     {
@@ -84,8 +107,11 @@ public final class JournalFiles
     }
 
     /**
-     * @param directory to look into.
-     * @return whether it has the folders of a journal, or this user may not look, which opening it then says.
+     * Returns whether a directory appears to contain a journal.
+     *
+     * @param directory the directory to check.
+     * @return true if it has a journal's {@code queue} subdirectory. Also true if this user lacks the permission to check, so
+     *         that the caller calls {@link #open}, which reports the permission error.
      */
     public static boolean isThere(final Path directory)
     {
@@ -95,27 +121,36 @@ public final class JournalFiles
     }
 
     /**
-     * @param directory to look into.
-     * @return whether a journal was opened there for writing, though it may hold nothing yet: its lock comes first.
+     * Returns whether a journal has ever been opened for writing in a directory. The lock file is created first, so the journal
+     * may not have any other files yet.
+     *
+     * @param directory the directory to check.
+     * @return true if the lock file exists.
      */
     public static boolean isBegun(final Path directory)
     {
         return Files.exists(lockFile(directory));
     }
 
-    /** Returns the file that the writer of the journal in this directory locks. */
+    /**
+     * Returns the path of the file that a journal's writer locks.
+     *
+     * @param directory the journal's directory.
+     * @return the path, whether or not the file exists.
+     */
     public static Path lockFile(final Path directory)
     {
         return directory.resolve(JournalPaths.LOCK);
     }
 
     /**
-     * Asks the lock that a journal's writer holds for as long as it lives, so neither a clock nor a reused pid can deceive.
+     * Returns the process that has a journal open for writing. This probes the writer's file lock, so the result does not depend
+     * on clocks and is not affected by pid reuse.
      *
-     * @param directory of the journal.
-     * @return pid of the living process, this one included, that has it open for writing, as that process knows itself; 0
-     *     when it has not said so yet, and -1 when there is none.
-     * @throws IOException when that cannot be seen, as where this user may not read the journal.
+     * @param directory the journal's directory.
+     * @return the writer's pid in its own pid namespace, which may be this process; 0 if the writer has not recorded its pid yet;
+     *         or -1 if there is no writer.
+     * @throws IOException if the lock cannot be probed, for example because this user may not read the journal.
      */
     public static long writerPid(final Path directory) throws IOException
     {
@@ -123,11 +158,11 @@ public final class JournalFiles
     }
 
     /**
-     * For a process that closes a journal and opens it again: in between no other process can open it, and
-     * {@link #writerPid} names this one.
+     * Keeps a journal locked by this process while the process closes and reopens it. In between, no other process can open the
+     * journal, and {@link #writerPid} returns the pid of this process.
      *
-     * @param directory of the journal, as its configuration has it.
-     * @return what ends that.
+     * @param directory the journal's directory, as given in its {@link JournalConfig}.
+     * @return a handle that ends the reservation when it is closed.
      */
     public static AutoCloseable keepForThisProcess(final Path directory)
     {
@@ -135,9 +170,9 @@ public final class JournalFiles
     }
 
     /**
-     * Lists the files anew.
+     * Lists the directory again, and updates {@link #cycles()}.
      *
-     * @throws IOException when they cannot be read.
+     * @throws IOException if the directory or a file cannot be read.
      */
     public void refresh() throws IOException
     {
@@ -150,7 +185,7 @@ public final class JournalFiles
             found = read(listed);
             present = paths();
         }
-        while (!present.equals(listed)); // A file that a recovery moved meanwhile would be missed.
+        while (!present.equals(listed)); // Repeat until the listing is stable: a concurrent recovery may have moved a file.
 
         catalog.replaceAll(found);
     }
@@ -169,7 +204,7 @@ public final class JournalFiles
             }
             catch (final NoSuchFileException ignore)
             {
-                // Retention, or a recovery that moves files, was faster: then the list has changed.
+                // Retention deleted the file, or recovery moved it. The listing has changed, so the caller retries.
             }
         }
 
@@ -177,7 +212,7 @@ public final class JournalFiles
     }
 
     /**
-     * @return where the journal is.
+     * Returns the directory that was passed to {@link #open}.
      */
     public Path directory()
     {
@@ -185,7 +220,7 @@ public final class JournalFiles
     }
 
     /**
-     * @return whether these are the folders of a journal, and not just cycle files that somebody laid together.
+     * Returns true for the directory of a journal, and false for a plain directory of cycle files.
      */
     public boolean isJournal()
     {
@@ -193,11 +228,11 @@ public final class JournalFiles
     }
 
     /**
-     * Reads anew which journal this is.
+     * Reads the journal's id from the {@code identity} file. The result is not cached.
      *
-     * @return the journal's id, or 0 when no whole mark says it, as where cycle files were laid together, or in the
-     *     moment when a journal is made.
-     * @throws IOException when the mark cannot be read.
+     * @return the id, or 0 if there is no valid identity file, as in a plain directory of cycle files or while the journal is
+     *         being created.
+     * @throws IOException if the file cannot be read.
      */
     public long journalId() throws IOException
     {
@@ -207,11 +242,12 @@ public final class JournalFiles
     }
 
     /**
-     * Looks whether the journal's beginning is missing: what retention deletes is no loss, since it says so first.
+     * Checks whether entries are missing at the start of the journal. Files deleted by retention do not count as lost, because
+     * retention writes the {@code retained-from} marker before it deletes them.
      *
-     * @param first the oldest cycle file with a good header.
-     * @return what is missing, in words, or null.
-     * @throws IOException when retention's mark cannot be read.
+     * @param first the oldest cycle file with a valid header.
+     * @return a description of what is missing, or null if nothing is.
+     * @throws IOException if the marker cannot be read.
      */
     public String lossBefore(final CycleFile first) throws IOException
     {
@@ -221,10 +257,10 @@ public final class JournalFiles
     }
 
     /**
-     * Every cycle file there is, also one without a good header, which {@link #cycles()} leaves out.
+     * Lists all cycle files, including those with an invalid header, which {@link #cycles()} omits.
      *
-     * @return their paths, oldest first.
-     * @throws IOException when they cannot be listed.
+     * @return the paths, oldest first.
+     * @throws IOException if the directory cannot be listed.
      */
     public List<Path> paths() throws IOException
     {
@@ -233,8 +269,11 @@ public final class JournalFiles
     }
 
     /**
-     * @param path of a cycle file.
-     * @return whether it lies among those that were whole when they were put there.
+     * Returns whether a file is in the {@code cycles} directory. Recovery moves only intact files there, so a defect in such a
+     * file is corruption rather than a torn write.
+     *
+     * @param path the path of a cycle file.
+     * @return true if the file has been through recovery.
      */
     public boolean isSettled(final Path path)
     {
@@ -242,7 +281,7 @@ public final class JournalFiles
     }
 
     /**
-     * @return the cycles with a good header, oldest first, as they were listed.
+     * Returns an immutable list of the cycles with a valid header, oldest first, as of the last listing.
      */
     public List<Cycle> cycles()
     {
@@ -250,7 +289,7 @@ public final class JournalFiles
     }
 
     /**
-     * @return sequence of the first entry that is there.
+     * Returns the sequence of the oldest entry, as of the last listing.
      */
     public long firstSequence()
     {
@@ -258,11 +297,11 @@ public final class JournalFiles
     }
 
     /**
-     * As {@link Journal#sequenceNotAfter(long, long)}, by the summaries that were there when the files were listed.
+     * Works like {@link Journal#sequenceNotAfter(long, long)}, using the summaries found by the last listing.
      *
-     * @param marketId of the entry.
-     * @param position of the entry in its market.
-     * @return a sequence not behind the live entry with that position.
+     * @param marketId the market.
+     * @param position the position of the first entry needed.
+     * @return a sequence at or before that of the live entry with this position.
      */
     public long sequenceNotAfter(final long marketId, final long position)
     {
@@ -270,11 +309,11 @@ public final class JournalFiles
     }
 
     /**
-     * Looks again at a place where the last file looks damaged: its writer may be in the middle of a write there, whose
-     * parts need not arrive in order. Waits for up to a second, and not at all when no process writes.
+     * Rereads an invalid record in the newest file. The writer may be in the middle of a write, whose parts can become visible in
+     * any order. Blocks for up to a second, and returns immediately if no process has the journal open for writing.
      *
-     * @param cursor that has found a defect.
-     * @return what stands there now; {@link CycleCursor.Step#DEFECT} when it is damage.
+     * @param cursor a cursor that has just returned {@link CycleCursor.Step#DEFECT}.
+     * @return the result of the last attempt; {@link CycleCursor.Step#DEFECT} if the record is still invalid.
      */
     public CycleCursor.Step lookAgain(final CycleCursor cursor)
     {
@@ -299,18 +338,18 @@ public final class JournalFiles
         }
         catch (final IOException ex)
         {
-            return true; // Another user's lock cannot be asked.
+            return true; // Another user's lock cannot be probed, so assume that there is a writer.
         }
     }
 
     /**
-     * Reads all entries that are there, durable or not: in the files of a running node a few of the last may not be on
-     * the disk yet. Each entry's checksum is checked before it is handed over. The reader finds what is appended, and
-     * files that are begun, while it reads.
+     * Creates a reader of all entries in the files from a sequence on. The reader verifies each entry's checksum, and follows a
+     * running writer, also into new files. Unlike {@link Journal#newReader}, it may return entries that are not yet fsynced.
      *
-     * @param fromSequence first sequence wanted, at least 1.
-     * @return a reader that stands before it.
-     * @throws EntryRetiredException when it is older than the first file.
+     * @param fromSequence the sequence of the first entry to read, at least 1.
+     * @return a new reader; the caller must close it.
+     * @throws EntryRetiredException if that entry precedes the oldest file.
+     * @throws IllegalArgumentException if {@code fromSequence} is less than 1.
      */
     public JournalReader newReader(final long fromSequence)
     {
@@ -318,9 +357,11 @@ public final class JournalFiles
     }
 
     /**
-     * Finds what the journal holds of each market, from the last file on that was summed up; but not its clients.
+     * Rebuilds the state of each market from the newest summary and the entries after it. The deduplication tables are not
+     * restored, and must not be used.
      *
-     * @param markets that are empty; when the journal is damaged they have what comes before that.
+     * @param markets an empty instance to fill.
+     * @throws CorruptJournalException if an entry cannot be read; {@code markets} then reflects the entries before it.
      */
     public void replayInto(final Markets markets)
     {

@@ -1,14 +1,17 @@
 package io.belay.journal;
 
 /**
- * No room on the disk: nothing was appended, and a later attempt may succeed.
+ * Thrown if the next cycle file cannot be created, usually because the disk is full. The entry was not appended, and a retry may
+ * succeed once space has been freed.
  */
 public final class JournalFullException extends JournalException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the problem, its location and the remedy.
      */
     public JournalFullException(final String message)
     {
@@ -16,8 +19,10 @@ public final class JournalFullException extends JournalException
     }
 
     /**
-     * @param message what was wrong, where, and what to do.
-     * @param cause   as the system told it.
+     * Creates the exception with a cause.
+     *
+     * @param message the problem, its location and the remedy.
+     * @param cause   the underlying error.
      */
     public JournalFullException(final String message, final Throwable cause)
     {

@@ -13,15 +13,17 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A journal's work off the hot path, for a background thread: prepares the next file, seals finished ones, deletes old
- * ones, a piece at a time. The journal works without it, but then waits for each new file, and never seals nor deletes.
+ * The agent that does a journal's background work in small steps: it preallocates the next file, seals finished files and deletes
+ * old ones. Obtain it from {@link ChronicleJournal#housekeeping()}, and run it on one background thread with a
+ * {@link HousekeepingIdleStrategy}. A journal also works without this agent, but then blocks at each roll to create the next
+ * file, and neither seals nor deletes files while it is open.
  * <p>
- * What a disk refuses is tried again a moment later, for as long as it takes. Only damage, and a failed force of entries,
- * end it.
+ * I/O errors are retried indefinitely, and reported by {@link ChronicleJournal#refusal()}. Only corruption or a failed fsync of
+ * entries stops the agent; either also makes the journal fail.
  */
 public final class JournalHousekeeping implements Agent
 {
-    /** What {@link #doWork()} answers when the next piece should follow at once. */
+    /** The result of {@link #doWork()} that tells the caller to continue without a pause. */
     public static final int URGENT = 2;
     private static final int RELAXED = 1;
 
@@ -61,9 +63,9 @@ public final class JournalHousekeeping implements Agent
     }
 
     /**
-     * Does the next piece of work.
+     * Performs the next step of work. Blocks on disk I/O.
      *
-     * @return 0 when there is none, {@link #URGENT} or more when appends may soon have to wait for more of it.
+     * @return 0 if there is no work; {@link #URGENT} or more if appends may soon have to wait for housekeeping; otherwise 1.
      */
     @Override
     public synchronized int doWork()
@@ -83,7 +85,7 @@ public final class JournalHousekeeping implements Agent
                 return URGENT;
             }
 
-            // Zeros that the writer will outrun would only delay its fsyncs.
+            // Skip zero-filling if the writer will outrun it anyway, because it would only delay the writer's fsyncs.
             final boolean isBusy = pace.isWriterFaster();
 
             return (!isBusy && preparer.doWork(Pace.SMALL_BYTES)) || sealing.attempt(smallSeal) ||
@@ -110,7 +112,7 @@ public final class JournalHousekeeping implements Agent
         return null != retired;
     }
 
-    /** Why summaries or retention wait, or null. Any thread may ask. */
+    /** Returns the reason why sealing or retention is blocked, or null if neither is. Thread-safe. */
     String refusal()
     {
         final String words = sealing.words();
@@ -118,7 +120,7 @@ public final class JournalHousekeeping implements Agent
         return null == words ? retiring.words() : words;
     }
 
-    /** Ends the work; a piece that is under way is waited for. */
+    /** Stops housekeeping, after waiting for any step in progress. */
     synchronized void stop()
     {
         isStopped = true;

@@ -1,14 +1,16 @@
 package io.belay.journal;
 
 /**
- * Another process, or another part of this one, has the journal open.
+ * Thrown if the journal is already open for writing, in this process or another one.
  */
 public final class JournalInUseException extends JournalException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the problem, its location and the remedy.
      */
     public JournalInUseException(final String message)
     {

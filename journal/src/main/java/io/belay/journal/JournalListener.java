@@ -1,69 +1,72 @@
 package io.belay.journal;
 
 /**
- * Is told what a journal does. A listener allocates nothing in {@link #onSync(long, long)} and never throws.
+ * Receives the events of a {@link ChronicleJournal}, for example to update metrics. All methods do nothing by default.
+ * <p>
+ * Callbacks run synchronously on the writer thread or the housekeeping thread, so an implementation may be called concurrently.
+ * Callbacks must not throw and should not block. {@link #onSync(long, long)} is on the hot path and must not allocate.
  */
 public interface JournalListener
 {
-    /** Listens to nothing. */
+    /** A listener that ignores all events. */
     JournalListener NONE = new JournalListener()
     {
     };
 
     /**
-     * Entries became durable. On the journal's thread.
+     * Called on the writer thread after entries have been fsynced.
      *
-     * @param durableSequence up to which all is on the disk.
-     * @param durationNs      how long the force took.
+     * @param durableSequence the sequence up to which all entries are durable.
+     * @param durationNs      the duration of the sync in nanoseconds.
      */
     default void onSync(final long durableSequence, final long durationNs)
     {
     }
 
     /**
-     * The journal went on in a new file. On the journal's thread.
+     * Called on the writer thread after the journal has rolled to a new file.
      *
-     * @param cycle      its number.
-     * @param durationNs how long it took.
-     * @param wasReady   false when the file had to be prepared meanwhile, so that the append waited for it.
+     * @param cycle      the cycle number of the new file.
+     * @param durationNs the duration of the roll in nanoseconds.
+     * @param wasReady   false if the file had not been preallocated, so that the append had to wait for it.
      */
     default void onRoll(final int cycle, final long durationNs, final boolean wasReady)
     {
     }
 
     /**
-     * A file was sealed. On the housekeeping thread.
+     * Called on the housekeeping thread after a file has been sealed.
      *
-     * @param summary of it.
+     * @param summary the summary of the file.
      */
     default void onSealed(final CycleSummary summary)
     {
     }
 
     /**
-     * A file was deleted by retention. On the housekeeping thread.
+     * Called on the housekeeping thread after retention has deleted a file.
      *
-     * @param summary of it.
+     * @param summary the summary of the deleted file.
      */
     default void onRetired(final CycleSummary summary)
     {
     }
 
     /**
-     * What markets remembered of their clients is lost in part: no file of it is whole, and entries that it could be
-     * made from are gone. So appends of clients that may have appended before are refused as forgotten. When the journal
-     * is opened.
+     * Called while the journal is being opened, if the deduplication tables could not be fully restored: no {@code .clients} file
+     * is intact, and entries needed to rebuild the tables have been deleted. Appends of clients that may have appended before are
+     * then rejected as {@link Remembered#FORGOTTEN}.
      *
-     * @param firstSequence before which entries are gone.
+     * @param firstSequence the sequence of the oldest remaining entry.
      */
     default void onClientsForgotten(final long firstSequence)
     {
     }
 
     /**
-     * The journal failed for good. On the thread that saw it.
+     * Called when the journal fails permanently, on the thread that detected the failure.
      *
-     * @param failure why.
+     * @param failure the cause.
      */
     default void onFailed(final JournalFailedException failure)
     {

@@ -13,11 +13,11 @@ import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 
 /**
- * The names of a node's markets, one a line, in a file beside its journal, which holds ids only.
+ * The file that lists a node's market names, one per line. Tools need it because the journal stores only market ids.
  */
 public final class KeptNames
 {
-    /** Name of the file in a node's directory. */
+    /** The name of the file in a node's directory. */
     public static final String FILE = "market-names";
 
     private KeptNames()
@@ -25,12 +25,12 @@ public final class KeptNames
     }
 
     /**
-     * Keeps names for whoever reads the journal. Those that were kept before stay: the journal may still have entries of a
-     * market that is no longer configured.
+     * Adds names to the file. Existing names are never removed, because the journal may still have entries of a market that is no
+     * longer configured.
      *
-     * @param nodeDirectory that the journal's own lies in.
-     * @param names         of markets.
-     * @throws IOException when they cannot be written.
+     * @param nodeDirectory the parent of the journal's directory.
+     * @param names         the market names to add.
+     * @throws IOException if the file cannot be written.
      */
     public static void keep(final Path nodeDirectory, final Collection<String> names) throws IOException
     {
@@ -45,10 +45,10 @@ public final class KeptNames
     }
 
     /**
-     * Takes in what a node has kept beside a journal, as far as it tells markets apart that have no name yet.
+     * Loads the names from the file next to a journal, skipping those that are already known or collide with a known name.
      *
-     * @param names            to add to.
-     * @param journalDirectory of the node's journal.
+     * @param names            the registry to add to.
+     * @param journalDirectory the directory of the node's journal.
      */
     public static void addTo(final MarketNames names, final Path journalDirectory)
     {
@@ -69,11 +69,12 @@ public final class KeptNames
         }
         catch (final IllegalArgumentException ignore)
         {
-            // No name, or with the id of another one: its entries are shown as they would be without the file.
+            // The name is invalid, or its id collides with another name's. The market is displayed as if the file did not list
+            // it.
         }
     }
 
-    /** Nothing where there is no such file, or one that cannot be read: names are a help, not a need. */
+    /** Returns the lines of the file, or none if it is missing or unreadable. Names are only a convenience. */
     private static List<String> read(final Path file)
     {
         try

@@ -10,11 +10,11 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.CycleReader;
 
 /**
- * The files of a journal as a process sees them that does not write them: it looks at the directory again when a reader
- * has come to the end of what was listed, or where a file is not there any more.
+ * The source of cycle files for a reader outside the writing process. It lists the directory again when the reader reaches the
+ * end of the known files, or when a known file has disappeared.
  *
- * @param files   of the journal.
- * @param catalog that these fill.
+ * @param files   the journal's files.
+ * @param catalog the catalog that {@code files} updates.
  */
 public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements CycleReader.Source
 {
@@ -70,7 +70,7 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
         }
     }
 
-    /** Files appear at a roll, go by retention, and change folders when the journal is opened again. */
+    /** Refreshes the listing: a roll adds files, retention deletes them, and recovery moves them to another directory. */
     private CycleCatalog relisted()
     {
         try

@@ -12,17 +12,18 @@ import java.nio.ByteOrder;
 import java.util.function.Consumer;
 
 /**
- * What a journal holds of one market: its last numbers, its chain of epochs and its clients' windows. Of one thread.
+ * The state of one market that is derived from the journal: its last position, txid and timestamp, its epoch chain and its
+ * deduplication table. Not thread-safe.
  * <p>
- * It is a function of the market's entries in the journal's order. A superseding entry takes the numbers back, so that
- * only the live history counts.
+ * The state depends only on the market's entries and their order. A Superseded entry rolls the state back, so that it reflects
+ * the live history. Only the highest epoch, the highest timestamp and the clock ceiling are never rolled back.
  */
 public final class MarketHistory
 {
     private final long marketId;
     private final EpochChain chain = new EpochChain();
     private final DeferredFrames deferred = new DeferredFrames();
-    /** Lacks the deferred frames: use {@link #currentClients()}. */
+    /** Does not include the deferred frames; use {@link #currentClients()}. */
     private ClientWindows clients = new ClientWindows();
     private boolean hasDeferred;
     private boolean isTableShared;
@@ -36,14 +37,16 @@ public final class MarketHistory
     private long ceilingMs;
 
     /**
-     * @param marketId of the market, with nothing in it yet.
+     * Creates an empty history.
+     *
+     * @param marketId the market.
      */
     public MarketHistory(final long marketId)
     {
         this(marketId, null);
     }
 
-    /** With a checksum of the same thread, which many histories share. */
+    /** Creates an empty history that shares a checksum calculator with other histories on the same thread. */
     MarketHistory(final long marketId, final Crc32c crc)
     {
         this.marketId = marketId;
@@ -51,11 +54,11 @@ public final class MarketHistory
     }
 
     /**
-     * Takes in the next entry of this market.
+     * Applies the market's next entry.
      *
-     * @param templateId of the entry.
-     * @param buffer     that holds it.
-     * @param offset     where it begins.
+     * @param templateId the SBE template id of the entry.
+     * @param buffer     contains the entry; no reference to it is kept.
+     * @param offset     the offset of the entry in the buffer.
      */
     public void onEntry(final int templateId, final DirectBuffer buffer, final int offset)
     {
@@ -90,12 +93,15 @@ public final class MarketHistory
                 Entry.txid(buffer, offset));
             default ->
             {
-                // Says nothing of what is kept here.
+                // Other entry types change no further state.
             }
         }
     }
 
-    /** The history goes on behind a snapshot; one that cannot be read changes nothing, and others have words for it. */
+    /**
+     * Applies a HistoryBase entry, which resumes the history from a snapshot. A malformed one is ignored; verification reports
+     * it.
+     */
     private void onBase(final DirectBuffer buffer, final int offset)
     {
         final int headOffset = offset + Entry.HEADER_LENGTH + Entry.blockLength(buffer, offset) + Integer.BYTES;
@@ -132,8 +138,9 @@ public final class MarketHistory
     }
 
     /**
-     * A journal may hold what a later program wrote, with a longer block, or a defective one, with a length beyond its
-     * end. Neither was ever acknowledged by this program, and reading it must not end here: others have words for it.
+     * Returns the CRC32C of a frame's payload, or 0 if the payload extends past the buffer. A journal may contain frames with a
+     * longer block, written by a newer version, or with an invalid length. This version never acknowledged such frames, and they
+     * must not abort the replay; verification reports them.
      */
     private int payloadCrc(final DirectBuffer buffer, final int offset)
     {
@@ -148,7 +155,7 @@ public final class MarketHistory
         return length < 0 ? 0 : crc.compute(buffer, lengthOffset + Integer.BYTES, length);
     }
 
-    /** Of the data behind the block, negative when it is not all there. */
+    /** Returns the length of the variable-length data after the entry's block, or a negative value if it exceeds the buffer. */
     private static int dataLength(final DirectBuffer buffer, final int offset)
     {
         final int lengthOffset = offset + Entry.HEADER_LENGTH + Entry.blockLength(buffer, offset);
@@ -173,15 +180,15 @@ public final class MarketHistory
     }
 
     /**
-     * Takes in the next frame of the last entry's epoch, by its numbers alone.
+     * Applies the next frame from its already decoded fields. The frame belongs to the epoch of the last entry.
      *
-     * @param position       of the frame.
-     * @param txid           of the frame.
-     * @param hlc            of the frame.
-     * @param committed      that it states.
-     * @param clientId       that it states.
-     * @param clientSequence that it states.
-     * @param payloadCrc     CRC32C of its bytes alone.
+     * @param position       the frame's position.
+     * @param txid           the frame's txid.
+     * @param hlc            the frame's timestamp.
+     * @param committed      the committed txid that the frame carries.
+     * @param clientId       the client that appended the frame.
+     * @param clientSequence the number that the client assigned to the append.
+     * @param payloadCrc     the CRC32C of the payload only.
      */
     public void onFrame(
         final long position,
@@ -200,9 +207,9 @@ public final class MarketHistory
     }
 
     /**
-     * Applies the next frames of this market, with the same result as {@link #onEntry} for each.
+     * Applies the market's next frames, with the same result as calling {@link #onEntry} for each.
      *
-     * @param batch that holds the frames.
+     * @param batch contains the frames.
      */
     public void onBatch(final FrameBatch batch)
     {
@@ -229,9 +236,9 @@ public final class MarketHistory
     }
 
     /**
-     * A copy that goes its own way.
+     * Returns a deep copy.
      *
-     * @return history with the same numbers, chain and clients.
+     * @return an independent history with the same state, epoch chain and deduplication table.
      */
     public MarketHistory copy()
     {
@@ -245,10 +252,10 @@ public final class MarketHistory
     }
 
     /**
-     * Ends the life of everything from a position on. Timestamps stay: they never go back.
+     * Rolls back all entries from a position on. The highest timestamp is unchanged, because timestamps must never decrease.
      *
-     * @param position first one that is dead.
-     * @param txid     first one that is dead.
+     * @param position the first superseded position.
+     * @param txid     the first superseded txid.
      */
     public void supersedeFrom(final long position, final long txid)
     {
@@ -256,20 +263,20 @@ public final class MarketHistory
         currentClients().supersedeFrom(position, txid);
         lastPosition = position - 1;
         lastTxid = txid - 1;
-        committedTxid = Math.min(committedTxid, lastTxid); // Less only when an operator has accepted that loss.
+        committedTxid = Math.min(committedTxid, lastTxid); // Decreases only if an operator has accepted data loss.
         lastEpoch = chain.isEmpty() ? Epoch.NONE : chain.epoch(chain.size() - 1);
     }
 
     /**
-     * Puts a history in place that was kept elsewhere: a sealed file's summary.
+     * Restores the state from a cycle summary or a snapshot. Does not change the epoch chain or the deduplication table.
      *
-     * @param position  of the last entry.
-     * @param txid      of the last frame.
-     * @param epoch     of the last entry.
-     * @param highest   epoch of any entry, dead ones included.
-     * @param hlc       highest timestamp.
-     * @param committed highest known committed txid.
-     * @param ceiling   highest millisecond that the clock was ever allowed to issue.
+     * @param position  the position of the last entry.
+     * @param txid      the txid of the last frame.
+     * @param epoch     the epoch of the last entry.
+     * @param highest   the highest epoch of any entry, including superseded ones.
+     * @param hlc       the highest timestamp.
+     * @param committed the highest txid known to be committed.
+     * @param ceiling   the highest timestamp upper bound, in milliseconds since the Unix epoch.
      */
     public void restore(
         final long position,
@@ -290,7 +297,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return id of the market.
+     * Returns the id of the market.
      */
     public long marketId()
     {
@@ -298,7 +305,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return the live epochs, oldest first.
+     * Returns the live epochs. The chain is not a copy, so later entries update it.
      */
     public EpochChain chain()
     {
@@ -306,7 +313,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return the deduplication table, which every later entry updates immediately.
+     * Returns the deduplication table. From this call on, every entry updates the table immediately.
      */
     public ClientWindows clients()
     {
@@ -316,7 +323,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return the deduplication table, valid until the next entry. Unlike {@link #clients()}, this lets updates be grouped.
+     * Returns the deduplication table, valid until the next entry. Unlike {@link #clients()}, this allows updates to be batched.
      */
     public ClientWindows currentClients()
     {
@@ -330,12 +337,12 @@ public final class MarketHistory
     }
 
     /**
-     * What was remembered of the clients once a frame was taken in, for the head of a snapshot. Exact as long as at most
-     * {@link ClientWindows#WINDOW} later frames of a client are there; of older ones some are then called too old.
+     * Encodes the deduplication table as it was just after a frame, for the header of a snapshot. The result is exact if no
+     * client has more than {@link ClientWindows#WINDOW} later frames; otherwise some appends are reported as too old.
      *
-     * @param position of the live frame.
-     * @param txid     of the live frame.
-     * @return the windows, packed.
+     * @param position the position of a live frame.
+     * @param txid     the txid of that frame.
+     * @return the encoded table, in a new array.
      */
     public byte[] clientsAsOf(final long position, final long txid)
     {
@@ -345,15 +352,19 @@ public final class MarketHistory
         return ClientWindowsCodec.encode(marketId, asOf);
     }
 
-    /** Puts windows in place that were kept elsewhere. */
+    /**
+     * Replaces the deduplication table with one that was loaded from a file or a snapshot.
+     *
+     * @param kept the new table, of which this history takes ownership.
+     */
     public void clients(final ClientWindows kept)
     {
-        deferred.applyTo(clients); // They belong to the table that is replaced.
+        deferred.applyTo(clients); // Deferred frames belong to the table that is being replaced.
         clients = kept;
     }
 
     /**
-     * @return position of the last live entry, 0 when there is none.
+     * Returns the position of the last live entry, or 0 if there is none.
      */
     public long lastPosition()
     {
@@ -361,7 +372,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return txid of the last live frame, 0 when there is none.
+     * Returns the txid of the last live frame, or 0 if there is none.
      */
     public long lastTxid()
     {
@@ -369,7 +380,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return epoch of the last live entry, {@link Epoch#NONE} when there is none.
+     * Returns the epoch of the last live entry, or {@link Epoch#NONE} if there is none.
      */
     public long lastEpoch()
     {
@@ -377,8 +388,8 @@ public final class MarketHistory
     }
 
     /**
-     * @return highest epoch of any entry, dead ones included: none up to it may be made again. {@link Epoch#NONE} when
-     *     there is none.
+     * Returns the highest epoch of any entry, including superseded ones, or {@link Epoch#NONE} if there is none. A new epoch must
+     * be higher.
      */
     public long highestEpoch()
     {
@@ -386,7 +397,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return highest timestamp of any entry, dead ones included.
+     * Returns the highest timestamp of any entry, including superseded ones.
      */
     public long lastHlc()
     {
@@ -394,7 +405,7 @@ public final class MarketHistory
     }
 
     /**
-     * @return highest txid that the entries themselves say is committed: a lower bound.
+     * Returns the highest committed txid recorded in the entries. This is a lower bound: later frames may be committed too.
      */
     public long committedTxid()
     {
@@ -402,8 +413,10 @@ public final class MarketHistory
     }
 
     /**
-     * @return highest Unix millisecond that the clock was ever allowed to issue, dead entries included; 0 when none was
-     *     set. Whoever owns the market next issues only above it.
+     * Returns the clock ceiling: the highest timestamp upper bound in any entry, including superseded ones. The market's next
+     * owner must issue timestamps above it.
+     *
+     * @return milliseconds since the Unix epoch, or 0 if no ceiling was set.
      */
     public long ceilingMs()
     {

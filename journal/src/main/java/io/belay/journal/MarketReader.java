@@ -4,8 +4,8 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads the live entries of one market, from any position on, in the order of their positions and each once. Of one thread, which
- * may be any: a reader holds up nobody, neither the owner nor the journal.
+ * Reads the live entries of one market from a given position on, in order and exactly once. Not thread-safe, but may be used on
+ * any thread, and never blocks the owner or the journal's writer.
  */
 public final class MarketReader implements AutoCloseable
 {
@@ -16,46 +16,51 @@ public final class MarketReader implements AutoCloseable
     private final EntryHandler onEntry = this::onEntry;
     private long nextPosition;
 
-    /** Says of an entry of the market whether it is to be read. */
+    /** Decides whether an entry of the market is live. */
     @FunctionalInterface
     public interface Judge
     {
-        /** What is known of an entry. */
+        /** The status of an entry. */
         enum Verdict
         {
             LIVE,
-            /** It was superseded, or is covered by a snapshot. */
+            /** The entry was superseded, or is covered by a snapshot, and is skipped. */
             DEAD,
-            /** Asked again by the next poll. */
+            /** The status is not known yet. The poll ends, and the next one classifies the entry again. */
             UNDECIDED
         }
 
         /**
-         * @param buffer that holds the entry.
-         * @param offset where it begins.
-         * @return whether it is to be read.
+         * Classifies an entry.
+         *
+         * @param buffer contains the entry.
+         * @param offset the offset of the entry in the buffer.
+         * @return the status of the entry.
          */
         Verdict judge(DirectBuffer buffer, int offset);
     }
 
-    /** Takes the entries. */
+    /** Receives the live entries. */
     @FunctionalInterface
     public interface Handler
     {
         /**
-         * @param buffer that holds the entry, valid during the call only.
-         * @param offset where it begins.
-         * @param length of the entry in bytes.
-         * @return false when it cannot be taken now, and is to be handed over again.
+         * Handles the next live entry.
+         *
+         * @param buffer contains the entry; valid only during the call.
+         * @param offset the offset of the entry in the buffer.
+         * @param length the length of the entry in bytes.
+         * @return true if the entry was consumed; false to receive it again in the next poll.
          */
         boolean onEntry(DirectBuffer buffer, int offset, int length);
 
         /**
-         * The next entry is not the one behind the last: those between them are held here no more.
+         * Called before an entry that follows a gap, because the journal no longer has the entries in between. The default throws
+         * {@link EntryRetiredException}.
          *
-         * @param expected position that is missing.
-         * @param buffer   that holds the next entry.
-         * @param offset   where it begins.
+         * @param expected the first missing position.
+         * @param buffer   contains the entry after the gap.
+         * @param offset   the offset of that entry in the buffer.
          */
         default void onMissing(final long expected, final DirectBuffer buffer, final int offset)
         {
@@ -66,11 +71,13 @@ public final class MarketReader implements AutoCloseable
     }
 
     /**
-     * @param reader       that stands at the first entry wanted, or before it; closed with this one.
-     * @param marketId     of the entries.
-     * @param fromPosition of the first entry wanted.
-     * @param judge        that says which entries are live.
-     * @param handler      of them.
+     * Creates a reader on top of a journal reader.
+     *
+     * @param reader       positioned at or before the first entry needed; closing this object closes it.
+     * @param marketId     the market.
+     * @param fromPosition the position of the first entry to read.
+     * @param judge        decides which entries are live.
+     * @param handler      receives the live entries.
      */
     public MarketReader(
         final JournalReader reader,
@@ -87,15 +94,15 @@ public final class MarketReader implements AutoCloseable
     }
 
     /**
-     * Reads from a journal.
+     * Creates a reader for a journal that is open in this process.
      *
-     * @param journal      of this node.
-     * @param marketId     of the entries.
-     * @param fromPosition of the first entry wanted.
-     * @param judge        that says which entries are live.
-     * @param handler      of them.
-     * @return a reader that stands before the first entry.
-     * @throws EntryRetiredException when the journal holds it no more.
+     * @param journal      the local journal.
+     * @param marketId     the market.
+     * @param fromPosition the position of the first entry to read.
+     * @param judge        decides which entries are live.
+     * @param handler      receives the live entries.
+     * @return a new reader; the caller must close it.
+     * @throws EntryRetiredException if retention has deleted the file in which reading would start.
      */
     public static MarketReader open(
         final Journal journal,
@@ -109,10 +116,10 @@ public final class MarketReader implements AutoCloseable
     }
 
     /**
-     * Goes on.
+     * Delivers available entries to the handler.
      *
-     * @param countLimit how many entries of the journal are looked at, those of other markets included.
-     * @return how many were; 0 when there is nothing to read now.
+     * @param countLimit the maximum number of journal entries to scan, including those of other markets.
+     * @return the number of entries scanned, or 0 if none was available.
      */
     public int poll(final int countLimit)
     {
@@ -120,7 +127,7 @@ public final class MarketReader implements AutoCloseable
     }
 
     /**
-     * @return position of the entry that is handed over next.
+     * Returns the position of the next entry to be delivered.
      */
     public long nextPosition()
     {
@@ -128,7 +135,7 @@ public final class MarketReader implements AutoCloseable
     }
 
     /**
-     * @return sequence in the journal of the next entry that is looked at.
+     * Returns the sequence of the next journal entry to be scanned.
      */
     public long nextSequence()
     {

@@ -10,7 +10,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * What a journal holds, market by market: a function of its entries, in order. Of one thread.
+ * The {@link MarketHistory} of every market in a journal, derived by applying the journal's entries in order. Not thread-safe.
+ *
+ * @see Journal#markets()
+ * @see JournalFiles#replayInto(Markets)
  */
 public final class Markets
 {
@@ -18,10 +21,10 @@ public final class Markets
     private final Crc32c crc = new Crc32c();
 
     /**
-     * Takes in the next entry of the journal. Messages that are no entries of a market are passed over.
+     * Applies the journal's next entry to its market. Messages that are not entries of a market are ignored.
      *
-     * @param buffer that holds the entry, its form already checked.
-     * @param offset where it begins.
+     * @param buffer contains the entry, whose structure the caller has validated. No reference to it is kept.
+     * @param offset the offset of the entry in the buffer.
      */
     public void onEntry(final DirectBuffer buffer, final int offset)
     {
@@ -33,9 +36,9 @@ public final class Markets
     }
 
     /**
-     * Applies the frames of a batch.
+     * Applies the frames of a batch to their market.
      *
-     * @param batch with a valid structure.
+     * @param batch a batch whose structure the caller has validated.
      */
     public void onBatch(final FrameBatch batch)
     {
@@ -43,8 +46,10 @@ public final class Markets
     }
 
     /**
-     * @param marketId to look up.
-     * @return its history, or null when the journal holds nothing of it.
+     * Looks up the history of a market.
+     *
+     * @param marketId the market.
+     * @return the history, or null if the market is unknown.
      */
     public MarketHistory get(final long marketId)
     {
@@ -52,8 +57,10 @@ public final class Markets
     }
 
     /**
-     * @param marketId to look up.
-     * @return its history, empty when the journal holds nothing of it.
+     * Looks up the history of a market, and adds an empty one if the market is unknown.
+     *
+     * @param marketId the market.
+     * @return the history, never null.
      */
     public MarketHistory getOrCreate(final long marketId)
     {
@@ -68,7 +75,7 @@ public final class Markets
     }
 
     /**
-     * @return all histories, in no order.
+     * Returns an unmodifiable view of all histories, in no particular order.
      */
     public Collection<MarketHistory> all()
     {

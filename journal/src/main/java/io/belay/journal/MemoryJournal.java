@@ -9,9 +9,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A journal in memory, the twin of the one on disk for tests and simulation: it keeps nothing when the process ends.
- * What a disk does to a journal is done to it on command: lose what was not synced, refuse, be full. The commands are
- * of the journal's thread too.
+ * An in-memory {@link Journal} for tests and simulation. Nothing survives the process. Additional methods inject the faults of a
+ * real disk: loss of unsynced entries, a failed fsync and a full disk. Call them on the writer thread.
+ * <pre>{@code
+ * MemoryJournal journal = new MemoryJournal(1);
+ * journal.append(entry, 0, length);
+ * journal.sync();
+ * journal.append(nextEntry, 0, nextLength);
+ *
+ * journal.loseUnsynced(); // simulates a power loss
+ * long last = journal.appendedSequence(); // 1
+ * }</pre>
  */
 public final class MemoryJournal implements Journal
 {
@@ -29,9 +37,9 @@ public final class MemoryJournal implements Journal
     private boolean isClosed;
 
     /**
-     * An empty journal.
+     * Creates an empty journal without a limit on the length of entries.
      *
-     * @param journalId of it.
+     * @param journalId the id of the journal.
      */
     public MemoryJournal(final long journalId)
     {
@@ -39,10 +47,10 @@ public final class MemoryJournal implements Journal
     }
 
     /**
-     * An empty journal that takes no long entries.
+     * Creates an empty journal with a limit on the length of entries.
      *
-     * @param journalId      of it.
-     * @param entryLengthMax longest entry in bytes.
+     * @param journalId      the id of the journal.
+     * @param entryLengthMax the maximum length of an entry in bytes.
      */
     public MemoryJournal(final long journalId, final int entryLengthMax)
     {
@@ -160,14 +168,19 @@ public final class MemoryJournal implements Journal
         return reader;
     }
 
-    /** Exact as far as entries are sealed. */
+    /**
+     * {@inheritDoc}
+     * <p>
+     * The result is exact for entries that have been {@link #seal() sealed}.
+     */
     @Override
     public long sequenceNotAfter(final long marketId, final long position)
     {
         final UnsafeBuffer entry = new UnsafeBuffer();
         synchronized (entries)
         {
-            // Positions go back only where they are superseded: so the last one at or before it is not behind the live one.
+            // Positions decrease only where entries are superseded, so the last entry with this position or a lower one cannot
+            // come after the live entry.
             for (long sequence = sealedSequence; sequence >= firstSequence; sequence--)
             {
                 entry.wrap(entries.get((int)sequence - 1));
@@ -203,7 +216,9 @@ public final class MemoryJournal implements Journal
                 Entry.position(entry, 0) : Long.MAX_VALUE);
     }
 
-    /** What was superseded was written again behind it: so all from the lowest one on is there. */
+    /**
+     * Returns the lowest number among the retained entries. Superseded numbers are reused later, so all higher ones exist too.
+     */
     private long lowest(final long nextNumber, final ToLongFunction<DirectBuffer> number)
     {
         long lowest = nextNumber;
@@ -221,10 +236,10 @@ public final class MemoryJournal implements Journal
     }
 
     /**
-     * The journal as the next start finds it when only its first entries are left.
+     * Returns the journal that a restart would find if only the first entries had survived. This journal is not modified.
      *
-     * @param count of entries that are on the disk.
-     * @return another journal with the same id and the same beginning.
+     * @param count the number of entries that survive.
+     * @return a new journal with the same id, which contains those entries as durable ones.
      */
     public MemoryJournal cutBehind(final long count)
     {
@@ -242,7 +257,9 @@ public final class MemoryJournal implements Journal
         return rest;
     }
 
-    /** A power cut: what was not synced is gone, a failure is forgotten, and the journal is open again. */
+    /**
+     * Simulates a power loss and restart: discards the entries that were not synced, clears any failure, and reopens the journal.
+     */
     public void loseUnsynced()
     {
         synchronized (entries)
@@ -257,16 +274,16 @@ public final class MemoryJournal implements Journal
         isClosed = false;
     }
 
-    /** The next sync fails, and with it the journal. */
+    /** Makes the next {@link #sync()} throw {@link JournalFailedException}, which fails the journal. */
     public void refuseSync()
     {
         isSyncRefused = true;
     }
 
     /**
-     * Fills the disk, or makes room.
+     * Simulates a full disk, or ends the simulation. Does not affect {@link #hasRoom()}.
      *
-     * @param full whether appends are refused from now on.
+     * @param full whether appends throw {@link JournalFullException} from now on.
      */
     public void full(final boolean full)
     {
@@ -274,9 +291,9 @@ public final class MemoryJournal implements Journal
     }
 
     /**
-     * Lets the disk fill up later, for example within a batch.
+     * Simulates a disk that becomes full later, for example in the middle of a batch.
      *
-     * @param count of entries that are still accepted.
+     * @param count the number of entries that are still accepted.
      */
     public void fullAfter(final int count)
     {
@@ -284,9 +301,9 @@ public final class MemoryJournal implements Journal
     }
 
     /**
-     * Tells owners whether there is room for more than what is on its way.
+     * Sets the result of {@link #hasRoom()}, which is initially true.
      *
-     * @param room whether there is.
+     * @param room whether owners should accept new appends.
      */
     public void room(final boolean room)
     {
@@ -299,14 +316,14 @@ public final class MemoryJournal implements Journal
         return hasRoom;
     }
 
-    /** Sums up what is durable, as the journal on disk does with a file that is full. */
+    /** Makes all durable entries available to {@link #sequenceNotAfter}, as sealing a file does in an on-disk journal. */
     public void seal()
     {
         sealedSequence = durableSequence;
     }
 
     /**
-     * @return first sequence that retention has left.
+     * Returns the sequence of the oldest entry that {@link #retireBefore} has not deleted.
      */
     public long firstSequence()
     {
@@ -314,9 +331,9 @@ public final class MemoryJournal implements Journal
     }
 
     /**
-     * Deletes the oldest entries, for readers.
+     * Simulates retention: reading an earlier entry throws {@link EntryRetiredException}. No memory is freed.
      *
-     * @param sequence first one that stays.
+     * @param sequence the first sequence that remains readable.
      */
     public void retireBefore(final long sequence)
     {

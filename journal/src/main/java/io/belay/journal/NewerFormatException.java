@@ -1,14 +1,16 @@
 package io.belay.journal;
 
 /**
- * A newer version of this program wrote the journal.
+ * Thrown if a newer version of Belay wrote the journal in a format that this version cannot read.
  */
 public final class NewerFormatException extends JournalException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param message the problem, its location and the remedy.
      */
     public NewerFormatException(final String message)
     {

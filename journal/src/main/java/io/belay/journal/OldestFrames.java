@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * Finds the client whose oldest frame is the oldest of a market: a heap.
+ * A min-heap that finds the client with the oldest stored frame in a market.
  * <p>
- * What a client stands at is looked at only when it comes to the top: it may have dropped frames meanwhile, and so
- * belong further down, but never further up. Whoever takes frames away at the other end forgets the heap.
+ * Keys are updated lazily, when a client reaches the top. This is correct because dropping old frames can only increase a
+ * client's key. Code that removes a client, or a client's newest frames, must discard the heap.
  */
 final class OldestFrames
 {
@@ -26,7 +26,7 @@ final class OldestFrames
         }
     }
 
-    /** A client has frames, though it may have had none before. */
+    /** Adds a client that has just received a frame, unless the client is already in the heap. */
     void onFrames(final ClientWindow client)
     {
         if (!client.isQueued)
@@ -35,7 +35,7 @@ final class OldestFrames
         }
     }
 
-    /** The client with the oldest frame of all; at least one has a frame. */
+    /** Returns the client with the oldest frame. At least one client must have a frame. */
     ClientWindow oldest()
     {
         while (true)

@@ -21,8 +21,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Where a user wants a result. An ordinary file is replaced as a whole or stays as it is, and keeps its owner and permissions.
- * Links are followed, devices and pipes are written into, and {@code -} is standard output.
+ * An output destination named by the user. A regular file is replaced atomically, and keeps its owner and permissions where
+ * possible. Symbolic links are followed, devices and pipes are written directly, and {@code -} means standard output.
  */
 public final class OutputFile
 {
@@ -38,18 +38,20 @@ public final class OutputFile
     private final Path file;
     private final Kind kind;
 
-    /** What is to be written. */
+    /** Produces the content to write. */
     @FunctionalInterface
     public interface Content
     {
         /**
-         * @param out to write to. A failure that a stream around it swallows is told all the same.
-         * @throws IOException when there is nothing to write.
+         * Writes the content.
+         *
+         * @param out the destination. A write error is reported even if a wrapping stream swallows it.
+         * @throws IOException if the content cannot be produced.
          */
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Says in its message which file cannot be written, why, and what to do where that is not plain. */
+    /** Thrown if the destination cannot be written. The message names the file, the cause and, unless obvious, the remedy. */
     public static final class WriteException extends IOException
     {
         private static final long serialVersionUID = 1;
@@ -63,7 +65,8 @@ public final class OutputFile
         }
 
         /**
-         * @return whether it is standard output: the process itself tells a full disk from a reader that has gone.
+         * Returns whether the destination is standard output, for which the process must distinguish a full disk from a closed
+         * pipe.
          */
         public boolean isOfStandardOutput()
         {
@@ -83,15 +86,15 @@ public final class OutputFile
 
     private enum Kind
     {
-        /** Replaced, or made. */
+        /** A regular file, which is created or replaced. */
         ORDINARY,
-        /** A device, a pipe, or a file that somebody has opened for this process. */
+        /** A device, a pipe, or an open file descriptor under /proc. */
         STREAM,
-        /** That of this process, whose place in a file it shares with others. */
+        /** The standard output of this process, whose file offset may be shared with other processes. */
         STANDARD_OUTPUT
     }
 
-    /** Keeps its first failure, which streams around it may forget. */
+    /** Records the first write error, which wrapping streams may swallow. */
     private static final class Kept extends OutputStream
     {
         private final OutputStream out;
@@ -140,11 +143,11 @@ public final class OutputFile
     }
 
     /**
-     * Looks at what stands there, and changes nothing.
+     * Resolves a destination without modifying anything.
      *
-     * @param named by the user.
-     * @return where that leads.
-     * @throws WriteException when it is a directory or a circle of links.
+     * @param named the path that the user gave.
+     * @return the destination.
+     * @throws WriteException if the path is a directory or a loop of symbolic links.
      */
     public static OutputFile of(final Path named) throws WriteException
     {
@@ -187,11 +190,11 @@ public final class OutputFile
     }
 
     /**
-     * As {@link #of}, and makes the folders on the way.
+     * Resolves a destination like {@link #of}, and creates any missing parent directories.
      *
-     * @param named by the user.
-     * @return where that leads.
-     * @throws WriteException when it is a directory or a circle of links, or a folder cannot be made.
+     * @param named the path that the user gave.
+     * @return the destination.
+     * @throws WriteException if the path is a directory or a loop of symbolic links, or if a directory cannot be created.
      */
     public static OutputFile inNewFolder(final Path named) throws WriteException
     {
@@ -202,7 +205,7 @@ public final class OutputFile
     }
 
     /**
-     * @return the file itself, behind all links.
+     * Returns the path after following symbolic links.
      */
     public Path file()
     {
@@ -210,7 +213,7 @@ public final class OutputFile
     }
 
     /**
-     * @return whether it is a file that is replaced as a whole. What is written elsewhere cannot be taken back.
+     * Returns whether the destination is a regular file, which is replaced atomically. Other writes cannot be undone.
      */
     public boolean isOrdinary()
     {
@@ -218,7 +221,7 @@ public final class OutputFile
     }
 
     /**
-     * @return whether what is written goes where the words of a command go.
+     * Returns whether the destination is the standard output of this process.
      */
     public boolean isStandardOutput()
     {
@@ -226,11 +229,11 @@ public final class OutputFile
     }
 
     /**
-     * Writes all, and forces it to the disk.
+     * Writes the content. A regular file is fsynced before this returns.
      *
-     * @param content to write.
-     * @throws WriteException when it cannot be written; an ordinary file is as it was.
-     * @throws IOException    of the content.
+     * @param content produces the bytes.
+     * @throws WriteException if the destination cannot be written; a regular file is then unchanged.
+     * @throws IOException if the content throws it.
      */
     public void write(final Content content) throws IOException
     {
@@ -238,12 +241,13 @@ public final class OutputFile
     }
 
     /**
-     * The same for a file that has one writer at a time. What that leaves when it is killed the next one removes.
+     * Writes the content like {@link #write(Content)}, for a file that has one writer at a time. The temporary file has a fixed
+     * name, so the next writer removes any that a killed writer has left.
      *
-     * @param content to write.
-     * @param writer  in the name of the file that is not finished.
-     * @throws WriteException when it cannot be written; an ordinary file is as it was.
-     * @throws IOException    of the content.
+     * @param content produces the bytes.
+     * @param writer  becomes part of the temporary file's name.
+     * @throws WriteException if the destination cannot be written; a regular file is then unchanged.
+     * @throws IOException if the content throws it.
      */
     public void write(final Content content, final String writer) throws IOException
     {
@@ -289,13 +293,13 @@ public final class OutputFile
         }
         finally
         {
-            part.toFile().delete(); // Where it was finished, there is none.
+            part.toFile().delete(); // Has no effect after a successful rename.
         }
 
-        DurableFiles.force(file.getParent()); // The name, too.
+        DurableFiles.force(file.getParent()); // Makes the rename durable.
     }
 
-    /** Never into what somebody else has put there. */
+    /** Creates the temporary file exclusively, so that a file or link that someone else has put there is never written to. */
     private static FileChannel create(final Path part, final boolean isPrivate) throws IOException
     {
         Files.deleteIfExists(part);
@@ -312,12 +316,12 @@ public final class OutputFile
         final Set<PosixFilePermission> permissions = EnumSet.copyOf(before.permissions());
         if (!before.group().equals(view.readAttributes().group()) && !isDone(() -> view.setGroup(before.group())))
         {
-            permissions.removeAll(OF_GROUP); // They were another group's.
+            permissions.removeAll(OF_GROUP); // These permissions were meant for the original group.
         }
 
         if (!before.owner().equals(view.readAttributes().owner()))
         {
-            isDone(() -> view.setOwner(before.owner())); // Root may.
+            isDone(() -> view.setOwner(before.owner())); // Succeeds only for root.
         }
 
         view.setPermissions(permissions);
@@ -356,7 +360,7 @@ public final class OutputFile
 
         if (null != kept.failure)
         {
-            throw refusal(kept.failure); // Whatever the content has made of it.
+            throw refusal(kept.failure); // Takes precedence over any exception from the content.
         }
     }
 

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Whether this user may read what lies at a path. The plain questions, as {@link Files#exists}, answer that nothing is there
- * when the way to it is closed, and who believes that takes a running node for a dead one.
+ * Distinguishes a path that this user may not read from one that does not exist. {@link Files#exists} returns false if a parent
+ * directory is inaccessible, which would make a running node appear to be down.
  */
 public final class Permission
 {
@@ -18,14 +18,17 @@ public final class Permission
     }
 
     /**
-     * @param path of a file or directory.
-     * @return whether something may be there that this user may not read.
+     * Returns whether this user is denied read access to a path or to one of its parent directories.
+     *
+     * @param path a file or directory.
+     * @return false if the path is readable or does not exist.
      */
     public static boolean isMissing(final Path path)
     {
         try
         {
-            path.getFileSystem().provider().checkAccess(path, AccessMode.READ); // One look: it may come or go between two.
+            // A single check, because the file could appear or disappear between two.
+            path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
 
             return false;
         }
@@ -35,15 +38,15 @@ public final class Permission
         }
         catch (final IOException ex)
         {
-            return false; // Nothing is there.
+            return false; // The path does not exist.
         }
     }
 
     /**
-     * Returns when the path may be read, or is known to lead nowhere.
+     * Checks that a path is either readable or known not to exist.
      *
-     * @param path of a file or directory.
-     * @throws UncheckedIOException saying whom it belongs to, and what to do.
+     * @param path a file or directory.
+     * @throws UncheckedIOException if access is denied; the message names the owner and the remedy.
      */
     public static void require(final Path path)
     {
@@ -54,10 +57,10 @@ public final class Permission
     }
 
     /**
-     * Says why a path could not be read.
+     * Builds the error message for a path to which access was denied.
      *
-     * @param path that was denied.
-     * @return words that name what is closed, which may be a directory on the way, and its owner.
+     * @param path the path.
+     * @return a message that names the inaccessible file or parent directory, its owner and the remedy.
      */
     public static String refusal(final Path path)
     {
@@ -71,7 +74,7 @@ public final class Permission
             }
             catch (final IOException ex)
             {
-                seen = seen.getParent(); // The root is seen by all.
+                seen = seen.getParent(); // The loop ends at the root directory, which every user can stat.
             }
         }
     }

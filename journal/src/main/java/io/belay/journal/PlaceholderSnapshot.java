@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A snapshot without application state, for a market whose first frames are lost. An empty standby can only be filled from the
+ * A snapshot without application state, for a market whose first frames are lost. An empty standby can only catch up from the
  * first frame or from a snapshot, so such a market needs one.
  * <p>
- * Its content is a fixed text, which identifies it and which no application mistakes for an empty state. Stored snapshots depend
- * on that text: never change it.
+ * The content is a fixed text, which identifies the placeholder and which no application mistakes for an empty state. Stored
+ * snapshots depend on that text: never change it.
  */
 public final class PlaceholderSnapshot
 {
@@ -24,8 +24,7 @@ public final class PlaceholderSnapshot
     }
 
     /**
-     * @param sha256 of a snapshot's content.
-     * @return whether the snapshot is a placeholder.
+     * Returns whether a snapshot whose content has this digest is a placeholder.
      */
     public static boolean is(final Sha256 sha256)
     {
@@ -33,11 +32,11 @@ public final class PlaceholderSnapshot
     }
 
     /**
-     * Makes the head of a placeholder. It remembers no clients, so retries of their earlier appends are refused.
+     * Creates the header of a placeholder. It has no deduplication table, so retries of earlier appends are rejected.
      *
-     * @param numbers of the last lost entry.
-     * @param chain   of the epochs up to that entry, as far as they are known.
-     * @return the head.
+     * @param numbers the state of the market at the last lost entry.
+     * @param chain   the epochs up to that entry, as far as they are known.
+     * @return the header.
      */
     public static SnapshotHead head(final SnapshotHead.Numbers numbers, final EpochChain chain)
     {
@@ -47,8 +46,8 @@ public final class PlaceholderSnapshot
     /**
      * Stores a placeholder durably.
      *
-     * @param store of the node.
-     * @param head  from {@link #head}.
+     * @param store the node's snapshot store.
+     * @param head  the result of {@link #head}.
      */
     public static void store(final SnapshotStore store, final SnapshotHead head)
     {

@@ -1,19 +1,22 @@
 package io.belay.journal;
 
 /**
- * What a market knows of one append, named by its client and that client's sequence. Only {@link #NEW} may be appended.
+ * The result of looking up an append, by client id and client sequence, in a market's deduplication table. Only a {@link #NEW}
+ * append may be written to the log.
+ *
+ * @see ClientWindows#find(long, long)
  */
 public enum Remembered
 {
-    /** It is not in the live history. */
+    /** The append is not in the live history. */
     NEW,
 
-    /** It is in the live history. */
+    /** The append is in the live history, so this is a duplicate. */
     KNOWN,
 
-    /** It lies below what is remembered of this client: it may be in the live history. */
+    /** The append is older than the client's deduplication window, and may be in the live history. */
     TOO_OLD,
 
-    /** Nothing, or not all, is remembered of this client: it may be in the live history. */
+    /** The table has no record of the client, or an incomplete one, so the append may be in the live history. */
     FORGOTTEN
 }

@@ -8,22 +8,24 @@ import java.util.HexFormat;
 import io.belay.journal.disk.BackgroundThread;
 
 /**
- * A SHA-256 digest, which never changes.
+ * An immutable SHA-256 digest.
  *
- * @param hex its 32 bytes in lower-case hexadecimal.
+ * @param hex the 32 bytes of the digest as 64 lower-case hexadecimal digits.
  */
 public record Sha256(String hex)
 {
-    /** Length of a digest in bytes. */
+    /** The length of a digest in bytes. */
     public static final int LENGTH = 32;
 
     private static final int SLICE_BYTES = 64 << 10;
 
-    /** Digest of no bytes. */
+    /** The digest of empty input. */
     public static final Sha256 OF_NOTHING = digest(ByteBuffer.allocate(0));
 
     /**
-     * @param bytes of a digest, 32 of them.
+     * Wraps a digest that has already been computed.
+     *
+     * @param bytes the 32 bytes of the digest; the array is not retained.
      * @return the digest.
      */
     public static Sha256 of(final byte[] bytes)
@@ -32,11 +34,11 @@ public record Sha256(String hex)
     }
 
     /**
-     * Computes a digest, and lets other threads run in between: where cores are few, a thread that does not yield holds
-     * an ack up for a tick of the scheduler.
+     * Computes a digest. The calling thread may yield after every 64 KiB, because on a machine with few CPUs it could otherwise
+     * delay an acknowledgement by a whole scheduler tick.
      *
-     * @param bytes from the position to the limit.
-     * @return their digest.
+     * @param bytes the input, from the buffer's position to its limit. The position is not changed.
+     * @return the digest.
      */
     public static Sha256 digest(final ByteBuffer bytes)
     {
@@ -44,18 +46,19 @@ public record Sha256(String hex)
     }
 
     /**
-     * @return a copy of the digest's 32 bytes.
+     * Returns the 32 bytes of the digest in a new array.
      */
     public byte[] bytes()
     {
         return HexFormat.of().parseHex(hex);
     }
 
-    /** A digest of bytes that come piece by piece. */
+    /** Computes a digest incrementally. Not thread-safe. */
     public static final class Running
     {
         private final MessageDigest digest;
 
+        /** Starts with empty input. */
         public Running()
         {
             try
@@ -68,7 +71,11 @@ public record Sha256(String hex)
             }
         }
 
-        /** Takes the bytes from the position to the limit. */
+        /**
+         * Adds input to the digest.
+         *
+         * @param bytes the input, from the buffer's position to its limit. The position is not changed.
+         */
         public void update(final ByteBuffer bytes)
         {
             final ByteBuffer slice = bytes.duplicate();
@@ -81,7 +88,12 @@ public record Sha256(String hex)
             }
         }
 
-        /** Takes the last bytes, and begins anew. */
+        /**
+         * Adds the final input, completes the digest, and resets this object for reuse.
+         *
+         * @param bytes the final input, which may be empty. The position is not changed.
+         * @return the digest of all input since the last reset.
+         */
         public Sha256 end(final ByteBuffer bytes)
         {
             update(bytes);

@@ -3,19 +3,21 @@ package io.belay.journal;
 import java.nio.file.Path;
 
 /**
- * How snapshots are kept.
+ * The configuration of a {@link FileSnapshotStore}. Immutable.
  *
- * @param directory    of all markets' snapshots; made when it is not there.
- * @param keptCount    how many of a market are kept, at least 1: the newest ones.
- * @param reserveBytes that stay free on the disk, for the journal.
+ * @param directory    the directory for the snapshots of all markets, which is created if it does not exist.
+ * @param keptCount    the number of snapshots to retain per market, at least 1. Older ones are deleted.
+ * @param reserveBytes the disk space in bytes that snapshots must leave free for the journal.
  */
 public record SnapshotConfig(Path directory, int keptCount, long reserveBytes)
 {
-    /** How many are kept unless told otherwise: the newest one, and the one before for whoever is reading it. */
+    /** The default of {@link #keptCount()}: the newest snapshot, and the previous one for readers that are still using it. */
     public static final int KEPT_COUNT_DEFAULT = 2;
 
     /**
-     * Checks the values.
+     * Validates the configuration.
+     *
+     * @throws IllegalArgumentException if {@code keptCount} is less than 1 or {@code reserveBytes} is negative.
      */
     public SnapshotConfig
     {

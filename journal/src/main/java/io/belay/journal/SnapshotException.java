@@ -1,7 +1,7 @@
 package io.belay.journal;
 
 /**
- * What could not be done with a snapshot. Nothing half done is visible, and the journal is not touched by it.
+ * Thrown if a snapshot operation fails. A failure never exposes a partial snapshot and does not affect the journal.
  */
 public final class SnapshotException extends RuntimeException
 {
@@ -9,24 +9,26 @@ public final class SnapshotException extends RuntimeException
 
     private final Reason reason;
 
-    /** Kinds of failure. */
+    /** The kinds of failure. */
     public enum Reason
     {
-        /** No room on the disk, or none beyond what is kept free for the journal. */
+        /** The disk is full, or only the space reserved for the journal is left. */
         FULL,
-        /** The disk refused a read, a write or a force; a later attempt begins in a new file. */
+        /** A read, write or fsync failed. A retry starts with a new file. */
         FAILED,
-        /** What was stored or received is not what its head, its digest or its length says. */
+        /** The stored or received data is corrupt: it does not match its header, digest or length. */
         DAMAGED,
-        /** It is not stored here any more. */
+        /** The snapshot is no longer in this store. */
         GONE,
-        /** A part came that does not follow the one before, or goes beyond the length that was stated. */
+        /** Data arrived out of order or exceeds the declared length, or a download was committed before it was complete. */
         OUT_OF_ORDER
     }
 
     /**
-     * @param reason  kind of failure.
-     * @param message what was wrong, where, and what to do.
+     * Creates the exception.
+     *
+     * @param reason  the kind of failure.
+     * @param message the problem, its location and the remedy.
      */
     public SnapshotException(final Reason reason, final String message)
     {
@@ -35,9 +37,11 @@ public final class SnapshotException extends RuntimeException
     }
 
     /**
-     * @param reason  kind of failure.
-     * @param message what was wrong, where, and what to do.
-     * @param cause   as the system told it.
+     * Creates the exception with a cause.
+     *
+     * @param reason  the kind of failure.
+     * @param message the problem, its location and the remedy.
+     * @param cause   the underlying error.
      */
     public SnapshotException(final Reason reason, final String message, final Throwable cause)
     {
@@ -46,7 +50,7 @@ public final class SnapshotException extends RuntimeException
     }
 
     /**
-     * @return kind of failure.
+     * Returns the kind of failure.
      */
     public Reason reason()
     {

@@ -18,11 +18,21 @@ import io.belay.journal.snapshot.SnapshotName;
 import io.belay.wire.MarketId;
 
 /**
- * The snapshots of a node, read only: for an application that starts again, and for tools. The node may run.
+ * Read-only access to a node's snapshots, for a restarting application and for tools. The node may be running. Thread-safe; all
+ * methods block on disk I/O.
+ * <pre>{@code
+ * SnapshotFiles files = new SnapshotFiles(nodeDirectory.resolve(SnapshotFiles.FOLDER));
+ * StoredSnapshot snapshot = files.newest(MarketId.of("BTC-USD"));
+ * if (null != snapshot)
+ * {
+ *     files.copy(snapshot, target);
+ *     // Load the state from target, then replay the frames from snapshot.txid() + 1.
+ * }
+ * }</pre>
  */
 public final class SnapshotFiles
 {
-    /** Folder of the snapshots in the directory of a node. */
+    /** The name of the snapshot directory within a node's directory. */
     public static final String FOLDER = "snapshots";
 
     private static final int COPY_BYTES = 1 << 20;
@@ -30,7 +40,9 @@ public final class SnapshotFiles
     private final Path directory;
 
     /**
-     * @param directory of the snapshots, see {@link #FOLDER}.
+     * Creates a view of a snapshot directory, without accessing it yet.
+     *
+     * @param directory the snapshot directory; see {@link #FOLDER}.
      */
     public SnapshotFiles(final Path directory)
     {
@@ -38,10 +50,12 @@ public final class SnapshotFiles
     }
 
     /**
-     * @param marketId of a market.
-     * @return its newest snapshot, null when there is none.
-     * @throws IOException       when the files cannot be read.
-     * @throws SnapshotException with DAMAGED when it is not whole, though an older one may be.
+     * Finds the newest snapshot of a market. This verifies the header and the file length, but not the application data.
+     *
+     * @param marketId the market.
+     * @return the snapshot, or null if the market has none.
+     * @throws IOException if the files cannot be read.
+     * @throws SnapshotException with reason {@code DAMAGED} if the newest snapshot is corrupt, even if an older one is intact.
      */
     public StoredSnapshot newest(final long marketId) throws IOException
     {
@@ -77,7 +91,7 @@ public final class SnapshotFiles
                 ". Or move this file away: the one before it, as of txid " + whole.txid() + ", looks whole"));
     }
 
-    /** Null when it is damaged, or was deleted since it was listed. */
+    /** Reads a snapshot's header. Returns null if the file is corrupt or has been deleted since it was listed. */
     private static StoredSnapshot read(final long marketId, final Path file) throws IOException
     {
         try
@@ -93,7 +107,7 @@ public final class SnapshotFiles
         }
     }
 
-    /** The newest first. */
+    /** Lists a market's snapshot files, newest first. */
     private List<Path> files(final long marketId) throws IOException
     {
         final Path folder = directory.resolve(MarketId.toHex(marketId));
@@ -113,13 +127,13 @@ public final class SnapshotFiles
     }
 
     /**
-     * Writes what the application has stored to where a user wants it. A file is there only once its SHA-256 was compared; what
-     * goes into a pipe or a device is compared before.
+     * Copies a snapshot's application data, without the header, and verifies its SHA-256. A regular file is created or replaced
+     * atomically, and only if the digest matches. For a pipe or a device, the data is verified before any of it is written.
      *
-     * @param snapshot to write.
-     * @param target   that is made, replaced or written into, see {@link OutputFile}.
-     * @throws IOException       when a file cannot be read or written.
-     * @throws SnapshotException with DAMAGED when the bytes are not what was stored.
+     * @param snapshot a snapshot returned by {@link #newest}.
+     * @param target   a file, pipe or device, or {@code -} for standard output.
+     * @throws IOException if the snapshot has been deleted, or a file cannot be read or written.
+     * @throws SnapshotException with reason {@code DAMAGED} if the data is corrupt, or {@code FAILED} if reading it fails.
      */
     public void copy(final StoredSnapshot snapshot, final Path target) throws IOException
     {
@@ -136,11 +150,11 @@ public final class SnapshotFiles
     }
 
     /**
-     * Reads all bytes of a snapshot, and compares their digest.
+     * Reads all application data of a snapshot and verifies its SHA-256.
      *
-     * @param snapshot that was found here.
-     * @throws IOException       when it is not there any more.
-     * @throws SnapshotException when it is damaged.
+     * @param snapshot a snapshot returned by {@link #newest}.
+     * @throws IOException if the snapshot has been deleted or cannot be opened.
+     * @throws SnapshotException with reason {@code DAMAGED} if the data is corrupt, or {@code FAILED} if reading it fails.
      */
     public void verify(final StoredSnapshot snapshot) throws IOException
     {
@@ -148,11 +162,12 @@ public final class SnapshotFiles
     }
 
     /**
-     * Opens the file of a snapshot, head and all. It can be read to its end though the node deletes it meanwhile.
+     * Opens a snapshot's file for reading. The application data starts at {@link StoredSnapshot#headLength()}, and is not
+     * verified. The channel remains readable even if the node deletes the file.
      *
-     * @param snapshot that was found here.
-     * @return the file; the caller closes it.
-     * @throws IOException when it is not there any more.
+     * @param snapshot a snapshot returned by {@link #newest}.
+     * @return a channel positioned at the start of the header; the caller must close it.
+     * @throws IOException if the snapshot has been deleted or cannot be opened.
      */
     public FileChannel open(final StoredSnapshot snapshot) throws IOException
     {

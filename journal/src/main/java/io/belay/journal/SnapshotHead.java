@@ -9,12 +9,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * What stands before the application's bytes in a snapshot file: all that a replica must know of a market's history up
- * to the snapshot when it has none of the entries. Never changed once it is made.
+ * The header that precedes the application data in a snapshot file. It contains everything that a replica without the entries
+ * needs to know about the market up to the snapshot: position, epoch chain and deduplication table. Immutable and thread-safe,
+ * provided that callers do not modify the results of {@link #chain()} and {@link #clients()}.
  */
 public final class SnapshotHead
 {
-    /** Instead of a length: it is only known when the last byte was written. */
+    /** Used instead of a length that will only be known when the last byte has been written. */
     public static final long LENGTH_UNKNOWN = -1;
 
     private static final long STORED_NEVER = 0;
@@ -26,18 +27,19 @@ public final class SnapshotHead
     private final Sha256 sha256;
 
     /**
-     * Where a market's history stands at a snapshot.
+     * The state of a market as of a snapshot.
      *
-     * @param marketId     of the market.
-     * @param txid         last one whose effect is in the snapshot; it is committed.
-     * @param position     of that frame.
-     * @param epoch        of that frame.
-     * @param highestEpoch that was ever seen in the market.
-     * @param committedTxid known to be committed, at most the txid.
-     * @param lastHlc      highest timestamp up to the position.
-     * @param ceilingMs    highest Unix millisecond that the clock was ever allowed to issue, 0 when none was set.
-     * @param journalId    of the node that stored it first.
-     * @param storedMs     when that was, Unix time in milliseconds; 0 for {@link #ofEntries the head of no snapshot}.
+     * @param marketId      the market.
+     * @param txid          the txid of the last frame that the snapshot includes. That frame is committed.
+     * @param position      the position of that frame.
+     * @param epoch         the epoch of that frame.
+     * @param highestEpoch  the highest epoch ever observed in the market.
+     * @param committedTxid the highest txid known to be committed, at most {@code txid}.
+     * @param lastHlc       the highest timestamp up to {@code position}.
+     * @param ceilingMs     the highest timestamp upper bound, in milliseconds since the Unix epoch, or 0 if none was set.
+     * @param journalId     the journal id of the node that first stored the snapshot.
+     * @param storedMs      when the snapshot was first stored, in milliseconds since the Unix epoch; 0 for a header from
+     *                      {@link SnapshotHead#ofEntries}.
      */
     public record Numbers(
         long marketId,
@@ -69,17 +71,16 @@ public final class SnapshotHead
     }
 
     /**
-     * The head of a snapshot as of a committed frame, of which the bytes are still to be written.
+     * Creates the header for a snapshot as of a committed frame, before the application data has been written.
      *
-     * @param history   of the market, at that frame or later.
-     * @param frame     buffer that holds the live frame with the snapshot's txid.
-     * @param offset    where it begins.
-     * @param journalId of this node's journal.
-     * @param nowMs     Unix time in milliseconds.
-     * @param clients   what the market remembered of its clients, see {@link MarketHistory#clientsAsOf}. The array is
-     *                  not copied.
-     * @return the head.
-     * @throws IllegalArgumentException when the frame is not one of that history.
+     * @param history   the market's history, at or after that frame.
+     * @param frame     contains the last frame that the snapshot includes; no reference to it is kept.
+     * @param offset    the offset of the frame in the buffer.
+     * @param journalId the id of the local journal.
+     * @param nowMs     the current time in milliseconds since the Unix epoch.
+     * @param clients   the encoded deduplication table from {@link MarketHistory#clientsAsOf}. The array is not copied.
+     * @return the header, to be passed to {@link SnapshotStore#begin}.
+     * @throws IllegalArgumentException if the entry is not a live frame of that history.
      */
     public static SnapshotHead asOf(
         final MarketHistory history,
@@ -108,14 +109,14 @@ public final class SnapshotHead
     }
 
     /**
-     * What the entries up to a position come to, for a journal that has all frames up to there and lacks only control
-     * entries, which are retired. It is the head of no snapshot: nothing of an application belongs to it.
+     * Creates a header that summarizes the entries up to a position and has no application data. It is sent to a replica that has
+     * all frames up to that position, and lacks only control entries that retention has deleted.
      *
-     * @param history   of the market, at that position or later.
-     * @param position  of the last entry that counts.
-     * @param txid      of the last frame up to there, 0 when there is none.
-     * @param journalId of this node's journal.
-     * @return the head.
+     * @param history   the market's history, at or after that position.
+     * @param position  the position of the last entry to include.
+     * @param txid      the txid of the last frame up to that position, or 0 if there is none.
+     * @param journalId the id of the local journal.
+     * @return the header.
      */
     public static SnapshotHead ofEntries(
         final MarketHistory history, final long position, final long txid, final long journalId)
@@ -141,17 +142,24 @@ public final class SnapshotHead
         return size;
     }
 
-    /** The same with what is known once all bytes were written. */
+    /**
+     * Returns a copy with the values that are known once all application data has been written.
+     *
+     * @param length the length of the application data in bytes.
+     * @param digest the digest of the application data.
+     * @return the completed header.
+     */
     public SnapshotHead with(final long length, final Sha256 digest)
     {
         return new SnapshotHead(numbers, chain, chain.size(), clients, length, digest);
     }
 
     /**
-     * Puts a market's history in place, as if it had taken all entries up to the snapshot. What it has seen of epochs,
-     * timestamps and ceilings beyond that stays.
+     * Replaces a market's state with that of the snapshot, as if all entries up to the snapshot had been applied. The target's
+     * highest epoch, timestamp and clock ceiling are kept if they are higher.
      *
-     * @param target history of this market, whose entries count no more.
+     * @param target the history to overwrite.
+     * @throws IllegalArgumentException if the history belongs to another market.
      */
     public void restore(final MarketHistory target)
     {
@@ -172,13 +180,13 @@ public final class SnapshotHead
     }
 
     /**
-     * Encodes the entry behind which a journal's history of the market goes on from this snapshot. When an entry cannot
-     * be long enough for all that is remembered of clients, it is left out: those that had appended before are then
-     * refused as forgotten, and never taken to be new.
+     * Encodes the HistoryBase entry, after which a journal's history of the market continues from this snapshot. If the
+     * deduplication table does not fit into the entry, it is omitted. Appends of earlier clients are then rejected as
+     * {@link Remembered#FORGOTTEN}, and never mistaken for new ones.
      *
-     * @param buffer    that grows when it must.
-     * @param lengthMax longest entry in bytes.
-     * @return its length.
+     * @param buffer    the destination, written from offset 0; must be expandable or large enough.
+     * @param lengthMax the maximum length of an entry in bytes.
+     * @return the length of the entry in bytes.
      */
     public int encodeBase(final MutableDirectBuffer buffer, final int lengthMax)
     {
@@ -203,7 +211,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return whether it is {@link #ofEntries the head of no snapshot}.
+     * Returns whether this header was created by {@link #ofEntries}, and so does not belong to an application's snapshot.
      */
     public boolean isOfEntries()
     {
@@ -211,7 +219,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return a reader of the head alone, for one that is not stored.
+     * Returns a reader of the encoded header alone, for sending a header from {@link #ofEntries}, which has no file.
      */
     public SnapshotReader open()
     {
@@ -219,7 +227,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return where the history stands.
+     * Returns the state of the market as of the snapshot.
      */
     public Numbers numbers()
     {
@@ -227,7 +235,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return the live epochs up to the snapshot, oldest first; not to be changed.
+     * Returns the live epochs up to the snapshot. The caller must not modify the chain.
      */
     public EpochChain chain()
     {
@@ -235,7 +243,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return what the market remembers of its clients, as it was handed over; not to be changed.
+     * Returns the encoded deduplication table. The caller must not modify the array.
      */
     public byte[] clients()
     {
@@ -243,7 +251,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return length of the application's bytes, {@link #LENGTH_UNKNOWN} before they are stored.
+     * Returns the length of the application data in bytes, or {@link #LENGTH_UNKNOWN} if it has not been stored yet.
      */
     public long bytesLength()
     {
@@ -251,7 +259,7 @@ public final class SnapshotHead
     }
 
     /**
-     * @return digest of the application's bytes, null before they are stored.
+     * Returns the digest of the application data, or null if it has not been stored yet.
      */
     public Sha256 sha256()
     {

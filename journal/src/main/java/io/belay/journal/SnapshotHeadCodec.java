@@ -15,14 +15,14 @@ import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes and reads the head of a snapshot: one SBE message, its checksum counted with the checksum field 0.
+ * Encodes and decodes a snapshot's header as one SBE message. Its checksum is computed with the checksum field set to 0.
  */
 public final class SnapshotHeadCodec
 {
-    /** Longest head in bytes: it is in memory while it is made or read. */
+    /** The maximum length of a header in bytes. The limit exists because a header is processed entirely in memory. */
     public static final int LENGTH_MAX = 64 << 20;
 
-    /** So many bytes say how long a head is but for its last part. */
+    /** The length of the header's fixed prefix in bytes, which ends with the number of epochs in the chain. */
     public static final int FIXED_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeadDecoder.BLOCK_LENGTH +
         SnapshotHeadDecoder.ChainDecoder.HEADER_SIZE;
 
@@ -35,7 +35,7 @@ public final class SnapshotHeadCodec
     {
     }
 
-    /** Does not depend on what only becomes known with the last byte. */
+    /** Returns the encoded length, which does not depend on the application data and so is known before that is written. */
     static int length(final SnapshotHead head)
     {
         final long length = (long)clientsOffset(head.chain().size()) + head.clients().length;
@@ -54,7 +54,10 @@ public final class SnapshotHeadCodec
         return ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Where what is remembered of the clients ends the head that begins with these {@link #FIXED_LENGTH} bytes. */
+    /**
+     * Returns the offset of the deduplication table, which is the header's last field, given the first {@link #FIXED_LENGTH}
+     * bytes.
+     */
     public static int clientsOffset(final ByteBuffer fixed)
     {
         return clientsOffset(fixed.getShort(FIXED_LENGTH - Short.BYTES) & 0xFFFF);
@@ -113,7 +116,7 @@ public final class SnapshotHeadCodec
         }
     }
 
-    /** The head in these bytes, null when they are none that is whole. */
+    /** Decodes a header, or returns null if the bytes are corrupt, incomplete or of a newer format. */
     public static SnapshotHead decode(final byte[] bytes)
     {
         if (bytes.length < FIXED_LENGTH)

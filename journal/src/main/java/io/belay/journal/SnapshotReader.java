@@ -3,26 +3,30 @@ package io.belay.journal;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Reads a stored snapshot at any offset, head and all. Of one thread.
+ * Provides random access to a stored snapshot: the header followed by the application data. Not thread-safe.
+ *
+ * @see SnapshotStore#open(StoredSnapshot)
  */
 public interface SnapshotReader extends AutoCloseable
 {
     /**
-     * @return what is read.
+     * Returns the snapshot that is being read.
      */
     StoredSnapshot snapshot();
 
     /**
-     * Reads a part.
+     * Reads exactly {@code length} bytes. Blocks on disk I/O, and does not verify the digest.
      *
-     * @param fromOffset where it begins in the whole: 0 is the first byte of the head.
-     * @param target     to read into.
-     * @param index      in the target.
-     * @param length     in bytes, all of it within the snapshot.
-     * @throws SnapshotException with FAILED, GONE or DAMAGED when it cannot be read.
+     * @param fromOffset the offset in the snapshot. The header starts at 0, and the application data at
+     *                   {@link StoredSnapshot#headLength()}.
+     * @param target     the buffer to read into.
+     * @param index      the offset in {@code target}.
+     * @param length     the number of bytes; the range must lie within the snapshot.
+     * @throws SnapshotException with reason {@code FAILED}, {@code GONE} or {@code DAMAGED} if the bytes cannot be read.
      */
     void read(long fromOffset, MutableDirectBuffer target, int index, int length);
 
+    /** Closes the reader, which allows the store to delete the snapshot. Idempotent. */
     @Override
     void close();
 }

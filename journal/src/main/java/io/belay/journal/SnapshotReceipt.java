@@ -3,30 +3,36 @@ package io.belay.journal;
 import io.belay.transfer.IncomingFile;
 
 /**
- * Takes a copy of another node's snapshot, in order; a part survives a restart. Of one thread. What fails throws
- * {@link SnapshotException}: with DAMAGED when the bytes are not those of the snapshot that was named.
+ * A download of another node's snapshot, which is written sequentially and can be resumed after a restart. Not thread-safe.
+ * <p>
+ * Failures throw {@link SnapshotException}, with reason {@code DAMAGED} if the bytes do not match the expected snapshot.
+ *
+ * @see SnapshotStore#receive(long, Sha256, int, long)
+ * @see SnapshotStore#resume(long)
  */
 public interface SnapshotReceipt extends IncomingFile
 {
     /**
-     * @return name of the snapshot.
+     * Returns the digest of the header, which identifies the snapshot.
      */
     Sha256 headSha256();
 
     /**
-     * @return length of its head, in bytes.
+     * Returns the length of the header in bytes.
      */
     int headLength();
 
     /**
-     * @return what stands before the application's bytes, null until all of it is there.
+     * Returns the header, or null until it has been received and verified.
      */
     SnapshotHead head();
 
     /**
-     * Compares all digests and lengths, and returns when the snapshot is durable and can be listed. Blocks on the disk.
+     * Verifies all digests and lengths, and adds the snapshot to the store. Blocks until the snapshot is durable.
      *
-     * @return what is stored.
+     * @return the stored snapshot.
+     * @throws SnapshotException with reason {@code OUT_OF_ORDER} if bytes are still missing, {@code DAMAGED} if a digest does not
+     *         match, or {@code FULL} or {@code FAILED} after an I/O error.
      */
     StoredSnapshot commit();
 }

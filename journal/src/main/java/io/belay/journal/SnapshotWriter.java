@@ -3,36 +3,39 @@ package io.belay.journal;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes the bytes of an application piece by piece. Of one thread.
+ * Writes the application data of one snapshot sequentially. Not thread-safe. {@link SnapshotStore} has an example.
  */
 public interface SnapshotWriter extends AutoCloseable
 {
     /**
-     * Takes the next bytes. They are not durable on return.
+     * Appends application data. Blocks on disk I/O, but the data is not durable until {@link #commit} returns.
      *
-     * @param buffer that holds them.
-     * @param offset where they begin.
-     * @param length how many.
-     * @throws SnapshotException with FULL, FAILED, or OUT_OF_ORDER when they go beyond the stated length.
+     * @param buffer contains the data. The bytes are copied, so the caller may reuse the buffer after the call.
+     * @param offset the offset of the data in the buffer.
+     * @param length the number of bytes.
+     * @throws SnapshotException with reason {@code OUT_OF_ORDER} if the data exceeds the declared length, {@code FULL} if the
+     *         disk is full, or {@code FAILED} after another I/O error.
+     * @throws IllegalStateException if the writer has been committed or closed.
      */
     void write(DirectBuffer buffer, int offset, int length);
 
     /**
-     * @return how many bytes were taken.
+     * Returns the number of bytes of application data written so far.
      */
     long length();
 
     /**
-     * Returns when the snapshot is durable and can be listed; older ones may be deleted then. Blocks on the disk.
+     * Adds the snapshot to the store, which may then delete older ones. Blocks until the snapshot is durable.
      *
-     * @param expected digest of all bytes, or null to take them as they are.
-     * @return what is stored.
-     * @throws SnapshotException with DAMAGED when digest or length is another one, FULL or FAILED; then nothing is
-     *                           stored.
+     * @param expected the digest that the application data must have, or null to skip this check.
+     * @return the stored snapshot.
+     * @throws SnapshotException with reason {@code DAMAGED} if the digest or the length does not match, or {@code FULL} or
+     *         {@code FAILED} after an I/O error. Nothing is stored in that case.
+     * @throws IllegalStateException if the writer has been committed or closed.
      */
     StoredSnapshot commit(Sha256 expected);
 
-    /** Deletes what was not committed. Idempotent. */
+    /** Deletes the data written so far, unless it has been committed. Idempotent. */
     @Override
     void close();
 }

@@ -1,17 +1,17 @@
 package io.belay.journal;
 
 /**
- * A snapshot that is durable on this node.
+ * The metadata of a snapshot that is durable on this node. Immutable.
  *
- * @param marketId    of the market.
- * @param txid        last one whose effect is in the snapshot.
- * @param position    of that frame.
- * @param epoch       of that frame.
- * @param generation  of this node: of two snapshots as of one txid the higher one is newer.
- * @param headLength  length of the head, in bytes.
- * @param bytesLength length of the application's bytes, which stand behind the head.
- * @param sha256      of the application's bytes.
- * @param headSha256  of the head: the name of this snapshot wherever it is.
+ * @param marketId    the market.
+ * @param txid        the txid of the last frame that the snapshot includes.
+ * @param position    the position of that frame.
+ * @param epoch       the epoch of that frame.
+ * @param generation  a counter local to this node; of two snapshots with the same txid, the higher generation is newer.
+ * @param headLength  the length of the header in bytes.
+ * @param bytesLength the length in bytes of the application data, which follows the header.
+ * @param sha256      the digest of the application data.
+ * @param headSha256  the digest of the header, which identifies the snapshot on every node.
  */
 public record StoredSnapshot(
     long marketId,
@@ -24,6 +24,15 @@ public record StoredSnapshot(
     Sha256 sha256,
     Sha256 headSha256)
 {
+    /**
+     * Creates the metadata from a header that includes the length and digest of the application data.
+     *
+     * @param head       the header.
+     * @param generation the local generation of the snapshot.
+     * @param headLength the length of the encoded header in bytes.
+     * @param headSha256 the digest of the encoded header.
+     * @return the metadata.
+     */
     public static StoredSnapshot of(
         final SnapshotHead head, final long generation, final int headLength, final Sha256 headSha256)
     {
@@ -35,13 +44,19 @@ public record StoredSnapshot(
     }
 
     /**
-     * @return length of the whole, in bytes.
+     * Returns the length of the header and the application data in bytes.
      */
     public long totalLength()
     {
         return headLength + bytesLength;
     }
 
+    /**
+     * Compares two snapshots by txid, and then by generation.
+     *
+     * @param other a snapshot of the same market on the same node.
+     * @return true if this snapshot is the newer one.
+     */
     public boolean isNewerThan(final StoredSnapshot other)
     {
         return txid != other.txid ? txid > other.txid : generation > other.generation;

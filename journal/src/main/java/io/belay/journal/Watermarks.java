@@ -4,11 +4,12 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.Consumer;
 
 /**
- * What is committed of one market's log. Written by the threads that own and store the market, looked at by any. For the owner
- * a commit costs one store.
+ * The commit watermarks of one market on this node. The owner's thread writes the committed position, the thread that stores the
+ * market writes the committed txid, and any thread may read them. A commit costs the owner one release store.
  * <p>
- * A standby learns of a commit from the frames and heartbeats behind it, and a node that keeps the market no more learns nothing.
- * A mark is of the journal as it is: whoever reads that goes by it once all is read that is there now.
+ * A standby learns of a commit from subsequent frames and heartbeats, and a node that has left the replica set learns of none. A
+ * watermark refers to the journal's current contents, so a reader may apply it only after reading everything that was in the
+ * journal when it read the watermark.
  */
 public final class Watermarks
 {
@@ -17,19 +18,19 @@ public final class Watermarks
         @Override
         public void onNearCommit()
         {
-            // Nobody looks.
+            // There are no observers.
         }
 
         @Override
         public void onCommitted(final long position)
         {
-            // Nobody looks.
+            // There are no observers.
         }
 
         @Override
         public void onFrameCommitted(final long txid)
         {
-            // Nobody looks.
+            // There are no observers.
         }
     };
 
@@ -43,31 +44,31 @@ public final class Watermarks
     private volatile long committedTxid;
     private Mirror mirror = NOBODY;
 
-    /** Shows the marks to other processes. */
+    /** Publishes the watermarks to other processes. */
     public interface Mirror
     {
-        /** One disk has the next entries, and the other one will in a moment. On the owner's thread. */
+        /** Called on the owner's thread when one replica has fsynced uncommitted entries, so that a commit is imminent. */
         void onNearCommit();
 
         /**
-         * On the owner's thread.
+         * Called on the owner's thread when the committed position changes.
          *
-         * @param position up to which all is committed; 0 when this node does not know any more.
+         * @param position the position up to which all entries are committed, or 0 if this node no longer owns the market.
          */
         void onCommitted(long position);
 
         /**
-         * On the thread of whoever stores the market.
+         * Called on the thread that stores the market when the committed txid changes.
          *
-         * @param txid of the last frame that is known to be committed.
+         * @param txid the txid of the last frame known to be committed.
          */
         void onFrameCommitted(long txid);
     }
 
     /**
-     * Before the threads run that set the marks.
+     * Sets the mirror. Call this before starting the threads that update the watermarks.
      *
-     * @param shown to whom they are told.
+     * @param shown notified of each change.
      */
     public void mirror(final Mirror shown)
     {
@@ -75,9 +76,7 @@ public final class Watermarks
     }
 
     /**
-     * By the owner: a disk has everything up to a position.
-     *
-     * @param position of the entry.
+     * Reports that a replica has fsynced all entries up to a position. Called on the owner's thread.
      */
     public void stored(final long position)
     {
@@ -88,9 +87,9 @@ public final class Watermarks
     }
 
     /**
-     * By the owner: all up to a position is committed.
+     * Sets the committed position. Called on the owner's thread.
      *
-     * @param position of the entry; 0 when another node owns the market now, and this one does not know any more.
+     * @param position the position up to which all entries are committed, or 0 if this node no longer owns the market.
      */
     public void commit(final long position)
     {
@@ -102,9 +101,7 @@ public final class Watermarks
     }
 
     /**
-     * By whoever stores the market: a frame is known to be committed, and held here.
-     *
-     * @param txid of the frame.
+     * Sets the txid of the last frame known to be committed and stored locally. Called on the thread that stores the market.
      */
     public void commitFrame(final long txid)
     {
@@ -116,7 +113,7 @@ public final class Watermarks
     }
 
     /**
-     * @return the position up to which all is committed, as this node's owner knows it; 0 when another node owns the market.
+     * Returns the position up to which all entries are committed, or 0 if another node owns the market.
      */
     public long committedPosition()
     {
@@ -124,7 +121,7 @@ public final class Watermarks
     }
 
     /**
-     * @return the last frame that is known to be committed and stored here.
+     * Returns the txid of the last frame that is known to be committed and is stored locally.
      */
     public long committedTxid()
     {

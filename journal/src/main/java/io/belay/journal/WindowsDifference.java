@@ -3,7 +3,7 @@ package io.belay.journal;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Tells where what a file says that markets remember of their clients differs from what their entries say.
+ * Compares the deduplication tables in a {@code .clients} file with those rebuilt from the journal's entries.
  */
 public final class WindowsDifference
 {
@@ -14,13 +14,12 @@ public final class WindowsDifference
     }
 
     /**
-     * Compares one market.
+     * Compares the tables of one market.
      *
-     * @param file     windows by market, as a file has them.
-     * @param market   as its entries make it, up to the same place.
-     * @param fromTxid lowest txid of any frame that was read: of those before it only the file knows. 1 when all entries
-     *                 were read.
-     * @return what differs, or null.
+     * @param file     the tables read from the file, by market id.
+     * @param market   the history rebuilt from the entries, up to the point at which the file was written.
+     * @param fromTxid the lowest txid of the frames that were replayed, or 1 if all were. Earlier frames are not compared.
+     * @return a description of the first difference, or null if there is none.
      */
     public static String of(
         final Long2ObjectHashMap<ClientWindows> file, final MarketHistory market, final long fromTxid)
@@ -42,7 +41,7 @@ public final class WindowsDifference
         return strangers(said, found, fromTxid);
     }
 
-    /** Clients that only the file knows. */
+    /** Describes the first client that is in the file but not in the entries, or returns null if there is none. */
     private static String strangers(final ClientWindows said, final ClientWindows found, final long fromTxid)
     {
         for (final ClientWindow client : said.clientsInOrder())

@@ -1,16 +1,17 @@
 package io.belay.journal;
 
 /**
- * How entries get into the cycle files. The files are the same: each mode reads, recovers and goes on with what another
- * has written.
+ * How a {@link ChronicleJournal} writes entries to its cycle files. Both modes produce files in Chronicle Queue's format, and
+ * each can read, recover and continue a journal that the other has written.
  */
 public enum WriteMode
 {
-    /** By the queue's own appender, into mapped files that are then forced. */
+    /** Chronicle Queue's appender writes into memory-mapped files, and Belay fsyncs the written range itself. */
     QUEUE,
     /**
-     * By one direct, synchronous write a batch, past the page cache, in the blocks of the file system. Where it has none of 64
-     * KiB or less, or refuses that, by synchronous writes through the page cache. This is the default.
+     * Belay writes the files itself, without Chronicle Queue's appender. This is the default. Each batch of entries takes one
+     * synchronous, block-aligned write with direct I/O, which bypasses the page cache. If the file system does not support direct
+     * I/O with blocks of at most 64 KiB, the synchronous writes go through the page cache instead.
      */
     DIRECT
 }

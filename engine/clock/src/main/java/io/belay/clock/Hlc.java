@@ -8,20 +8,29 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /**
- * A hybrid logical timestamp in 64 bits, which order as the timestamps do. 0 is none.
+ * Encodes, decodes and formats the timestamps of a hybrid logical clock (HLC). A timestamp is a {@code long}, so timestamps are
+ * compared as ordinary numbers. All methods are thread-safe.
  * <pre>
- *   63                                            16 15             0
- *  +------------------------------------------------+----------------+
- *  | milliseconds since the Unix epoch              | logical count  |
- *  +------------------------------------------------+----------------+
+ *  63                                            16 15             0
+ * +------------------------------------------------+----------------+
+ * | milliseconds since the Unix epoch              | logical count  |
+ * +------------------------------------------------+----------------+
  * </pre>
- * The highest bit is never set, so that timestamps compare as signed numbers; that lasts until the year 6429.
+ * <p>
+ * The sign bit is never set, which limits timestamps to the year 6429. The value 0 is {@link #NONE}.
+ * <pre>{@code
+ * long timestamp = Hlc.parse("2026-11-21T09:30:00.125Z+7");
+ * Instant time = Instant.ofEpochMilli(Hlc.millis(timestamp));
+ * int count = Hlc.logical(timestamp); // 7
+ * }</pre>
+ *
+ * @see HybridLogicalClock
  */
 public final class Hlc
 {
-    /** No timestamp. */
+    /** The value that means "no timestamp". It is lower than any other timestamp. */
     public static final long NONE = 0;
-    /** The last millisecond that a timestamp can hold. */
+    /** The highest Unix time that a timestamp can represent, in milliseconds. */
     public static final long MILLIS_MAX = (1L << 47) - 1;
     /** The highest logical count within a millisecond. */
     public static final int LOGICAL_MAX = 0xFFFF;
@@ -36,8 +45,10 @@ public final class Hlc
     }
 
     /**
-     * @param hlc to read.
-     * @return its milliseconds since the Unix epoch.
+     * Returns the physical part of a timestamp.
+     *
+     * @param hlc the timestamp.
+     * @return milliseconds since the Unix epoch.
      */
     public static long millis(final long hlc)
     {
@@ -45,8 +56,10 @@ public final class Hlc
     }
 
     /**
-     * @param hlc to read.
-     * @return its logical count, 0 to {@link #LOGICAL_MAX}.
+     * Returns the logical part of a timestamp, which orders timestamps within one millisecond.
+     *
+     * @param hlc the timestamp.
+     * @return the logical count, from 0 to {@link #LOGICAL_MAX}.
      */
     public static int logical(final long hlc)
     {
@@ -54,10 +67,12 @@ public final class Hlc
     }
 
     /**
-     * @param millis  since the Unix epoch, 0 to {@link #MILLIS_MAX}.
-     * @param logical count, 0 to {@link #LOGICAL_MAX}.
+     * Builds a timestamp from its parts.
+     *
+     * @param millis  milliseconds since the Unix epoch, from 0 to {@link #MILLIS_MAX}.
+     * @param logical the logical count, from 0 to {@link #LOGICAL_MAX}.
      * @return the timestamp.
-     * @throws IllegalArgumentException when one of them is out of range.
+     * @throws IllegalArgumentException if either part is out of range.
      */
     public static long of(final long millis, final int logical)
     {
@@ -75,10 +90,10 @@ public final class Hlc
     }
 
     /**
-     * A timestamp for people, for example {@code 2026-11-21T09:30:00.125Z+7}. {@link #parse} reads it back.
+     * Formats a timestamp in the form that {@link #parse} accepts, for example {@code 2026-11-21T09:30:00.125Z+7}.
      *
-     * @param hlc to show, not negative.
-     * @return UTC with milliseconds, a plus sign and the logical count.
+     * @param hlc the timestamp; must not be negative.
+     * @return the UTC time with milliseconds, followed by a plus sign and the logical count.
      */
     public static String toString(final long hlc)
     {
@@ -86,11 +101,11 @@ public final class Hlc
     }
 
     /**
-     * Reads what {@link #toString} has written. The logical count may be left out and is 0 then.
+     * Parses the format of {@link #toString(long)}. The logical count is optional and defaults to 0.
      *
-     * @param text ISO-8601 in UTC, to the millisecond at most, with or without {@code +logical}.
+     * @param text an ISO-8601 time in UTC with at most millisecond precision, optionally followed by {@code +logical}.
      * @return the timestamp.
-     * @throws IllegalArgumentException when the text has another form or is out of range.
+     * @throws IllegalArgumentException if the text is malformed or out of range.
      */
     public static long parse(final String text)
     {
@@ -116,7 +131,7 @@ public final class Hlc
 
     private static int parseLogical(final String text, final int begin)
     {
-        // The JDK's parser takes a second sign, which would be read as a number.
+        // Integer.parseInt accepts a sign of its own, so it would accept "Z++7".
         if (begin == text.length() || !Character.isDigit(text.charAt(begin)))
         {
             throw new NumberFormatException("no digit behind the plus sign");

@@ -3,18 +3,33 @@ package io.belay.clock;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Issues timestamps that only rise, whatever the wall clock does. Of one thread; allocates nothing.
+ * A hybrid logical clock: issues strictly increasing timestamps (see {@link Hlc}) that stay close to wall-clock time. Not
+ * thread-safe. No method blocks or allocates.
  * <p>
- * A timestamp follows the wall clock while that moves on. When the wall clock stands still, steps back, or lies behind
- * what was issued or observed, the logical count rises instead and carries into the next millisecond when it is full.
- * The ceiling bounds what may be issued: at the ceiling the clock stops rather than passes it.
+ * Timestamps follow the wall clock as long as it advances. If the wall clock stops, steps back, or is behind a timestamp that was
+ * already issued or observed, the logical count is incremented instead, and overflows into the next millisecond.
+ * <p>
+ * An optional upper bound, the <i>ceiling</i>, limits the timestamps that may be issued. At the ceiling the clock returns
+ * {@link #CEILING_REACHED} instead of a timestamp. The owner of a market commits each ceiling to the log before using it, so its
+ * successor can start above every timestamp that may have been issued.
+ * <pre>{@code
+ * HybridLogicalClock clock = new HybridLogicalClock(SystemEpochClock.INSTANCE);
+ * clock.floor(lastStoredTimestamp); // after a restart
+ *
+ * if (!clock.observe(remoteTimestamp))
+ * {
+ *     throw new IllegalStateException("the peer's clock is too far ahead");
+ * }
+ *
+ * long timestamp = clock.next(); // greater than lastStoredTimestamp and remoteTimestamp
+ * }</pre>
  */
 public final class HybridLogicalClock
 {
-    /** Instead of a timestamp: the next one would lie above the ceiling. Ask again once the ceiling was raised. */
+    /** Returned instead of a timestamp if the next one would exceed the ceiling. Retry after the ceiling has been raised. */
     public static final long CEILING_REACHED = -1;
 
-    /** How far ahead of the wall clock another node's timestamp may lie, unless said otherwise. */
+    /** The default limit on how far an observed timestamp may be ahead of the wall clock, in milliseconds. */
     public static final long AHEAD_MAX_MS_DEFAULT = 60_000;
 
     private final EpochClock wallClock;
@@ -24,9 +39,9 @@ public final class HybridLogicalClock
     private long ceiling = Long.MAX_VALUE;
 
     /**
-     * A clock that accepts timestamps up to {@link #AHEAD_MAX_MS_DEFAULT} ahead.
+     * Creates a clock that accepts remote timestamps up to {@link #AHEAD_MAX_MS_DEFAULT} ahead of the wall clock.
      *
-     * @param wallClock in milliseconds.
+     * @param wallClock the source of Unix time in milliseconds.
      */
     public HybridLogicalClock(final EpochClock wallClock)
     {
@@ -34,10 +49,11 @@ public final class HybridLogicalClock
     }
 
     /**
-     * A clock with its own bound for timestamps of other nodes.
+     * Creates a clock with a given limit on clock skew.
      *
-     * @param wallClock  in milliseconds.
-     * @param aheadMaxMs how far ahead of the wall clock an observed timestamp may lie.
+     * @param wallClock  the source of Unix time in milliseconds.
+     * @param aheadMaxMs how far an observed timestamp may be ahead of the wall clock, in milliseconds.
+     * @throws IllegalArgumentException if {@code aheadMaxMs} is negative or greater than {@link Hlc#MILLIS_MAX}.
      */
     public HybridLogicalClock(final EpochClock wallClock, final long aheadMaxMs)
     {
@@ -53,8 +69,8 @@ public final class HybridLogicalClock
     /**
      * Issues the next timestamp.
      *
-     * @return a timestamp above all that were issued, observed or set as the floor, or {@link #CEILING_REACHED}, which
-     * changes nothing.
+     * @return a timestamp greater than all that were issued, observed or set as the floor; or {@link #CEILING_REACHED}, in which
+     *         case the clock is unchanged.
      */
     public long next()
     {
@@ -62,10 +78,10 @@ public final class HybridLogicalClock
     }
 
     /**
-     * Issues the next timestamp if it is not above a bound of the caller's.
+     * Issues the next timestamp, unless it would exceed the given bound or the ceiling.
      *
-     * @param bound highest timestamp that may be issued now.
-     * @return as {@link #next()}; {@link #CEILING_REACHED} also when it would lie above the bound.
+     * @param bound the highest timestamp that this call may issue.
+     * @return the timestamp, or {@link #CEILING_REACHED}, in which case the clock is unchanged.
      */
     public long next(final long bound)
     {
@@ -73,15 +89,15 @@ public final class HybridLogicalClock
     }
 
     /**
-     * Issues consecutive timestamps, all or none.
+     * Issues a range of consecutive timestamps, either all of them or none.
      *
-     * @param count of timestamps, at least 1.
-     * @param bound highest timestamp that may be issued.
-     * @return the first one, or {@link #CEILING_REACHED} if the last would be above the bound or the ceiling.
+     * @param count the number of timestamps, at least 1.
+     * @param bound the highest timestamp that this call may issue.
+     * @return the first timestamp, or {@link #CEILING_REACHED} if the last one would exceed the bound or the ceiling.
      */
     public long nextRange(final int count, final long bound)
     {
-        // A carry out of the logical count is the next millisecond. The comparison comes first, as the sum could overflow.
+        // The logical count carries into the milliseconds. Compare before adding, because the sum could overflow.
         final long previous = Math.max(last, Hlc.of(wallMs(), 0) - 1);
         if (bound < 0 || previous > Math.min(bound, ceiling) - count)
         {
@@ -93,7 +109,9 @@ public final class HybridLogicalClock
     }
 
     /**
-     * @return milliseconds of the wall clock, or of the last timestamp when that lies ahead.
+     * Returns the current time of this clock without issuing a timestamp.
+     *
+     * @return the later of the wall clock and the {@link #last() last timestamp}, in milliseconds since the Unix epoch.
      */
     public long nowMs()
     {
@@ -101,11 +119,11 @@ public final class HybridLogicalClock
     }
 
     /**
-     * Takes in another node's timestamp: what is issued from now on lies above it. A timestamp too far ahead is
-     * refused and changes nothing, since one broken clock would else carry all others away.
+     * Merges a timestamp from another node, so that all later timestamps are greater. A timestamp that is too far ahead is
+     * rejected, because one faulty clock would otherwise drag all other clocks into the future.
      *
-     * @param remote timestamp, as it stands in a message.
-     * @return false when it is refused: negative, or further ahead of the wall clock than the bound.
+     * @param remote the timestamp received from the other node.
+     * @return false if the timestamp is negative or further ahead of the wall clock than the limit; the clock is then unchanged.
      */
     public boolean observe(final long remote)
     {
@@ -120,11 +138,13 @@ public final class HybridLogicalClock
     }
 
     /**
-     * Sets what must lie below every timestamp to come: at a start, the last one that the journal holds. Unlike
-     * {@link #observe} it has no bound, since it was promised already.
+     * Ensures that all later timestamps are greater than the given one. Call this at startup with the last timestamp in the
+     * journal. Unlike {@link #observe}, this accepts a timestamp however far ahead it is, because that timestamp has already been
+     * used.
      *
-     * @param floor highest timestamp known to be issued, {@link Hlc#NONE} when there is none. A lower one than known
-     *              changes nothing.
+     * @param floor the highest timestamp known to have been issued, or {@link Hlc#NONE}. A value below {@link #last()} has no
+     *              effect.
+     * @throws IllegalArgumentException if {@code floor} is negative.
      */
     public void floor(final long floor)
     {
@@ -137,10 +157,10 @@ public final class HybridLogicalClock
     }
 
     /**
-     * Sets the last millisecond that may be issued. None is set at first.
+     * Sets the ceiling: the last millisecond in which timestamps may be issued. By default there is no ceiling.
      *
-     * @param ceilingMs milliseconds since the Unix epoch.
-     * @throws IllegalArgumentException when it is out of range.
+     * @param ceilingMs milliseconds since the Unix epoch, from 0 to {@link Hlc#MILLIS_MAX}.
+     * @throws IllegalArgumentException if the value is out of range.
      */
     public void ceilingMs(final long ceilingMs)
     {
@@ -148,7 +168,9 @@ public final class HybridLogicalClock
     }
 
     /**
-     * @return the last millisecond that may be issued.
+     * Returns the ceiling: the last millisecond in which timestamps may be issued.
+     *
+     * @return milliseconds since the Unix epoch; {@link Hlc#MILLIS_MAX} if no ceiling was set.
      */
     public long ceilingMs()
     {
@@ -156,14 +178,16 @@ public final class HybridLogicalClock
     }
 
     /**
-     * @return the highest timestamp issued, observed or set as the floor, or {@link Hlc#NONE}.
+     * Returns the highest timestamp that was issued, observed or set as the floor.
+     *
+     * @return the timestamp, or {@link Hlc#NONE} if there is none.
      */
     public long last()
     {
         return last;
     }
 
-    /** A wall clock outside the range of a timestamp counts as its nearest end. */
+    /** Returns the wall-clock time, clamped to the range that a timestamp can represent. */
     private long wallMs()
     {
         return Math.max(0, Math.min(wallClock.time(), Hlc.MILLIS_MAX));

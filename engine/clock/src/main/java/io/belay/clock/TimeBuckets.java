@@ -4,11 +4,16 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Durations counted in buckets whose bounds grow by an eighth: percentiles are never told shorter than they were, and
- * at most 12.5 % longer. Counting costs an index and an increment, and nothing is allocated. Of one thread.
+ * A log-linear histogram of durations, with eight buckets per power of two. Not thread-safe. Recording takes constant time and
+ * does not allocate.
  * <p>
- * Durations up to 1 microsecond share the first bucket, those from 34 seconds on the last one. The longest is kept as it
- * was.
+ * A reported percentile is never lower than the true value. Between about 1 microsecond and 34 seconds it is at most 12.5 %
+ * higher; shorter durations share the first bucket, and longer ones share the last. The maximum and the sum are exact.
+ * <pre>{@code
+ * TimeBuckets latencies = new TimeBuckets();
+ * latencies.record(System.nanoTime() - startNs);
+ * long p99Ns = latencies.percentileNs(99);
+ * }</pre>
  */
 public final class TimeBuckets
 {
@@ -24,7 +29,9 @@ public final class TimeBuckets
     private long sumNs;
 
     /**
-     * @param durationNs to count; one below 0 counts as 0.
+     * Records one duration.
+     *
+     * @param durationNs the duration in nanoseconds; a negative value counts as 0.
      */
     public void record(final long durationNs)
     {
@@ -32,8 +39,10 @@ public final class TimeBuckets
     }
 
     /**
-     * @param durationNs to count.
-     * @param times      that it occurred.
+     * Records several occurrences of the same duration.
+     *
+     * @param durationNs the duration in nanoseconds; a negative value counts as 0.
+     * @param times      the number of occurrences.
      */
     public void record(final long durationNs, final int times)
     {
@@ -47,9 +56,9 @@ public final class TimeBuckets
     }
 
     /**
-     * Counts again what other buckets hold.
+     * Adds all values of another histogram to this one.
      *
-     * @param other that are left as they are.
+     * @param other the histogram to add; it is not modified.
      */
     public void add(final TimeBuckets other)
     {
@@ -64,7 +73,7 @@ public final class TimeBuckets
     }
 
     /**
-     * Begins anew.
+     * Discards all recorded values.
      */
     public void reset()
     {
@@ -78,7 +87,7 @@ public final class TimeBuckets
     }
 
     /**
-     * @return how many durations were counted since the last reset.
+     * Returns the number of durations recorded since the last reset.
      */
     public long count()
     {
@@ -86,7 +95,7 @@ public final class TimeBuckets
     }
 
     /**
-     * @return the longest since the last reset in nanoseconds, 0 when there was none.
+     * Returns the longest duration recorded since the last reset in nanoseconds, or 0 if there is none.
      */
     public long maxNs()
     {
@@ -94,10 +103,10 @@ public final class TimeBuckets
     }
 
     /**
-     * The duration that a share of those counted did not exceed.
+     * Returns the duration that the given percentage of the recorded values did not exceed.
      *
-     * @param percent above 0, up to 100.
-     * @return nanoseconds, 0 when none was counted.
+     * @param percent greater than 0 and at most 100.
+     * @return the duration in nanoseconds, or 0 if nothing was recorded.
      */
     public long percentileNs(final double percent)
     {
@@ -121,7 +130,7 @@ public final class TimeBuckets
     }
 
     /**
-     * @return of all since the last reset, in nanoseconds.
+     * Returns the sum of the durations recorded since the last reset, in nanoseconds.
      */
     public long sumNs()
     {
@@ -129,8 +138,11 @@ public final class TimeBuckets
     }
 
     /**
-     * @param boundNs exact where it is a power of two.
-     * @return how many of those counted took no longer.
+     * Returns the number of recorded durations that are at most the given bound.
+     *
+     * @param boundNs the bound in nanoseconds. It is rounded up to the end of its bucket, so the result is exact for the powers
+     *                of two from 2<sup>10</sup> to 2<sup>35</sup>.
+     * @return the cumulative count.
      */
     public long countUpTo(final long boundNs)
     {
@@ -150,7 +162,7 @@ public final class TimeBuckets
             return 0;
         }
 
-        final long below = durationNs - 1; // A bucket holds its upper bound.
+        final long below = durationNs - 1; // A bucket includes its upper bound.
         final int bit = Long.SIZE - 1 - Long.numberOfLeadingZeros(below);
         if (bit >= HIGHEST_BIT)
         {
