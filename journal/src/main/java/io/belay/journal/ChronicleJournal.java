@@ -206,7 +206,7 @@ public final class ChronicleJournal implements Journal
         refuseIfFailed();
         if (length < Entry.HEADER_LENGTH || length > entryBytesMax)
         {
-            throw new IllegalArgumentException("an entry has " + Entry.HEADER_LENGTH + " to " + entryBytesMax +
+            throw new IllegalArgumentException("entry length must be " + Entry.HEADER_LENGTH + " to " + entryBytesMax +
                 " bytes, not " + length);
         }
 
@@ -362,7 +362,7 @@ public final class ChronicleJournal implements Journal
         }
         catch (final IOException | RuntimeException | AssertionError | InternalError ex)
         {
-            throw fail("the next cycle file", ex);
+            throw fail("roll to the next cycle file", ex);
         }
         finally
         {
@@ -413,7 +413,8 @@ public final class ChronicleJournal implements Journal
         final JournalFailedException first = failure;
         if (null != first)
         {
-            throw new JournalFailedException("nothing is appended or promised any more: " + first.getMessage(), first);
+            throw new JournalFailedException(
+                "the journal has failed and rejects appends and syncs: " + first.getMessage(), first);
         }
 
         if (isClosed)
@@ -425,8 +426,8 @@ public final class ChronicleJournal implements Journal
     private JournalFailedException fail(final String what, final Throwable cause)
     {
         final JournalFailedException failed = new JournalFailedException("journal " + paths.directory() +
-            " failed at " + what + ", sequence " + durableSequence + " is the last that is surely on the disk: " +
-            cause + ". Look at the disk, then start again: opening checks what is there.", cause);
+            " failed at " + what + ", sequence " + durableSequence + " is the last one known to be durable: " +
+            cause + ". Check the disk, then restart: the journal is verified when it is opened.", cause);
         failure = failed;
         listener.onFailed(failed);
 
@@ -435,8 +436,8 @@ public final class ChronicleJournal implements Journal
 
     private String inWords(final String words)
     {
-        return "journal " + paths.directory() + " waits for its disk: " + words + ". Make room, or keep less (retention); " +
-            "it goes on by itself.";
+        return "journal " + paths.directory() + " waits for its disk: " + words + ". Free disk space, or reduce retention; the " +
+            "journal resumes automatically.";
     }
 
     @Override

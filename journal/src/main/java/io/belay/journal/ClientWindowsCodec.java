@@ -336,7 +336,7 @@ public final class ClientWindowsCodec
         final long count = varint();
         if (count < 0 || count > max)
         {
-            throw new IndexOutOfBoundsException("a count of " + count);
+            throw new IndexOutOfBoundsException("count out of range: " + count);
         }
 
         return (int)count;
@@ -370,14 +370,14 @@ public final class ClientWindowsCodec
             }
         }
 
-        throw new IndexOutOfBoundsException("a number without an end");
+        throw new IndexOutOfBoundsException("unterminated varint");
     }
 
     private void need(final int length)
     {
         if (length > end - at)
         {
-            throw new IndexOutOfBoundsException("the bytes end at " + end);
+            throw new IndexOutOfBoundsException("unexpected end of data at offset " + end);
         }
     }
 }

@@ -200,7 +200,7 @@ public final class CommonPoint
      *
      * @param own    the replica's chain.
      * @param owners the part of its chain that the owner has sent.
-     * @return an index into {@code own}.
+     * @return an index into the replica's chain.
      */
     public static int statedFrom(final EpochChain own, final EpochChain owners)
     {

@@ -8,13 +8,13 @@ public enum CycleDefect
     /** The record is valid. */
     NONE("nothing"),
     /** The length word marks the document as incomplete: a write was started but not finished. */
-    INCOMPLETE("an entry that was never ended"),
+    INCOMPLETE("an incomplete entry"),
     /** The record's length extends past the end of the file, or does not match the length in its envelope. */
-    LENGTH("a length that reaches past the end"),
+    LENGTH("an invalid record length"),
     /** The file was truncated after it was opened. */
-    CUT_SHORT("an end that was cut off while it was read"),
+    CUT_SHORT("an unexpected end of file (truncated while being read)"),
     /** The document does not start with Belay's magic number, or is a malformed batch. */
-    MAGIC("bytes that are no entry"),
+    MAGIC("bytes that are not a valid entry"),
     /** The checksum does not match. */
     CRC("a wrong checksum"),
     /** The record does not have the expected sequence. */

@@ -128,8 +128,8 @@ public final class FileSnapshotStore implements SnapshotStore
         final SnapshotHead head = SnapshotHeadCodec.decode(bytes.array());
         if (null == head)
         {
-            throw new SnapshotException(SnapshotException.Reason.DAMAGED, "the head of the snapshot of market " +
-                MarketId.toHex(snapshot.marketId()) + " as of txid " + snapshot.txid() + " is damaged: delete it");
+            throw new SnapshotException(SnapshotException.Reason.DAMAGED, "the header of the snapshot of market " +
+                MarketId.toHex(snapshot.marketId()) + " as of txid " + snapshot.txid() + " is corrupt: delete the snapshot");
         }
 
         return head;
@@ -165,8 +165,8 @@ public final class FileSnapshotStore implements SnapshotStore
         final SnapshotName.Part part = new SnapshotName.Part(headSha256, headLength, totalLength);
         if (!part.isSound())
         {
-            throw new SnapshotException(SnapshotException.Reason.DAMAGED, "no snapshot has a head of " + headLength +
-                " bytes and " + totalLength + " bytes in all");
+            throw new SnapshotException(SnapshotException.Reason.DAMAGED, "invalid snapshot lengths: header of " + headLength +
+                " bytes, " + totalLength + " bytes in total");
         }
 
         final SnapshotFolder folder = folder(marketId);
@@ -202,7 +202,7 @@ public final class FileSnapshotStore implements SnapshotStore
     private static SnapshotException failed(final Path directory, final IOException cause)
     {
         return new SnapshotException(SnapshotException.Reason.FAILED,
-            "the folder of snapshots " + directory + " cannot be used: " + cause.getMessage(), cause);
+            "snapshot directory " + directory + " cannot be used: " + cause.getMessage(), cause);
     }
 
     @FunctionalInterface

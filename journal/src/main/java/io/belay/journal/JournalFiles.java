@@ -98,7 +98,7 @@ public final class JournalFiles
         if (!files.isJournal() && files.paths().isEmpty())
         {
             throw new NoSuchFileException(
-                directory.toString(), null, "not a journal: there is neither a folder `queue` nor a .cq4 file");
+                directory.toString(), null, "not a journal: the directory has no `queue` subdirectory and no .cq4 file");
         }
 
         files.refresh();

@@ -88,7 +88,7 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
     private CorruptJournalException cannotList(final IOException cause)
     {
         return new CorruptJournalException("the files of " + files.directory() + " cannot be listed: " + cause +
-            ". Look at the disk and at the rights of the folder; reading changed nothing.", cause);
+            ". Check the disk and the directory's permissions; no file was modified.", cause);
     }
 
     @Override

@@ -65,8 +65,8 @@ public final class MarketReader implements AutoCloseable
         default void onMissing(final long expected, final DirectBuffer buffer, final int offset)
         {
             throw new EntryRetiredException("positions " + expected + " to " + (Entry.position(buffer, offset) - 1) +
-                " of market " + Entry.marketId(buffer, offset) + " are held here no more: retention has deleted them. " +
-                "Begin with the newest snapshot, or at another node");
+                " of market " + Entry.marketId(buffer, offset) + " are no longer in this journal: retention has deleted them. " +
+                "Start from the newest snapshot, or read from another node");
         }
     }
 

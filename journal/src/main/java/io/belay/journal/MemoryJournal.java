@@ -71,13 +71,13 @@ public final class MemoryJournal implements Journal
         if (length < Entry.HEADER_LENGTH || length > entryLengthMax)
         {
             throw new IllegalArgumentException(
-                "an entry has " + Entry.HEADER_LENGTH + " to " + entryLengthMax + " bytes, not " + length);
+                "entry length must be " + Entry.HEADER_LENGTH + " to " + entryLengthMax + " bytes, not " + length);
         }
 
         if (appendedSequence() >= sequenceMax)
         {
             throw new JournalFullException(
-                "journal in memory is full at sequence " + appendedSequence() + " on command");
+                "in-memory journal is full at sequence " + appendedSequence() + " (injected fault)");
         }
 
         final byte[] bytes = new byte[length];
@@ -112,7 +112,7 @@ public final class MemoryJournal implements Journal
         refuseIfFailed();
         if (isSyncRefused)
         {
-            failure = new JournalFailedException("journal in memory refused a sync on command");
+            failure = new JournalFailedException("in-memory journal failed to sync (injected fault)");
             throw failure;
         }
 
@@ -124,12 +124,12 @@ public final class MemoryJournal implements Journal
         if (null != failure)
         {
             throw new JournalFailedException(
-                "nothing is appended or promised any more: " + failure.getMessage(), failure);
+                "the journal has failed and rejects appends and syncs: " + failure.getMessage(), failure);
         }
 
         if (isClosed)
         {
-            throw new IllegalStateException("journal in memory is closed");
+            throw new IllegalStateException("in-memory journal is closed");
         }
     }
 
@@ -159,7 +159,7 @@ public final class MemoryJournal implements Journal
     {
         if (fromSequence < 1)
         {
-            throw new IllegalArgumentException("sequences begin at 1, not at " + fromSequence);
+            throw new IllegalArgumentException("sequence must be at least 1, not " + fromSequence);
         }
 
         final Reader reader = new Reader(fromSequence);

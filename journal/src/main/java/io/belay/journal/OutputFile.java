@@ -124,7 +124,7 @@ public final class OutputFile
                 out.write(bytes, offset, length);
                 if (System.out == out && System.out.checkError())
                 {
-                    throw new IOException("standard output takes nothing more");
+                    throw new IOException("standard output is closed or full");
                 }
             }
             catch (final IOException ex)
@@ -182,8 +182,8 @@ public final class OutputFile
             named, file, Files.exists(file) && !Files.isRegularFile(file) ? Kind.STREAM : Kind.ORDINARY);
         if (Files.isSymbolicLink(file) || Files.isDirectory(file))
         {
-            throw new WriteException(found, Files.isDirectory(file) ? "it is a directory; name a file in it" :
-                "its links lead in a circle", null);
+            throw new WriteException(found, Files.isDirectory(file) ? "the path is a directory; specify a file in it" :
+                "the path is a loop of symbolic links", null);
         }
 
         return found;
@@ -273,7 +273,7 @@ public final class OutputFile
         final boolean isThere = Files.exists(file);
         if (isThere && !Files.isWritable(file))
         {
-            throw new WriteException(this, "this user may not write to it", null);
+            throw new WriteException(this, "this user has no write permission for the file", null);
         }
 
         try (FileChannel channel = attempt(() -> create(part, isThere)))
@@ -381,7 +381,8 @@ public final class OutputFile
         final Path folder = file.toAbsolutePath().getParent();
         final String reason =
             !Files.isDirectory(folder) ? "there is no directory " + folder :
-            ex instanceof AccessDeniedException ? "no permission to " + (isOrdinary() ? "make a file in " + folder : "open it") :
+            ex instanceof AccessDeniedException ? "no permission to " +
+                (isOrdinary() ? "create a file in " + folder : "open the file") :
             ex instanceof FileSystemException refused && null != refused.getReason() ? refused.getReason() :
             null == ex.getMessage() ? ex.toString() : ex.getMessage();
 

@@ -70,7 +70,7 @@ public final class Permission
             try
             {
                 return "no permission to open " + path + ": " + seen + " belongs to " + Files.getOwner(seen).getName() +
-                    "; run this as that user, or have it opened to yours";
+                    "; run this as that user, or grant your user access";
             }
             catch (final IOException ex)
             {

@@ -67,7 +67,7 @@ public record Sha256(String hex)
             }
             catch (final NoSuchAlgorithmException ex)
             {
-                throw new IllegalStateException("every Java has SHA-256", ex);
+                throw new IllegalStateException("SHA-256 is not available in this JVM", ex);
             }
         }
 

@@ -23,11 +23,11 @@ public record SnapshotConfig(Path directory, int keptCount, long reserveBytes)
     {
         if (keptCount < 1)
         {
-            throw new IllegalArgumentException("snapshots kept of a market: " + keptCount + " is not at least 1");
+            throw new IllegalArgumentException("the number of snapshots kept per market must be at least 1, not " + keptCount);
         }
         if (reserveBytes < 0)
         {
-            throw new IllegalArgumentException("bytes that stay free: " + reserveBytes + " is negative");
+            throw new IllegalArgumentException("the reserved disk space must be at least 0 bytes, not " + reserveBytes);
         }
     }
 }

@@ -86,9 +86,9 @@ public final class SnapshotFiles
             whole = read(marketId, older.get(i));
         }
 
-        return new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file + " is damaged. The " +
-            "market's other node keeps a copy of its own: restore from its directory" + (null == whole ? "" :
-                ". Or move this file away: the one before it, as of txid " + whole.txid() + ", looks whole"));
+        return new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file + " is corrupt. The market's other " +
+            "node has its own copy: restore from that node's directory" + (null == whole ? "" :
+                ". Or move this file away: the previous snapshot, as of txid " + whole.txid() + ", appears to be intact"));
     }
 
     /** Reads a snapshot's header. Returns null if the file is corrupt or has been deleted since it was listed. */

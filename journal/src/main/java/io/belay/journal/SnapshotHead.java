@@ -96,7 +96,7 @@ public final class SnapshotHead
             history.marketId() != Entry.marketId(frame, offset) || 0 == chainSize ||
             history.chain().epoch(chainSize - 1) != Entry.epoch(frame, offset))
         {
-            throw new IllegalArgumentException("the entry at position " + position + " is no live frame of market " +
+            throw new IllegalArgumentException("the entry at position " + position + " is not a live frame of market " +
                 Long.toHexString(history.marketId()));
         }
 
@@ -166,7 +166,7 @@ public final class SnapshotHead
         if (target.marketId() != numbers.marketId)
         {
             throw new IllegalArgumentException("a snapshot of market " + Long.toHexString(numbers.marketId) +
-                " is none of market " + Long.toHexString(target.marketId()));
+                " cannot be restored into market " + Long.toHexString(target.marketId()));
         }
 
         target.restore(

@@ -41,8 +41,8 @@ public final class SnapshotHeadCodec
         final long length = (long)clientsOffset(head.chain().size()) + head.clients().length;
         if (length > LENGTH_MAX || head.chain().size() > CHAIN_COUNT_MAX)
         {
-            throw new SnapshotException(SnapshotException.Reason.FAILED, "a snapshot's head of " + length +
-                " bytes with " + head.chain().size() + " epochs is longer than " + LENGTH_MAX + " bytes or " +
+            throw new SnapshotException(SnapshotException.Reason.FAILED, "a snapshot header of " + length +
+                " bytes with " + head.chain().size() + " epochs exceeds the limit of " + LENGTH_MAX + " bytes or " +
                 CHAIN_COUNT_MAX + " epochs");
         }
 

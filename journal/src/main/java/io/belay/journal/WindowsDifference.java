@@ -31,7 +31,7 @@ public final class WindowsDifference
         {
             final ClientWindow other = said.client(client.clientId());
             final String difference = null != other ? differs(client, found, other, said, fromTxid) :
-                said.isForgetful() ? null : "the file has nothing";
+                said.isForgetful() ? null : "the file has no record of this client";
             if (null != difference)
             {
                 return words(client, difference);
@@ -48,7 +48,7 @@ public final class WindowsDifference
         {
             if (null == found.client(client.clientId()) && !found.isForgetful() && client.lastTxid() >= fromTxid)
             {
-                return words(client, "the file has a txid " + client.lastTxid() + " of it, the entries have none");
+                return words(client, "the file has txid " + client.lastTxid() + " for this client, the entries have none");
             }
         }
 
@@ -72,7 +72,7 @@ public final class WindowsDifference
         int j = firstFrom(said, from);
         if (found.size() - i != said.size() - j)
         {
-            return "the file says that " + (said.size() - j) + " frames from txid " + from + " on are its, the " +
+            return "the file says that " + (said.size() - j) + " frames from txid " + from + " on belong to this client, the " +
                 "entries say " + (found.size() - i);
         }
 
@@ -82,9 +82,10 @@ public final class WindowsDifference
             if (txid != said.txid(j) || found.sequence(i) != said.sequence(j) || found.crc(i) != said.crc(j) ||
                 foundIn.epochs().epochOf(txid) != saidIn.epochs().epochOf(txid))
             {
-                return "the file says that its sequence " + said.sequence(j) + " is txid " + said.txid(j) +
-                    ", the entries say that its sequence " + found.sequence(i) + " is txid " + txid +
-                    (txid == said.txid(j) && found.sequence(i) == said.sequence(j) ? ", with other bytes" : "");
+                return "the file says that client sequence " + said.sequence(j) + " is txid " + said.txid(j) +
+                    ", the entries say that client sequence " + found.sequence(i) + " is txid " + txid +
+                    (txid == said.txid(j) && found.sequence(i) == said.sequence(j) ?
+                        ", with a different payload checksum or epoch" : "");
             }
         }
 

@@ -40,7 +40,7 @@ class FullDiskTest
     {
         final JournalFullException refusal = assertThrows(
             JournalFullException.class, () -> Journals.append(journal, frames, Integer.MAX_VALUE, 800));
-        assertTrue(refusal.getMessage().contains("Make room"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("Free disk space"), refusal.getMessage());
         assertEquals(refusal.getMessage(), journal.refusal());
 
         return journal.appendedSequence();

@@ -50,8 +50,8 @@ class OutputFileTest
         Files.createSymbolicLink(circle, circle);
         final Path none = folder.resolve("none");
 
-        assertEquals("cannot write " + folder + ": it is a directory; name a file in it", refusal(folder));
-        assertEquals("cannot write " + circle + ": its links lead in a circle", refusal(circle));
+        assertEquals("cannot write " + folder + ": the path is a directory; specify a file in it", refusal(folder));
+        assertEquals("cannot write " + circle + ": the path is a loop of symbolic links", refusal(circle));
         assertEquals("cannot write " + none.resolve("file") + ": there is no directory " + none, refusal(none.resolve("file")));
         assertEquals(List.of("circle"), names());
     }

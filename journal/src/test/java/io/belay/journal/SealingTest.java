@@ -264,7 +264,7 @@ class SealingTest
                 CorruptJournalException.class,
                 () -> reader.poll((sequence, buffer, offset, length) -> true, Integer.MAX_VALUE)).getMessage();
             assertTrue(
-                message.startsWith(path + " has an end that was cut off while it was read at offset "), message);
+                message.startsWith(path + " has an unexpected end of file (truncated while being read) at offset "), message);
             assertTrue(message.contains(", where sequence 2 should be. "), message);
         }
     }
@@ -282,7 +282,7 @@ class SealingTest
                     (sequence, buffer, offset, length) -> 1 != sequence || truncate(path, 400_000),
                     Integer.MAX_VALUE)).getMessage();
             assertTrue(
-                message.startsWith(path + " has an end that was cut off while it was read at offset "), message);
+                message.startsWith(path + " has an unexpected end of file (truncated while being read) at offset "), message);
             assertTrue(reader.nextSequence() > 100, "what is still there was not read");
         }
     }

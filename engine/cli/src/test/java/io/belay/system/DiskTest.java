@@ -187,7 +187,7 @@ class DiskTest
         final CommandRun text = status(node);
         assertEquals(1, text.code(), text::toString);
         assertTrue(text.out().contains("WAITS FOR ITS DISK"), text::toString);
-        assertTrue(text.out().contains("Make room"), text::toString);
+        assertTrue(text.out().contains("Free disk space"), text::toString);
         final CommandRun watch = status(node, "--watch", "--count", "1", "--interval", "50ms");
         assertEquals(1, watch.code(), watch::toString);
         assertTrue(watch.out().contains("WAITS FOR ITS DISK"), watch::toString);

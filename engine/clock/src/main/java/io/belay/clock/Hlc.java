@@ -78,12 +78,12 @@ public final class Hlc
     {
         if (millis < 0 || millis > MILLIS_MAX)
         {
-            throw new IllegalArgumentException("milliseconds " + millis + " are not 0 to " + MILLIS_MAX);
+            throw new IllegalArgumentException("millisecond value " + millis + " is not in the range 0 to " + MILLIS_MAX);
         }
 
         if (logical < 0 || logical > LOGICAL_MAX)
         {
-            throw new IllegalArgumentException("logical count " + logical + " is not 0 to " + LOGICAL_MAX);
+            throw new IllegalArgumentException("logical count " + logical + " is not in the range 0 to " + LOGICAL_MAX);
         }
 
         return (millis << LOGICAL_BITS) | logical;
@@ -117,7 +117,7 @@ public final class Hlc
             final int logical = hasLogical ? parseLogical(text, sign + 1) : 0;
             if (!instant.equals(instant.truncatedTo(ChronoUnit.MILLIS)))
             {
-                throw new IllegalArgumentException("timestamp '" + text + "' is finer than a millisecond");
+                throw new IllegalArgumentException("timestamp '" + text + "' has more than millisecond precision");
             }
 
             return of(instant.toEpochMilli(), logical);
@@ -125,7 +125,8 @@ public final class Hlc
         catch (final DateTimeException | ArithmeticException | NumberFormatException ex)
         {
             throw new IllegalArgumentException(
-                "timestamp '" + text + "' is not like 2026-11-21T09:30:00.125Z or 2026-11-21T09:30:00.125Z+7", ex);
+                "timestamp '" + text + "' is malformed: expected a form such as 2026-11-21T09:30:00.125Z or " +
+                    "2026-11-21T09:30:00.125Z+7", ex);
         }
     }
 
@@ -134,7 +135,7 @@ public final class Hlc
         // Integer.parseInt accepts a sign of its own, so it would accept "Z++7".
         if (begin == text.length() || !Character.isDigit(text.charAt(begin)))
         {
-            throw new NumberFormatException("no digit behind the plus sign");
+            throw new NumberFormatException("expected a digit after the plus sign");
         }
 
         return Integer.parseInt(text, begin, text.length(), 10);

@@ -59,7 +59,7 @@ public final class HybridLogicalClock
     {
         if (aheadMaxMs < 0 || aheadMaxMs > Hlc.MILLIS_MAX)
         {
-            throw new IllegalArgumentException("aheadMaxMs " + aheadMaxMs + " is not 0 to " + Hlc.MILLIS_MAX);
+            throw new IllegalArgumentException("aheadMaxMs " + aheadMaxMs + " is not in the range 0 to " + Hlc.MILLIS_MAX);
         }
 
         this.wallClock = wallClock;
@@ -150,7 +150,7 @@ public final class HybridLogicalClock
     {
         if (floor < 0)
         {
-            throw new IllegalArgumentException("floor " + floor + " is no timestamp");
+            throw new IllegalArgumentException("floor " + floor + " is not a valid timestamp");
         }
 
         last = Math.max(last, floor);

@@ -35,7 +35,7 @@ class HlcTest
     {
         final Exception refusal = assertThrows(IllegalArgumentException.class, () -> Hlc.parse(text));
 
-        assertTrue(refusal.getMessage().matches("(timestamp|milliseconds|logical count) .*"), refusal.getMessage());
+        assertTrue(refusal.getMessage().matches("(timestamp|millisecond value|logical count) .*"), refusal.getMessage());
     }
 
     @Test

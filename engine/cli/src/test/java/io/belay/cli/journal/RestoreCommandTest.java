@@ -128,8 +128,8 @@ class RestoreCommandTest
     {
         final CommandRun run = restore(BTC, target);
         assertEquals(3, run.exitCode(), run.err());
-        assertEquals("restore: snapshot " + file + " is damaged. The market's other node keeps a copy of its own: " +
-            "restore from its directory\n", run.err());
+        assertEquals("restore: snapshot " + file + " is corrupt. The market's other node has its own copy: restore from that " +
+            "node's directory\n", run.err());
         assertFalse(Files.exists(target));
     }
 
@@ -144,7 +144,7 @@ class RestoreCommandTest
             final CommandRun run = restore(BTC, target);
             assertEquals(3, run.exitCode(), run.err());
             assertTrue(run.err().endsWith(
-                ". Or move this file away: the one before it, as of txid 1, looks whole\n"), run.err());
+                ". Or move this file away: the previous snapshot, as of txid 1, appears to be intact\n"), run.err());
         }
 
         Files.delete(newest);
@@ -173,6 +173,6 @@ class RestoreCommandTest
 
         final CommandRun run = restore(BTC, node);
         assertEquals(6, run.exitCode(), run.err());
-        assertEquals("restore: cannot write " + node + ": it is a directory; name a file in it\n", run.err());
+        assertEquals("restore: cannot write " + node + ": the path is a directory; specify a file in it\n", run.err());
     }
 }

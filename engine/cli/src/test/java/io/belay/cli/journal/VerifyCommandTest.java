@@ -146,7 +146,7 @@ class VerifyCommandTest
             assertEquals(EntryWalk.Step.DEFECT, step);
             assertEquals(Finding.Kind.DAMAGE, walk.finding().kind());
             assertEquals(first, walk.finding().file());
-            assertEquals("an end that was cut off while it was read", walk.finding().what());
+            assertEquals("an unexpected end of file (truncated while being read)", walk.finding().what());
         }
 
         assertEquals(3, CommandRun.verify(directory).exitCode());
@@ -421,8 +421,8 @@ class VerifyCommandTest
 
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode(), run.out());
-        assertTrue(run.err().contains("client 7: the file says that its sequence ") &&
-            run.err().contains(", with other bytes"), run.err());
+        assertTrue(run.err().contains("client 7: the file says that client sequence ") &&
+            run.err().contains(", with a different payload checksum or epoch"), run.err());
     }
 
     private static int marketLength(final UnsafeBuffer buffer, final int offset)
