@@ -203,7 +203,9 @@ public final class MemoryJournal implements Journal
             return 1;
         }
 
-        return lowest(1 + markets.getOrCreate(marketId).lastTxid(), (entry) ->
+        final MarketHistory history = markets.get(marketId);
+
+        return lowest(null == history ? 1 : 1 + history.lastTxid(), (entry) ->
             Entry.WAL_FRAME == Entry.templateId(entry, 0) && marketId == Entry.marketId(entry, 0) ?
                 Entry.txid(entry, 0) : Long.MAX_VALUE);
     }
@@ -211,7 +213,9 @@ public final class MemoryJournal implements Journal
     @Override
     public long firstPosition(final long marketId)
     {
-        return lowest(1 + markets.getOrCreate(marketId).lastPosition(), (entry) ->
+        final MarketHistory history = markets.get(marketId);
+
+        return lowest(null == history ? 1 : 1 + history.lastPosition(), (entry) ->
             marketId == Entry.marketId(entry, 0) && Entry.takesPosition(Entry.templateId(entry, 0)) ?
                 Entry.position(entry, 0) : Long.MAX_VALUE);
     }

@@ -1,6 +1,7 @@
 package io.belay.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,19 @@ class MemoryJournalTest extends JournalContractTest
         memory.full(false);
 
         assertEquals(1, memory.append(frames.buffer(), 0, frames.frame(1, 1)));
+    }
+
+    @Test
+    void shouldNotAddAMarketWhenAskedForItsFirstEntry()
+    {
+        memory.append(frames.buffer(), 0, frames.frame(1, 1));
+        memory.append(frames.buffer(), 0, frames.frame(2, 1));
+        memory.retireBefore(2);
+        final long unknown = Frames.MARKET + 1;
+
+        assertEquals(1, memory.firstTxid(unknown));
+        assertEquals(1, memory.firstPosition(unknown));
+        assertNull(memory.markets().get(unknown));
     }
 
     @Test
