@@ -176,7 +176,7 @@ public final class Metrics
             (shown) -> shown[NodeTotals.FAILOVERS]);
         number("belay_takeovers_total", "markets that the node has taken over by failover, promotion or hand-over", totals,
             (shown) -> shown[NodeTotals.TAKEOVERS]);
-        number("belay_link_encryption_required", "the node is configured with belay.link=sealed",
+        number("belay_link_encryption_required", "the node is configured with belay.link=encrypted",
             totals.stream().filter((node) -> 0 != node.seen[NodeTotals.VERSION]).toList(),
             (shown) -> shown[NodeTotals.ENCRYPTION_REQUIRED]);
         out.begin("belay_refusals_total", "counter", "appends refused, by the refusal code returned to the client");

@@ -167,7 +167,8 @@ class ConfigCommandTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-        "belay.disk.timeout|takes a duration in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may use different values " +
+        "belay.disk.timeout|takes a duration in ns, us, ms, s, m, h or d: 100ms to 1h default 2s machines may use different " +
+            "values " +
             "in effect 3s (-D)",
         "belay.threading|in effect SHARED (profile frugal)",
         "belay.node.alpha.endpoint|must all use the same value in effect localhost:9001 (FILE)",

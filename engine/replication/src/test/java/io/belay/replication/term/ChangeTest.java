@@ -332,7 +332,8 @@ class ChangeTest
         assertEquals("DONE W=2 this node is already the owner", alpha.command(Command.PROMOTE, BTC, TestNodes.ALPHA));
         kill(beta);
 
-        assertAnswer("REFUSED W=2 this node is already the owner; the market accepts no appends until node 'beta' has caught up. If",
+        assertAnswer("REFUSED W=2 this node is already the owner; the market accepts no appends until node 'beta' has caught " +
+            "up. If",
             alpha.command(Command.PROMOTE, BTC, "alpha", true, false));
         assertAnswer("DONE W=1", alpha.command(Command.ASSIGN, BTC, "", false, true));
         assertEquals(
