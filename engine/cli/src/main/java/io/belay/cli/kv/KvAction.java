@@ -36,11 +36,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command that is a client of a store: finds it, reads keys and values from the command line, and prints them. */
+/**
+ * Base class of the commands that act as a store client. It connects to the store, parses keys and values from the command line,
+ * and formats them for output.
+ */
 abstract class KvAction implements Callable<Integer>
 {
     static final String EXIT_CODES = "2 wrong command line, 4 no store or no owner there,";
-    /** As a time. */
+    /** The TIME argument that means the present. */
     static final String NOW = "now";
 
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -83,20 +86,20 @@ abstract class KvAction implements Callable<Integer>
     @Mixin
     private LinkOptions linkOptions;
 
-    /** Reads the command line, so that nothing is connected to in vain. */
+    /** Parses and validates the arguments before connecting, so that a usage error is reported without waiting for a store. */
     abstract Action prepare() throws IOException;
 
-    /** Whether {@link KvResend} can settle all that it does. */
+    /** Returns whether the command is a single write, whose unknown outcome {@link KvResend} can resolve. */
     boolean isOneWrite()
     {
         return false;
     }
 
-    /** What is done with the store. */
+    /** The work that a command does once it is connected. */
     @FunctionalInterface
     interface Action
     {
-        /** Answers the exit code. */
+        /** Returns the exit status. */
         int run(BelayStore store) throws IOException;
     }
 
@@ -170,13 +173,13 @@ abstract class KvAction implements Callable<Integer>
             return context.aeronDirectoryName(directory);
         }
 
-        // Where none runs, the client has its own, and not in a directory that a node's driver may want.
+        // If no media driver is running, the client launches its own, but not in a directory that a node's driver may need.
         final String named = DriverNodes.driverDirectory(directory);
 
         return context.link(settings.link()).aeronDirectoryName(BelayDriver.isAliveIn(named) ? named : null);
     }
 
-    /** Once it is connected. */
+    /** Returns the name of the store. Valid only after connecting. */
     final String storeName()
     {
         return store;
@@ -187,7 +190,7 @@ abstract class KvAction implements Callable<Integer>
         return isJson;
     }
 
-    /** A prefix or an end of a range, which may be empty. */
+    /** Parses a prefix or a range bound. Unlike a key, it may be empty. */
     final byte[] bound(final String text)
     {
         return bytes(text, isHexKeys);
@@ -211,7 +214,7 @@ abstract class KvAction implements Callable<Integer>
             throw new IllegalArgumentException("'" + text + "' is not hexadecimal: two of 0-9 and a-f for each byte");
         }
 
-        if (text.indexOf('\uFFFD') >= 0) // What Java makes of each byte of an argument that its locale does not know.
+        if (text.indexOf('\uFFFD') >= 0) // The JVM substitutes this for each byte of an argument that is invalid in the locale.
         {
             throw new IllegalArgumentException("a key or value is no text in this locale, and would be changed: set " +
                 "LC_ALL=C.UTF-8, or give its bytes by --hex, --hex-keys or --file");
@@ -221,7 +224,8 @@ abstract class KvAction implements Callable<Integer>
     }
 
     /**
-     * A timestamp as it is printed, an ISO time (with its whole millisecond), a number, or a duration behind a minus.
+     * Parses a timestamp in its printed form, an ISO time (meaning the end of its millisecond), a raw timestamp, or a negative
+     * duration relative to the present.
      */
     static long parseTime(final String text)
     {
@@ -248,7 +252,7 @@ abstract class KvAction implements Callable<Integer>
         }
     }
 
-    /** Null when they are no UTF-8. */
+    /** Decodes the bytes, or returns null if they are not valid UTF-8. */
     private static String textOf(final byte[] bytes)
     {
         final String text = new String(bytes, UTF_8);
@@ -256,7 +260,7 @@ abstract class KvAction implements Callable<Integer>
         return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : null;
     }
 
-    /** For people: what is no text as 0x and hexadecimal, and nothing that steers a terminal. */
+    /** Formats bytes for a terminal: text with control characters escaped, and binary data as 0x and hexadecimal digits. */
     private static String shown(final byte[] bytes, final boolean isHex)
     {
         final String text = isHex ? null : textOf(bytes);
@@ -285,7 +289,7 @@ abstract class KvAction implements Callable<Integer>
         line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);
     }
 
-    /** Key, tab and value; in JSON also the timestamps. */
+    /** Prints the key, a tab and the value. JSON output also includes the timestamps. */
     final void print(final Item item, final boolean isKeyOnly, final long readAt)
     {
         if (!isJson)
@@ -306,7 +310,7 @@ abstract class KvAction implements Callable<Integer>
         printLine();
     }
 
-    /** Left out when it is 0. As text, since not all who read JSON keep 64 bits. */
+    /** Adds a timestamp to the line unless it is 0. It is written as a string, because some JSON parsers round 64-bit numbers. */
     final void timestamp(final String name, final long timestamp)
     {
         if (0 != timestamp)

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The process that serves key-value stores, and their commands. */
+/** The {@code belay kv} command: the store server and the client subcommands. */
 @Command(
     name = "kv",
     header = "Serves a key-value store, and reads and writes it.",
@@ -46,7 +46,7 @@ public final class KvCommand implements Callable<Integer>
             "say what to do: serve, get, put, del, scan, txn, resend, compact, or status");
     }
 
-    /** Runs the process. */
+    /** Runs the replicas of all configured stores. */
     @Command(
         name = "serve",
         description = "Serves all stores of the configuration, until it is told to stop. It waits for its node, which never " +

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands that read a store. */
+/** The commands that read from a store. */
 abstract class KvReads extends KvAction
 {
     @Option(names = "--at", paramLabel = "TIME", order = 10,
@@ -45,7 +45,7 @@ abstract class KvReads extends KvAction
         return (store) -> store.at(timestamp);
     }
 
-    /** Prints a value. */
+    /** Prints the value of one key. */
     @Command(
         name = "get",
         description = "Prints the value of a key: as text, or as 0x and hexadecimal where it is none.",
@@ -96,7 +96,7 @@ abstract class KvReads extends KvAction
         }
     }
 
-    /** Prints a range. */
+    /** Prints the keys and values of a range. */
     @Command(
         name = "scan",
         description = "Prints keys and values in the order of the keys, all as of one timestamp: a line each, a tab between.",

@@ -13,7 +13,10 @@ import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Settles a write whose end is not known. Its file is the name of the store, a line end, and the command. */
+/**
+ * Resolves the unknown outcome of a write by sending it again. The file contains the name of the store, a line feed, and the
+ * encoded command.
+ */
 @Command(
     name = "resend",
     description = "Settles a write that has ended with 5, by the file that it has named. If the write was applied, this prints " +
@@ -24,13 +27,13 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class KvResend extends KvAction
 {
-    /** A command of the longest kind, and a name. */
+    /** Enough for a command of the maximum length and the name of the store. */
     private static final int FILE_BYTES_MAX = KvWrites.BYTES_MAX + 1024;
 
     @Parameters(paramLabel = "FILE", converter = InputPath.class, description = "It stays: delete it afterwards.")
     private Path file;
 
-    /** Only this user can read the file. */
+    /** Saves a command in a temporary file that only the current user can read, and returns its path. */
     static Path keep(final String store, final byte[] command) throws IOException
     {
         return Files.writeString(

@@ -18,7 +18,7 @@ import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 import picocli.CommandLine.Command;
 
-/** Shows the copies of a store. */
+/** Prints the status of each replica of a store. */
 @Command(
     name = "status",
     description = "Shows each copy that can be reached, and what it waits for. Copies with the same txid have the same digest.",

@@ -62,10 +62,10 @@ final class KvTransaction extends KvAction
     private Path file;
 
     private final List<Item> shown = new ArrayList<>();
-    /** Of the keys that were added to, and not written otherwise since. */
+    /** The original expiry of each key that 'add' has changed and no later 'put' or 'del' has overwritten. */
     private final Map<ByteBuffer, Long> expiries = new HashMap<>();
 
-    /** Ends the transaction without a write. */
+    /** Aborts the transaction without writing anything. */
     private static final class Unmet extends RuntimeException
     {
         private static final long serialVersionUID = 1L;
@@ -167,7 +167,7 @@ final class KvTransaction extends KvAction
         };
     }
 
-    /** @param value null to delete. */
+    /** Puts the value, or deletes the key if the value is null. */
     private void write(final Transaction transaction, final byte[] key, final byte[] value)
     {
         expiries.remove(ByteBuffer.wrap(key));
@@ -181,7 +181,7 @@ final class KvTransaction extends KvAction
         }
     }
 
-    /** Null when it is none. */
+    /** Parses a decimal number, or returns null if the text is not one. */
     private static BigDecimal number(final String text)
     {
         return text.matches("[-+]?[0-9]{1,100}(\\.[0-9]{1,100})?") ? new BigDecimal(text) : null;

@@ -18,19 +18,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands that write a store, but for transactions. */
+/** The commands that write to a store, except for transactions. */
 final class KvWrites
 {
     static final String EXIT_CODES = "5 not known whether it is applied, 6 the store is full.";
 
-    /** That of a frame. */
+    /** The maximum length of a frame, and therefore of a command. */
     static final int BYTES_MAX = 1 << 20;
 
     private KvWrites()
     {
     }
 
-    /** Reads no more than one command can hold. */
+    /** Reads a file, and rejects it if it is longer than a command can be. */
     static byte[] contentOf(final Path file) throws IOException
     {
         return contentOf(file, BYTES_MAX);
@@ -55,7 +55,7 @@ final class KvWrites
         }
     }
 
-    /** Writes a value. */
+    /** Sets the value of a key. */
     @Command(
         name = "put",
         description = "Gives a key a value, and prints its timestamp. Put -- before a key or value that begins with a minus.",
@@ -117,7 +117,7 @@ final class KvWrites
         }
     }
 
-    /** Deletes keys. */
+    /** Deletes one key or all keys with a prefix. */
     @Command(
         name = "del",
         description = "Deletes a key, or all with a prefix, and prints how many had a value. They can still be read --at an " +
@@ -140,7 +140,7 @@ final class KvWrites
             description = "Of those, keys that begin so stay. It begins with the prefix.")
         private String except;
 
-        /** Many keys may go piece by piece. */
+        /** A prefix delete may be split into several commands, so only the delete of one key is a single write. */
         @Override
         boolean isOneWrite()
         {
@@ -173,7 +173,7 @@ final class KvWrites
         }
     }
 
-    /** Compacts now. */
+    /** Compacts the store on demand. */
     @Command(
         name = "compact",
         description = "Removes old versions now, at all copies, and prints the new limit: no time before it can be read any " +
@@ -184,7 +184,7 @@ final class KvWrites
         mixinStandardHelpOptions = true)
     static final class Compact extends KvAction
     {
-        /** Timestamps run ahead of the clock after a failover. */
+        /** Tolerance for times in the future, because timestamps run ahead of the wall clock after a failover. */
         private static final long AHEAD_S_MAX = 5;
 
         @Option(names = "--at", paramLabel = "TIME", required = true, order = 1,

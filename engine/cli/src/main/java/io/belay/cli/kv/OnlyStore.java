@@ -13,7 +13,7 @@ import io.belay.node.ConfigException;
 import io.belay.support.lock.LifeLocks;
 import io.belay.transport.DriverNodes;
 
-/** Which store a command means that names none. */
+/** Determines the store for a command that has no {@code --store} option. */
 final class OnlyStore
 {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -23,7 +23,11 @@ final class OnlyStore
     {
     }
 
-    /** @param waitNs for one to be served, where none is configured. */
+    /**
+     * Returns the name of the only configured store or, if none is configured, of the only store served at the media driver.
+     *
+     * @param waitNs how long to wait for a store to be served if none is configured.
+     */
     static String of(final List<String> configured, final String driverDirectory, final long waitNs)
     {
         final Path driver = Path.of(DriverNodes.driverDirectory(driverDirectory));
@@ -49,7 +53,7 @@ final class OnlyStore
         return names.get(0);
     }
 
-    /** Those whose processes have ended count only where none runs. */
+    /** Returns the stores served at the media driver. Stores whose processes have exited are returned only if none is running. */
     private static List<String> servedAt(final Path driver)
     {
         final Map<String, List<String>> copies = StoreStreams.copiesAt(driver);

@@ -24,7 +24,7 @@ import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
 
-/** A client's media driver, its sleep, and its lines to copies. */
+/** The Aeron side of a client: its media driver connection, its idle strategy, and the streams that it opens to replicas. */
 final class AeronDialer implements Copies.Dialer, AutoCloseable
 {
     private final BelayStore.Context context;
@@ -41,7 +41,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         BelayDriver own = null;
         try
         {
-            // Without addresses the copies are learnt from one that uses a driver which runs.
+            // Without configured addresses, remote replicas are discovered through a local one, which needs a running driver.
             own = !context.isRemote ? null : BelayDriver.launchWhereNoneRuns(context.addresses.isEmpty() ?
                 DriverNodes.driverDirectory(context.aeronDirectoryName) : context.aeronDirectoryName, context.link);
             directory = Path.of(null == own ? DriverNodes.driverDirectory(context.aeronDirectoryName) : own.aeronDirectoryName());
@@ -77,7 +77,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         final Streams streams = aeron.ofCaller(sleeper);
         try
         {
-            // With a correlation id, no two clients of a driver listen to one stream.
+            // The correlation id is unique per driver, so no two of its clients subscribe to the same stream.
             final int streamId = StoreStreams.answerStreamId(aeron.aeron().nextCorrelationId());
             final Supplier<OutboundStream> requests = () -> streams.outbound(
                 StoreStreams.toCopy(isLocal ? "" : place), StoreStreams.requestStreamId(context.store, isLocal ? place : ""));
@@ -107,13 +107,17 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
             "and the same secret where links are sealed");
     }
 
-    /** Of the client that appends, which shares this one's connection to the driver. */
+    /** Returns a context for the client that appends commands, which shares this connection to the media driver. */
     BelayClient.Context clientContext()
     {
         return new BelayClient.Context().streams(aeron).aeronDirectoryName(directory.toString());
     }
 
-    /** @throws TransportException when the driver is lost. */
+    /**
+     * Idles for at most {@code leftNs} if no work was done.
+     *
+     * @throws TransportException if the connection to the media driver is lost.
+     */
     void idle(final int work, final long leftNs)
     {
         if (work > 0)

@@ -2,7 +2,13 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** What became of a command. What a handler is given is used again for the next answer: keep a {@link #copy}. */
+/**
+ * The response to a command: its {@link Result}, its commit timestamp, and details of a failure.
+ * <p>
+ * An instance returned by a method of {@link BelayStore} belongs to the caller and does not change. The instance passed to the
+ * {@linkplain BelayStore.Context#answerHandler answer handler} is reused for the next response, so it is valid only during that
+ * call; use {@link #copy} to retain it. Not thread-safe.
+ */
 public final class Answer
 {
     private static final byte[] NO_KEY = {};
@@ -43,7 +49,9 @@ public final class Answer
     }
 
     /**
-     * @return a copy that stays as it is.
+     * Copies this response, so that it can be retained after the answer handler has returned.
+     *
+     * @return a copy that does not change.
      */
     public Answer copy()
     {
@@ -51,7 +59,9 @@ public final class Answer
     }
 
     /**
-     * @return what {@link BelayStore#submit} has returned for the command.
+     * Returns the request id that matches this response to a submitted batch.
+     *
+     * @return the value that {@link BelayStore#submit} returned for the command.
      */
     public long ticket()
     {
@@ -59,7 +69,9 @@ public final class Answer
     }
 
     /**
-     * @return how it has ended.
+     * Returns the outcome of the command.
+     *
+     * @return the result; never null.
      */
     public Result result()
     {
@@ -67,7 +79,9 @@ public final class Answer
     }
 
     /**
-     * @return whether it is applied.
+     * Returns whether the command was applied.
+     *
+     * @return true if the result is {@link Result#DONE}. False does not prove the opposite: see {@link Result#UNKNOWN}.
      */
     public boolean isDone()
     {
@@ -75,7 +89,10 @@ public final class Answer
     }
 
     /**
-     * @return the commit timestamp, which is that of all versions it has written; 0 when no copy has answered.
+     * Returns the commit timestamp, which all versions written by the command share. For a rejected command it is the timestamp
+     * of the rejection, and for {@link BelayStore#compact} it is the compaction limit.
+     *
+     * @return the timestamp, or 0 if no replica has responded.
      */
     public long timestamp()
     {
@@ -83,7 +100,10 @@ public final class Answer
     }
 
     /**
-     * @return how many writes took effect: a delete or an expiry of a key that is not there takes none.
+     * Returns the number of writes that took effect. Deleting a key that has no value, or changing its TTL, does not count. For
+     * {@link BelayStore#compact} it is the number of entries removed.
+     *
+     * @return the number of writes or removed entries.
      */
     public long count()
     {
@@ -91,7 +111,10 @@ public final class Answer
     }
 
     /**
-     * @return with CONFLICT the first key that has changed, with TOO_LARGE the one at which it was too much; else empty.
+     * Returns the key that caused the command to be rejected.
+     *
+     * @return for {@link Result#CONFLICT}, the first key found to have changed; for {@link Result#TOO_LARGE}, the key at which
+     *         the limit was exceeded; otherwise an empty array.
      */
     public byte[] key()
     {
@@ -99,7 +122,9 @@ public final class Answer
     }
 
     /**
-     * @return with UNKNOWN what {@link BelayStore#resend} needs, also in another process; else null.
+     * Returns the encoded command, which {@link BelayStore#resend} accepts in this or any other process.
+     *
+     * @return the command if the result is {@link Result#UNKNOWN}, otherwise null.
      */
     public byte[] command()
     {

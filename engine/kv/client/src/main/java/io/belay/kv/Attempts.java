@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 import io.belay.sbe.kv.ReadMode;
 
-/** Runs the body of a transaction until its commit is done. */
+/** Runs the body of an optimistic transaction, and retries it with randomised backoff until it commits or times out. */
 final class Attempts
 {
     private static final long PAUSE_NS_MIN = 200_000;
@@ -21,13 +21,13 @@ final class Attempts
         this.timeoutNs = timeoutNs;
     }
 
-    /** Answers the commit timestamp. */
+    /** Runs the transaction and returns its commit timestamp. */
     long run(final Consumer<Transaction> body)
     {
         final long startNs = System.nanoTime();
         for (int attempt = 0; ; attempt++)
         {
-            // An attempt that has failed has proved that what the copy has applied by now is current.
+            // A failed attempt has gone through the log, so it acts as a read barrier: a retry's reads are linearizable.
             final Answer answer = attempt(body, attempt > 0);
             if (answer.isDone())
             {

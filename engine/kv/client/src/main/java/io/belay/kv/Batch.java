@@ -11,12 +11,32 @@ import io.belay.sbe.kv.OpKind;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Writes that take effect together, in their order and under one timestamp, or not at all. A batch that is cleared and used
- * again allocates nothing. Text is taken as UTF-8. Of one thread.
+ * A list of writes and conditions that is applied atomically: either all writes take effect, in order and with one commit
+ * timestamp, or none does. Pass it to {@link BelayStore#commit} or {@link BelayStore#submit}.
+ * <p>
+ * This example is a compare-and-set:
+ * <pre>{@code
+ * Item limit = store.get("limit/anna");
+ * Batch batch = new Batch()
+ *     .expect("limit/anna".getBytes(UTF_8), null == limit ? 0 : limit.timestamp())
+ *     .put("limit/anna", "70")
+ *     .put("limit/ben", "30");
+ * if (!store.commit(batch).isDone())
+ * {
+ *     // CONFLICT: the key has changed since it was read, and nothing was written.
+ * }
+ * }</pre>
+ * <p>
+ * The methods of this class only build the batch, and never block. They copy their arguments, so the caller may reuse the arrays.
+ * Strings are encoded as UTF-8. A key has 1 to 500 bytes, and the encoded batch must fit into one frame
+ * ({@code belay.frame.length.max}, at most 1 MiB). Once its buffers have grown, a batch that is {@linkplain #clear cleared} and
+ * refilled with byte arrays allocates nothing, except in {@link #deletePrefix}.
+ * <p>
+ * Not thread-safe.
  */
 public final class Batch
 {
-    /** Of writes and conditions together. */
+    /** The maximum number of writes and conditions in a batch. Adding more throws {@link IllegalArgumentException}. */
     public static final int COUNT_MAX = 65_534;
 
     private static final byte[] NONE = {};
@@ -30,13 +50,15 @@ public final class Batch
     private boolean hasRanges;
     private boolean deletesRanges;
 
-    /** An empty one. */
+    /** Creates an empty batch. */
     public Batch()
     {
     }
 
     /**
-     * @return this, empty again.
+     * Removes all writes and conditions, and keeps the buffers for reuse.
+     *
+     * @return this batch.
      */
     public Batch clear()
     {
@@ -49,11 +71,13 @@ public final class Batch
     }
 
     /**
-     * Makes the batch depend on a key: it ends with CONFLICT unless the key still has that version.
+     * Adds a condition: the batch fails with {@link Result#CONFLICT} unless the key still has the given version. Conditions are
+     * evaluated before any write of the batch is applied.
      *
-     * @param key       that was read.
-     * @param timestamp of its version, {@link Item#timestamp}; 0 if the key must have no value.
-     * @return this.
+     * @param key       the key to check.
+     * @param timestamp the expected {@link Item#timestamp}, or 0 if the key must have no value.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
      */
     public Batch expect(final byte[] key, final long timestamp)
     {
@@ -61,9 +85,12 @@ public final class Batch
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has from now on; may be empty.
-     * @return this.
+     * Adds a write that sets the value of a key and removes any TTL.
+     *
+     * @param key   the key to write.
+     * @param value the new value; may be empty.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
      */
     public Batch put(final byte[] key, final byte[] value)
     {
@@ -71,9 +98,12 @@ public final class Batch
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has from now on; may be empty.
-     * @return this.
+     * Adds a write that sets the value of a key and removes any TTL.
+     *
+     * @param key   the key to write, encoded as UTF-8.
+     * @param value the new value, encoded as UTF-8; may be empty.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
      */
     public Batch put(final String key, final String value)
     {
@@ -81,10 +111,13 @@ public final class Batch
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has for a while.
-     * @param life  from the commit timestamp on, 1 ms to 100 years; null for ever.
-     * @return this.
+     * Adds a write that sets the value of a key with a time to live (TTL).
+     *
+     * @param key   the key to write.
+     * @param value the new value; may be empty.
+     * @param life  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, or the TTL is out of range.
      */
     public Batch put(final byte[] key, final byte[] value, final Duration life)
     {
@@ -92,11 +125,13 @@ public final class Batch
     }
 
     /**
-     * Gives the value of a key another life, as a new version. Does nothing to a key that has no value.
+     * Adds a write that replaces the TTL of a key, which creates a new version with the same value. The write has no effect if
+     * the key has no value.
      *
-     * @param key  to write.
-     * @param life from the commit timestamp on, 1 ms to 100 years; null for ever.
-     * @return this.
+     * @param key  the key to change.
+     * @param life the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, or the TTL is out of range.
      */
     public Batch expire(final byte[] key, final Duration life)
     {
@@ -104,8 +139,11 @@ public final class Batch
     }
 
     /**
-     * @param key that has no value from now on.
-     * @return this.
+     * Adds a write that deletes a key. The write has no effect if the key has no value.
+     *
+     * @param key the key to delete.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
      */
     public Batch delete(final byte[] key)
     {
@@ -113,9 +151,13 @@ public final class Batch
     }
 
     /**
-     * @param prefix    of the keys that have no value from now on; empty for all.
-     * @param exclusion prefix of keys that stay; null for none.
-     * @return this.
+     * Adds a write that deletes all keys with a prefix. Unlike {@link BelayStore#deletePrefix}, a batch is never split: it fails
+     * with {@link Result#TOO_LARGE} if it would delete too much.
+     *
+     * @param prefix    the prefix of the keys to delete; empty for all keys.
+     * @param exclusion the prefix of keys to keep, which must begin with {@code prefix}; null to keep none.
+     * @return this batch.
+     * @throws IllegalArgumentException if the two prefixes have no key in common, or one is too long for a range bound.
      */
     public Batch deletePrefix(final byte[] prefix, final byte[] exclusion)
     {
@@ -130,20 +172,20 @@ public final class Batch
         return add(OpKind.DELETE_RANGE, from, to, 0);
     }
 
-    /** Nothing in it may have changed since the start of the command. */
+    /** Adds the condition that no key in the range has changed since the command's start timestamp. */
     void readRange(final byte[] from, final byte[] to)
     {
         hasRanges = true;
         add(OpKind.READ_RANGE, from, to, 0);
     }
 
-    /** Whether any start does for it. */
+    /** Returns whether the batch is valid with any start timestamp, which is the case if it has no range conditions. */
     boolean isTimeless()
     {
         return !hasRanges;
     }
 
-    /** Whether it names each of its keys, so that a copy has little work with it. */
+    /** Returns whether the batch may share a frame with others. It must contain no ranges, so that it is cheap to apply. */
     boolean isLight()
     {
         return !hasRanges && !deletesRanges;

@@ -26,24 +26,52 @@ import io.belay.wire.LibraryVersions;
 import org.agrona.ErrorHandler;
 
 /**
- * A key-value store whose writes are frames of a market: one that has returned is DURABLE, as an append. It keeps the
- * versions of the last while, so it can be read as of any timestamp since. Transactions are strictly serialisable.
+ * A client of a replicated, multi-version key-value store. Every write goes through the log of the store's market, so a write
+ * that has returned is as durable as a DURABLE append. Transactions are strictly serializable, and the store can be read as of
+ * any timestamp that compaction has not passed (by default, the last 30 minutes).
+ * <pre>{@code
+ * try (BelayStore store = BelayStore.connect(new BelayStore.Context("risk").aeronDirectoryName("/dev/shm/belay")))
+ * {
+ *     long timestamp = store.put("limit/anna", "100");
+ *     store.put("limit/anna", "70");
+ *
+ *     Item latest = store.get("limit/anna");                 // 70
+ *     Item earlier = store.at(timestamp).get("limit/anna");  // 100
+ *     List<Item> limits = store.scan(Range.prefix("limit/"));
+ * }
+ * }</pre>
  * <p>
- * The reads of this class are {@link #current}. A call waits through the loss of a node or of a store process, up to
- * {@link Context#timeoutNs}, and then throws {@link StoreException}. What is too long is refused before anything is sent, by
- * {@link IllegalArgumentException}.
+ * <b>Reads.</b> The methods inherited from {@link Reads} are linearizable, and each call reads at its own timestamp. Use a
+ * {@link View} for several reads at one timestamp ({@link #current}), for faster but possibly stale reads ({@link #applied}), or
+ * to read the past ({@link #at(long)}).
  * <p>
- * Threads that share one take turns, so each waits for the calls of the others: give a thread that must be quick its own.
+ * <b>Writes.</b> {@code put}, {@code delete} and {@link #expire} change one key. {@link #commit} applies a {@link Batch}
+ * atomically, {@link #submit} does so asynchronously, and {@link #transaction} combines reads and writes. Keys have 1 to 500
+ * bytes, and a command must fit into one frame ({@code belay.frame.length.max}, at most 1 MiB); anything else is rejected with
+ * {@link IllegalArgumentException} before it is sent. Arrays are copied, so the caller may reuse them after the call. Strings are
+ * encoded as UTF-8.
  * <p>
- * An interrupt ends the current call with {@link Result#INTERRUPTED}, or with {@link Result#UNKNOWN} if a write was sent. It
- * leaves the interrupt flag set, and affects neither later calls nor other threads.
+ * <b>Blocking and failures.</b> Unless a method says otherwise, it blocks until it has a response. It retries through a failover
+ * or the loss of a replica until {@link Context#timeoutNs} expires, and then throws {@link StoreException}. A write that fails
+ * with {@link Result#UNKNOWN} may or may not have been applied; {@link #resend} resolves that. After {@link #close}, calls that
+ * need the store throw {@link IllegalStateException}.
+ * <p>
+ * <b>Thread safety.</b> This class is thread-safe, but one lock serializes all calls, so a thread waits for the calls of other
+ * threads. Give a latency-sensitive thread its own instance. Requests and responses are processed only on the threads that call
+ * the store.
+ * <p>
+ * <b>Interrupts.</b> An interrupt ends the current call with {@link Result#INTERRUPTED}, or with {@link Result#UNKNOWN} if a
+ * write was already sent. The interrupt flag stays set. The store remains usable, and other threads are not affected.
  */
 public final class BelayStore extends Reads implements AutoCloseable
 {
-    /** Nothing was submitted, since 1,024 commands await their answers. Take those, and try again. */
+    /**
+     * Returned by {@link #submit} as back pressure: the window of 1,024 commands in flight is full, and the batch was not
+     * submitted. Call {@link #await}, then try again.
+     */
     public static final long TRY_LATER = -1;
 
-    /** Milliseconds or microseconds since 1970 lie below it, and would read an empty store. */
+    /** Rejects Unix milliseconds or microseconds passed by mistake: they are below this value, and would read an empty store. */
     private static final long TIMESTAMP_MIN = Timestamps.of(Instant.parse("1975-01-01T00:00:00Z"));
 
 
@@ -58,11 +86,12 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Connects to the processes of a store. Blocks until one answers, up to the connect timeout.
+     * Connects to a store. Blocks until a replica responds or {@link Context#connectTimeoutNs} expires. The connection to the
+     * market's owner is opened later, by the first write.
      *
-     * @param context of which a copy is taken.
-     * @return the store; the caller closes it.
-     * @throws StoreException with NO_DRIVER, NO_STORE or INTERRUPTED.
+     * @param context the settings; they are copied, so later changes have no effect.
+     * @return the connected client, which the caller must close.
+     * @throws StoreException with {@link Result#NO_DRIVER}, {@link Result#NO_STORE} or {@link Result#INTERRUPTED}.
      */
     public static BelayStore connect(final Context context)
     {
@@ -97,7 +126,11 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @return the store with all that anybody has written by the time of the view's first read. That takes as long as a put.
+     * Creates a view for linearizable reads. The view includes every write, by any client, that completed before its first read.
+     * That first read waits for a read barrier to pass through the log, so it takes about as long as a put and requires the
+     * market to have an owner. This method itself does not block.
+     *
+     * @return a new view.
      */
     public View current()
     {
@@ -105,8 +138,11 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @return the store as far as the copy has applied it, without a way through the log. That includes all that this client has
-     *         written or read; what others have written may be missing.
+     * Creates a view for possibly stale reads, served from whatever the replica has applied. A read takes one round trip to the
+     * replica and does not require the market to have an owner. The view includes everything that this client has written or read
+     * before, but may lack recent writes of other clients. This method itself does not block.
+     *
+     * @return a new view.
      */
     public View applied()
     {
@@ -114,8 +150,13 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param timestamp of a write or a view, or by {@link Timestamps#of}.
-     * @return the store as it was then. Its reads wait until the copy has reached that timestamp.
+     * Creates a view of the store as of a timestamp. Its reads wait until the replica has reached that timestamp. They fail with
+     * {@link Result#COMPACTED} if it is below the compaction limit, and with {@link Result#FUTURE} if it is more than 5 s ahead
+     * of the store's clock. This method itself does not block.
+     *
+     * @param timestamp a commit timestamp, the timestamp of another view, or a result of {@link Timestamps#of}.
+     * @return a new view.
+     * @throws IllegalArgumentException if the timestamp is before 1975, which suggests that it is a Unix time instead.
      */
     public View at(final long timestamp)
     {
@@ -128,8 +169,13 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param time of the clock.
-     * @return the store as it was at the end of that millisecond.
+     * Creates a view of the store as of a wall-clock time; otherwise the same as {@link #at(long)}. For up to 3 s after a
+     * failover, commit timestamps run ahead of the wall clock, so a view of the present time may lack a write that has just
+     * completed.
+     *
+     * @param time the time to read at; the view includes all writes of that millisecond.
+     * @return a new view.
+     * @throws IllegalArgumentException if the time is outside the range of {@link Timestamps#of}.
      */
     public View at(final Instant time)
     {
@@ -149,9 +195,12 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has from now on; may be empty.
+     * Sets the value of a key and removes any TTL. Blocks until the write is durable and applied.
+     *
+     * @param key   the key, 1 to 500 bytes.
+     * @param value the new value; may be empty.
      * @return the commit timestamp.
+     * @throws StoreException if the write is rejected, for example with {@link Result#FULL}, or its outcome is unknown.
      */
     public long put(final byte[] key, final byte[] value)
     {
@@ -159,9 +208,12 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has from now on; may be empty.
+     * Sets the value of a key and removes any TTL. Blocks until the write is durable and applied.
+     *
+     * @param key   the key, 1 to 500 bytes in UTF-8.
+     * @param value the new value, encoded as UTF-8; may be empty.
      * @return the commit timestamp.
+     * @throws StoreException if the write is rejected, for example with {@link Result#FULL}, or its outcome is unknown.
      */
     public long put(final String key, final String value)
     {
@@ -169,17 +221,22 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has for a while.
-     * @param life  from the commit timestamp on, 1 ms to 100 years; null for ever.
+     * Sets the value of a key with a time to live (TTL). Blocks until the write is durable and applied. Expiry is evaluated
+     * against the timestamp of each read, so a view of the past still sees the value.
+     *
+     * @param key   the key, 1 to 500 bytes.
+     * @param value the new value; may be empty.
+     * @param life  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      * @return the commit timestamp.
+     * @throws IllegalArgumentException if the TTL is out of range.
+     * @throws StoreException if the write is rejected, for example with {@link Result#FULL}, or its outcome is unknown.
      */
     public long put(final byte[] key, final byte[] value, final Duration life)
     {
         return write(OpKind.PUT, key, value, life);
     }
 
-    /** Without garbage. Answers the timestamp of a put, else the count. */
+    /** Writes one key without allocating. Returns the commit timestamp for a put, and otherwise the number of keys changed. */
     private long write(final OpKind kind, final byte[] key, final byte[] value, final Duration life)
     {
         connection.takeTurn();
@@ -202,9 +259,13 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param key  whose value gets another life.
-     * @param life from the commit timestamp on, 1 ms to 100 years; null for ever.
-     * @return whether it had a value.
+     * Replaces the TTL of a key, which creates a new version with the same value. Blocks until the write is durable and applied.
+     *
+     * @param key  the key, 1 to 500 bytes.
+     * @param life the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @return true if the key had a value, false if nothing was changed.
+     * @throws IllegalArgumentException if the TTL is out of range.
+     * @throws StoreException if the write is rejected or its outcome is unknown.
      */
     public boolean expire(final byte[] key, final Duration life)
     {
@@ -212,8 +273,11 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param key that has no value from now on.
-     * @return whether it had one.
+     * Deletes a key. Blocks until the write is durable and applied. Earlier versions stay readable until they are compacted.
+     *
+     * @param key the key, 1 to 500 bytes.
+     * @return true if the key had a value.
+     * @throws StoreException if the write is rejected or its outcome is unknown.
      */
     public boolean delete(final byte[] key)
     {
@@ -221,8 +285,11 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @param key that has no value from now on.
-     * @return whether it had one.
+     * Deletes a key. Blocks until the write is durable and applied. Earlier versions stay readable until they are compacted.
+     *
+     * @param key the key, 1 to 500 bytes in UTF-8.
+     * @return true if the key had a value.
+     * @throws StoreException if the write is rejected or its outcome is unknown.
      */
     public boolean delete(final String key)
     {
@@ -230,11 +297,15 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Deletes keys: all at one timestamp, or piece by piece where that is more than one command may replace.
+     * Deletes all keys with a prefix, and blocks until that is complete. The delete is atomic if it fits into one command (see
+     * {@link Result#TOO_LARGE}). Otherwise it is split into several commands, each with its own timestamp, and a failure may
+     * leave it partly done. Use {@link Batch#deletePrefix} if it must be atomic.
      *
-     * @param prefix    of the keys; empty for all.
-     * @param exclusion prefix of keys that stay, which begins with the other; null for none.
-     * @return how many had a value.
+     * @param prefix    the prefix of the keys to delete; empty for all keys.
+     * @param exclusion the prefix of keys to keep, which must begin with {@code prefix}; null to keep none.
+     * @return the number of keys deleted.
+     * @throws IllegalArgumentException if the two prefixes have no key in common.
+     * @throws StoreException if a command is rejected or its outcome is unknown.
      */
     public long deletePrefix(final byte[] prefix, final byte[] exclusion)
     {
@@ -270,10 +341,13 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Applies a batch, and waits for that.
+     * Applies a batch atomically, and blocks until it has a result. A failed {@linkplain Batch#expect condition} is returned, not
+     * thrown, so the caller must check the result of a batch that has conditions.
      *
-     * @param batch that may be changed afterwards.
-     * @return DONE, or CONFLICT where it expects what is not so; each other end is thrown.
+     * @param batch the batch; it may be changed or reused after the call.
+     * @return the response, whose result is {@link Result#DONE} or {@link Result#CONFLICT}.
+     * @throws IllegalArgumentException if the batch does not fit into one frame.
+     * @throws StoreException for any other result.
      */
     public Answer commit(final Batch batch)
     {
@@ -281,10 +355,29 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Sends a command again that has ended UNKNOWN, from this client or any other. If it was applied, it is not applied again.
+     * Resolves the outcome of a command that ended with {@link Result#UNKNOWN} by sending it again, and blocks until it has a
+     * result. This is idempotent: if the command has already been decided, the original response is returned, and otherwise the
+     * command is executed now. Any client of the same store may resend it, in any process.
+     * <pre>{@code
+     * try
+     * {
+     *     store.put("limit/anna", "100");
+     * }
+     * catch (StoreException ex)
+     * {
+     *     if (Result.UNKNOWN != ex.result())
+     *     {
+     *         throw ex;
+     *     }
+     *     store.resend(ex.command()); // Can be repeated if the outcome is unknown again.
+     * }
+     * }</pre>
      *
-     * @param command as {@link StoreException#command} or {@link Answer#command} gave it.
-     * @return its first answer, as by {@link #commit}. It stays UNKNOWN for good once compaction has passed its start.
+     * @param command the bytes from {@link StoreException#command} or {@link Answer#command}.
+     * @return the response, whose result is {@link Result#DONE} or {@link Result#CONFLICT}.
+     * @throws IllegalArgumentException if the bytes are not a store command.
+     * @throws StoreException for any other result. Once compaction has passed the time at which the command was first submitted,
+     *         the result is permanently {@link Result#UNKNOWN}.
      */
     public Answer resend(final byte[] command)
     {
@@ -292,16 +385,45 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Takes a batch, and does not wait for its answer. <b>Call {@link #await} next:</b> that sends all that was submitted, in few
-     * frames, and brings answers. Each batch is a command of its own. They are applied in their order, unless one has to be sent
-     * again. Waits only to connect, or after a pause for a word of the store.
+     * Submits a batch without waiting for its result. <b>Call {@link #await} afterwards:</b> submitted batches are buffered so
+     * that up to 64 can share a frame, and that call sends them and delivers their responses to the
+     * {@linkplain Context#answerHandler answer handler}.
+     * <p>
+     * Each batch is a separate command. Commands are applied in the order of submission, except that one which has to be sent
+     * again, for example after a failover, may be overtaken. If order matters, wait for each response.
+     * <p>
+     * This method blocks only while another thread uses the store, to connect to the market's owner, or to get a recent timestamp
+     * from a replica after the client has been idle.
+     * <pre>{@code
+     * BelayStore.Context context = new BelayStore.Context("risk")
+     *     .answerHandler((answer) -> System.out.println(answer.ticket() + ": " + answer.result()));
+     * try (BelayStore store = BelayStore.connect(context))
+     * {
+     *     Batch batch = new Batch();
+     *     for (int i = 0; i < 10_000; i++)
+     *     {
+     *         batch.clear().put("position/" + i, "0");
+     *         while (BelayStore.TRY_LATER == store.submit(batch))
+     *         {
+     *             store.await(1_000_000);
+     *         }
+     *     }
+     *     while (store.inFlight() > 0)
+     *     {
+     *         store.await(1_000_000);
+     *     }
+     * }
+     * }</pre>
      *
-     * @param batch that may be changed afterwards.
-     * @return the ticket by which its answer is known, or {@link #TRY_LATER}.
+     * @param batch the batch; it may be changed or reused after the call.
+     * @return the request id, which {@link Answer#ticket} repeats, or {@link #TRY_LATER} if too many commands are in flight.
+     * @throws IllegalArgumentException if the batch does not fit into one frame.
+     * @throws StoreException if no replica or no owner is reachable within the timeout; the batch was not submitted.
      */
     public long submit(final Batch batch)
     {
-        if (!Interrupts.isPending() || !connection.turn.tryLock()) // An interrupt matters only to a call that must wait.
+        // A pending interrupt fails the call only if the call has to wait.
+        if (!Interrupts.isPending() || !connection.turn.tryLock())
         {
             connection.takeTurn();
         }
@@ -317,11 +439,14 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Sends what was submitted, and hands answers to {@link Context#answerHandler}, as each call does that waits. Each submitted
-     * batch gets exactly one.
+     * Sends the submitted batches and delivers the available responses to the {@linkplain Context#answerHandler answer handler}.
+     * Every other blocking call does the same as a side effect. Each submitted batch gets exactly one response; failures and
+     * timeouts are also delivered as responses.
      *
-     * @param waitNs for the first one; 0 for not at all.
-     * @return how many were handed over since this was last called; may be 0 if the thread is interrupted.
+     * @param waitNs how long to wait for the first response, in nanoseconds; 0 to poll without waiting for one.
+     * @return the number of responses delivered since the last call of this method, including those delivered during other calls.
+     *         It may be 0 if the thread is interrupted.
+     * @throws StoreException with {@link Result#NO_DRIVER} if an earlier call has lost the media driver.
      */
     public int await(final long waitNs)
     {
@@ -329,7 +454,9 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * @return how many submitted batches await their answers.
+     * Returns the number of commands in flight. Blocks only while another thread uses the store.
+     *
+     * @return the number of submitted batches whose responses have not been delivered.
      */
     public int inFlight()
     {
@@ -345,12 +472,16 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Runs a transaction, again and again until nothing that it has read has changed before its commit.
+     * Runs a strictly serializable transaction with optimistic concurrency control, and blocks until it has committed. The body
+     * is run again whenever something that it has read changes before the commit. See {@link Transaction} for an example.
+     * <p>
+     * If the body throws an exception, nothing is written. The exception is rethrown, unless the data that the body read was
+     * stale, in which case the body is run again.
      *
-     * @param body that may run several times, so it should change nothing else. What it throws ends the transaction without any
-     *             write, once that is known not to come from old data.
-     * @return the commit timestamp; for one that writes nothing, a timestamp at which it holds.
-     * @throws StoreException with CONFLICT when it has not won within the timeout.
+     * @param body the transaction, run on the calling thread. It may run several times, so it should have no other side effects.
+     * @return the commit timestamp; for a read-only transaction, a timestamp at which all of its reads were valid.
+     * @throws StoreException with {@link Result#CONFLICT} if it still conflicts when the timeout expires, or with the result of
+     *         any other failure.
      */
     public long transaction(final Consumer<Transaction> body)
     {
@@ -358,11 +489,21 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Runs a transaction as {@link #transaction} does.
+     * Runs a transaction like {@link #transaction}, and returns a value computed by its body.
+     * <pre>{@code
+     * long id = store.compute((transaction) ->
+     * {
+     *     Item last = transaction.get("last-id");
+     *     long next = null == last ? 1 : Long.parseLong(last.text()) + 1;
+     *     transaction.put("last-id", Long.toString(next));
+     *     return next;
+     * });
+     * }</pre>
      *
-     * @param body that may run several times.
-     * @param <T>  what it finds out.
-     * @return what the attempt has returned that was committed.
+     * @param body the transaction, run on the calling thread. It may run several times, so it should have no other side effects.
+     * @param <T>  the type of the value.
+     * @return the value returned by the attempt that committed.
+     * @throws StoreException as for {@link #transaction}.
      */
     public <T> T compute(final Function<Transaction, T> body)
     {
@@ -373,11 +514,16 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Removes now what only reads below a timestamp need, in steps between which others write. Such reads are refused from then
-     * on.
+     * Raises the compaction limit on all replicas, and blocks until the versions that only earlier reads would need are removed.
+     * The work is done in steps, between which other clients can write. Afterwards, reads below the limit fail with
+     * {@link Result#COMPACTED}, and {@link #resend} cannot resolve earlier commands. A store also compacts automatically,
+     * according to {@code belay.kv.NAME.history}.
      *
-     * @param timestamp the new limit, unless the limit is beyond it; one ahead of the store's clock counts as that.
-     * @return the limit as its timestamp, and how many entries were removed.
+     * @param timestamp the new limit. The limit never decreases, and is capped at the store's clock, so {@link Long#MAX_VALUE}
+     *                  discards all history.
+     * @return a response whose {@link Answer#timestamp} is the resulting limit and whose {@link Answer#count} is the number of
+     *         entries removed.
+     * @throws StoreException if a step fails; calling this method again is safe.
      */
     public Answer compact(final long timestamp)
     {
@@ -397,9 +543,12 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Asks all copies that can be reached, and waits up to a second for them.
+     * Requests the status of all known replicas. Waits up to one second for their responses, and up to one more for replicas that
+     * are discovered through those responses.
      *
-     * @return each by the name of its node, or by its address where that is not known; null for one that is silent.
+     * @return a new map from node name (or address, if the name is unknown) to status. The value is null for a replica that did
+     *         not respond.
+     * @throws StoreException with {@link Result#NO_DRIVER} or {@link Result#INTERRUPTED}.
      */
     public Map<String, CopyStatus> status()
     {
@@ -427,9 +576,11 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Ends each batch that has no answer by now: as UNKNOWN, if it was sent. Calls of other threads end too. Idempotent.
+     * Closes the client without waiting for responses. Each command in flight completes with {@link Result#UNKNOWN} if it may
+     * have been sent, and otherwise with {@link Result#NO_OWNER}. Calls blocked in other threads end too. Idempotent.
      *
-     * @throws IllegalStateException if called by the answer handler, or if that does not return in another thread.
+     * @throws IllegalStateException if called from the answer handler, or if another thread's call or answer handler does not
+     *         return within 5 s.
      */
     @Override
     public void close()
@@ -437,7 +588,16 @@ public final class BelayStore extends Reads implements AutoCloseable
         connection.close();
     }
 
-    /** What a client of a store is made of. Each setter answers this context; a connect takes a copy. */
+    /**
+     * The settings for {@link BelayStore#connect}, which copies them. Only the name of the store is required. Not thread-safe.
+     * <pre>{@code
+     * // A client on a machine that runs no node.
+     * BelayStore.Context context = new BelayStore.Context("risk")
+     *     .remote("10.0.0.7:20130")
+     *     .remote("10.0.0.8:20130")
+     *     .timeoutNs(TimeUnit.SECONDS.toNanos(10));
+     * }</pre>
+     */
     public static final class Context
     {
         final String store;
@@ -452,7 +612,10 @@ public final class BelayStore extends Reads implements AutoCloseable
         ErrorHandler errorHandler = (error) -> { };
 
         /**
-         * @param store by its name: NAME in {@code belay.kv.NAME.markets}.
+         * Creates a context with default settings.
+         *
+         * @param store the name of the store: NAME in {@code belay.kv.NAME.markets}.
+         * @throws IllegalArgumentException unless the name consists of 1 to 32 letters, digits, underscores or hyphens.
          */
         public Context(final String store)
         {
@@ -479,8 +642,10 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param name of the directory of the media driver which the node uses; Aeron's default when it is not set.
-         * @return this.
+         * Sets the directory of the media driver that the node uses. The default is Aeron's default directory.
+         *
+         * @param name the path of the directory, or null for the default.
+         * @return this context.
          */
         public Context aeronDirectoryName(final String name)
         {
@@ -489,9 +654,12 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param node whose copy alone reads and answers; by default the owner's, or any other while that is away. A standby's
-         *             copy hears of the last write up to 0.1 s late.
-         * @return this.
+         * Pins the client to one replica, which then serves all of its reads and responses. By default the client uses the
+         * replica on the owner's node, or another replica while the owner's is unavailable. A standby's replica learns of the
+         * latest write up to 0.1 s later than the owner's.
+         *
+         * @param node the name of the replica's node, or null for the default.
+         * @return this context.
          */
         public Context copy(final String node)
         {
@@ -500,11 +668,12 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * Lets the client go to other machines, as the store's process on this one names them: {@code belay.node.NAME.kv} for
-         * reads and answers, {@code belay.node.NAME.clients} for appends.
+         * Sets whether the client may connect to other machines, so that it can follow the owner after a failover. It learns
+         * their addresses from the local replica: {@code belay.node.NAME.kv} for reads and responses, and
+         * {@code belay.node.NAME.clients} for appends.
          *
-         * @param isAllowed whether it may; by default it may not.
-         * @return this.
+         * @param isAllowed true to allow remote connections; the default is false.
+         * @return this context.
          */
         public Context remote(final boolean isAllowed)
         {
@@ -513,11 +682,13 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * Says where a process of the store is, for a machine that has none, and allows the client to go there. That process
-         * names the others. May be called for several. Where no media driver runs, the client has its own.
+         * Adds the address of a replica, for a client on a machine that has none, and allows remote connections. The client
+         * discovers the other replicas through it. May be called several times. If no media driver is running and no directory is
+         * set, the client launches an embedded driver.
          *
-         * @param address host and port: a {@code belay.node.NAME.kv}.
-         * @return this.
+         * @param address the replica's {@code belay.node.NAME.kv}, as {@code host:port}.
+         * @return this context.
+         * @throws IllegalArgumentException if the address is not of that form.
          */
         public Context remote(final String address)
         {
@@ -533,8 +704,11 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param config of the cluster's secret, as for {@link BelayClient.Context#link}; counts for a remote client only.
-         * @return this.
+         * Sets the shared secret for encrypted links, as {@link BelayClient.Context#link} does. Applies only to a remote client.
+         *
+         * @param config the link settings, or null (the default) to use the system property {@code belay.link.secret.file} or the
+         *               environment variable {@code BELAY_LINK_SECRET_FILE}.
+         * @return this context.
          */
         public Context link(final LinkConfig config)
         {
@@ -543,9 +717,12 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param ns for which a read waits, a command waits to be sent and then for its answer, and a transaction is tried again;
-         *           30 s by default.
-         * @return this.
+         * Sets the timeout of operations. It applies separately to each read request, to the wait until a command can be sent, to
+         * the wait for its response, and to the retries of a transaction.
+         *
+         * @param ns the timeout in nanoseconds; the default is 30 s.
+         * @return this context.
+         * @throws IllegalArgumentException if the timeout is not positive.
          */
         public Context timeoutNs(final long ns)
         {
@@ -554,8 +731,11 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param ns for which a connect waits for the media driver, and then for a process of the store; 5 s by default.
-         * @return this.
+         * Sets how long {@link BelayStore#connect} waits for the media driver, and then again for a replica.
+         *
+         * @param ns the timeout in nanoseconds; the default is 5 s.
+         * @return this context.
+         * @throws IllegalArgumentException if the timeout is not positive.
          */
         public Context connectTimeoutNs(final long ns)
         {
@@ -574,8 +754,12 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param handler of the answers to what was submitted, on any thread that calls the store. It must not call the store.
-         * @return this.
+         * Sets the handler for the responses to {@linkplain BelayStore#submit submitted} batches. By default they are discarded.
+         * The handler runs on whichever thread is calling the store, with the store's lock held, and must not call the store. Its
+         * {@link Answer} is valid only until it returns.
+         *
+         * @param handler the handler; not null.
+         * @return this context.
          */
         public Context answerHandler(final Consumer<Answer> handler)
         {
@@ -584,8 +768,10 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * @param handler of errors of the transport, on any thread.
-         * @return this.
+         * Sets the handler for asynchronous transport errors. By default they are ignored. The handler may run on any thread.
+         *
+         * @param handler the handler; not null.
+         * @return this context.
          */
         public Context errorHandler(final ErrorHandler handler)
         {

@@ -7,7 +7,7 @@ import io.belay.sbe.kv.KvAnswerDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * The duty cycle of a store client: it chooses a replica, sends commands, and receives answers and pages. It reads no clock,
+ * The duty cycle of a store client: it selects a replica, sends commands, and receives responses and pages. It reads no clock,
  * never waits and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
  */
 final class ClientCycle implements Copies.Listener
@@ -40,21 +40,26 @@ final class ClientCycle implements Copies.Listener
         return count;
     }
 
-    /** Returns the status of the replica in use, or of the last one if none serves now. One must have been chosen. */
+    /**
+     * Returns the status of the selected replica, or of the last selected one if none is ready now. Requires that there has been
+     * one.
+     */
     CopyStatus lastStatus()
     {
         return lastChosen.status();
     }
 
-    /** Whether a command would get a recent start timestamp, and can be sent. */
+    /** Returns whether a command can be sent now and would get a recent start timestamp. */
     boolean isWritable(final long nowNs)
     {
         return copies.isFresh(nowNs) && log.open();
     }
 
     /**
-     * @param start at which the batch's ranges were read; 0 if it has none.
-     * @return the ticket.
+     * Queues a batch as a command.
+     *
+     * @param start the timestamp at which the batch's ranges were read, or 0 if it has none.
+     * @return the request id.
      */
     long submit(final Batch batch, final long start)
     {

@@ -22,9 +22,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * A client's commands that await their answer. Each is appended again until that comes: when its append has failed or is in
- * doubt, and when the copy has applied it while the client was not known there. The store answers from what it has recorded.
- * Knows neither Aeron nor clocks.
+ * The commands of a client that are waiting for a response. A command is appended again if its append failed or has an unknown
+ * outcome, or if the replica applied it without responding, for example because the client had no session there. Retries are safe
+ * because the store deduplicates commands. This class reads no clock and does not use Aeron.
  */
 final class Commands implements ShardLog.Listener
 {
@@ -33,7 +33,7 @@ final class Commands implements ShardLog.Listener
     private static final int KEPT_BYTES_MAX = 16 << 10;
 
     private final Slot[] slots = new Slot[WINDOW];
-    /** The first one in each append that has no outcome yet. */
+    /** Maps the sequence of each append that has no outcome yet to the ticket of its first command. */
     private final Long2LongHashMap ticketsBySequence = new Long2LongHashMap(0);
     private final Bundle bundle = new Bundle();
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
@@ -46,7 +46,7 @@ final class Commands implements ShardLog.Listener
     private final Consumer<Answer> handler;
     private long oldest = 1;
     private long next = 1;
-    /** The first one whose time does not run yet: that begins when its caller waits. */
+    /** The first ticket whose timeout has not started. A timeout starts in the next {@link #doWork}, when the caller waits. */
     private long untimed = 1;
     private int openCount;
     private int dueCount;
@@ -61,7 +61,7 @@ final class Commands implements ShardLog.Listener
         private long sinceNs;
         private long sequence;
         private long txid;
-        /** That may be in the log under this start. */
+        /** The number of appends with the current start timestamp that may be in the log. */
         private int attempts;
         private boolean isOpen;
         private boolean isDue;
@@ -94,13 +94,15 @@ final class Commands implements ShardLog.Listener
         return openCount;
     }
 
-    /** How long the oldest one has waited; 0 when there is none. */
+    /** Returns how long the oldest command has been waiting, or 0 if there is none. */
     long waitedNs(final long nowNs)
     {
         return oldest >= untimed ? 0 : nowNs - slot(oldest).sinceNs;
     }
 
-    /** Each of these three answers the ticket. The window has room, and the log is open. */
+    /**
+     * Queues a command and returns its ticket, as do the next two methods. The window must not be full, and the log must be open.
+     */
     long add(final Batch batch, final long start)
     {
         batch.encode(encoder.wrapAndApplyHeader(slot(next).bytes, 0, header).session(session).ticket(next).client(session)
@@ -133,7 +135,11 @@ final class Commands implements ShardLog.Listener
         return open(upkeep.limit(), 0, null, 0);
     }
 
-    /** @param batch null when there are only its bytes. */
+    /**
+     * Takes the next slot, into which the command has been encoded.
+     *
+     * @param batch the source of the command, or null if only its bytes are available.
+     */
     private long open(final int length, final long start, final Batch batch, final int attempts)
     {
         assert !isFull() : "ticket " + next + " overwrites " + oldest + " in a window of " + WINDOW;
@@ -158,7 +164,8 @@ final class Commands implements ShardLog.Listener
         openCount++;
         again(slot);
         next++;
-        if (0 == dueCount % Bundle.COUNT_MAX) // Else it waits for company, until the next doWork.
+        // Otherwise the command is buffered until the next doWork, so that others can share its frame.
+        if (0 == dueCount % Bundle.COUNT_MAX)
         {
             send();
         }
@@ -174,7 +181,7 @@ final class Commands implements ShardLog.Listener
         slot.isDue = true;
     }
 
-    /** Appends what is due, in order. Light commands that follow each other share a frame. */
+    /** Appends the commands that are due, in order. Consecutive batchable commands share a frame. */
     void send()
     {
         for (long ticket = oldest; dueCount > 0 && ticket < next; ticket++)
@@ -208,7 +215,7 @@ final class Commands implements ShardLog.Listener
         return true;
     }
 
-    /** Answers how many go with this one, itself included. */
+    /** Fills the bundle, and returns the number of commands that share a frame with the first one, including itself. */
     private int gather(final long first)
     {
         bundle.clear();
@@ -240,13 +247,17 @@ final class Commands implements ShardLog.Listener
         send();
     }
 
-    /** One more refusal would prove that the command has changed nothing: that is worth a moment. */
+    /** Extends the timeout briefly if one more rejection would prove that the command had no effect, which avoids UNKNOWN. */
     private long graceNs(final Slot slot)
     {
         return slot.wasRefused && 1 == slot.attempts ? timeoutNs / 10 : 0;
     }
 
-    /** @param ofUnsent how those end that cannot be in the log. */
+    /**
+     * Fails all pending commands. Those that may be in the log complete with UNKNOWN.
+     *
+     * @param ofUnsent the result for commands that cannot be in the log.
+     */
     void giveUpAll(final Result ofUnsent)
     {
         while (openCount > 0)
@@ -255,7 +266,7 @@ final class Commands implements ShardLog.Listener
         }
     }
 
-    /** Ends one open command now, as its timeout would. */
+    /** Fails one pending command immediately, as its timeout would. */
     void cancel(final long ticket, final Result ofUnsent)
     {
         giveUp(slot(ticket), ofUnsent);
@@ -328,7 +339,7 @@ final class Commands implements ShardLog.Listener
             return;
         }
 
-        // The answer to an earlier attempt may be what compaction has removed.
+        // An earlier attempt may have been applied, and compaction may have removed its result.
         final Result result = isCompacted && slot.attempts > 1 ? Result.UNKNOWN : Result.of(told.code());
         answer.begin(slot.ticket, result, told.timestamp(), told.count());
         if (told.keyLength() > 0)

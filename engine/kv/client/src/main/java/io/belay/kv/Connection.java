@@ -19,21 +19,27 @@ import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 
-/** Runs a {@link ClientCycle} on the thread that holds the lock, until what that thread waits for has happened. */
+/**
+ * Implements the blocking calls of a client. The calling thread takes the lock and runs the {@link ClientCycle} until the
+ * condition that it is waiting for is met.
+ */
 final class Connection implements AutoCloseable
 {
-    /** Nobody wakes this thread for the outcomes of appends, by which a new owner is found. */
+    /** Limits each sleep, because append outcomes, which reveal a new owner, do not wake this thread. */
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
-    /** A copy that is named is asked again sooner than the connect timeout ends: its node may have died. */
+    /**
+     * Connect timeout for the node that a replica reports. It is short because that node may have died, and the replicas must
+     * then be asked again.
+     */
     private static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
-    /** Longer than the two waits for a node that a call may be in, which do not notice a close. */
+    /** Longer than the two consecutive waits for a node that a call may be in, which a close cannot interrupt. */
     private static final long CLOSE_TIMEOUT_NS = 2 * NODE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
     private static final long STATUS_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int RESEND_BYTES = 4 << 20;
     private static final String CLOSED = "this store is closed";
 
     final Pages pages;
-    /** Held for each call, and for as long as its page or answer is read. Fair, or one busy thread would keep it. */
+    /** Held during each call, and while its page or response is being read. Fair, so that a busy thread cannot starve others. */
     final ReentrantLock turn = new ReentrantLock(true);
     private final BelayStore.Context context;
     private final AeronDialer dialer;
@@ -66,7 +72,7 @@ final class Connection implements AutoCloseable
         hasPage = pages::isAnswered;
     }
 
-    /** Locks {@link #turn}, unless the thread is interrupted. */
+    /** Acquires {@link #turn}, or throws if the thread is interrupted. */
     void takeTurn()
     {
         if (!tryTakeTurn(Long.MAX_VALUE))
@@ -102,7 +108,7 @@ final class Connection implements AutoCloseable
         }
     }
 
-    /** Submits, and answers an answer that is the caller's own. */
+    /** Submits a command, waits for its response, and returns a copy that the caller owns. */
     Answer call(final LongSupplier submission)
     {
         return inTurn(() -> answerTo(submission.getAsLong()).copy());
@@ -113,7 +119,7 @@ final class Connection implements AutoCloseable
         return call(() -> submit(batch, start));
     }
 
-    /** Waits until a copy has said something. */
+    /** Waits until a replica has sent its status. */
     void open()
     {
         copies.probe(System.nanoTime());
@@ -152,7 +158,11 @@ final class Connection implements AutoCloseable
         }
     }
 
-    /** @param calmNs after which the copies are asked how they are. */
+    /**
+     * Runs the duty cycle until the condition is met, and returns false if the timeout expires first.
+     *
+     * @param calmNs how long to wait before probing the replicas.
+     */
     private boolean await(final LongPredicate condition, final long calmNs)
     {
         return await(condition, calmNs, context.timeoutNs);
@@ -204,7 +214,7 @@ final class Connection implements AutoCloseable
         }
     }
 
-    /** Ends a wait early. A command that may have been sent must end with an answer, so that it can be resent. */
+    /** Ends a wait early. A command that may have been sent must still get a response, so that the caller can resend it. */
     private boolean cancel(final LongPredicate condition)
     {
         if (condition == hasAnswer)
@@ -219,7 +229,10 @@ final class Connection implements AutoCloseable
         return true;
     }
 
-    /** Answers how many were handed to the handler. Takes a turn for each sleep, since it may wait for what others submit. */
+    /**
+     * Waits for responses, and returns how many were delivered to the handler. Releases the lock between sleeps, because the
+     * caller may be waiting for commands that other threads have yet to submit.
+     */
     int answers(final long timeoutNs)
     {
         final long startNs = System.nanoTime();
@@ -281,7 +294,7 @@ final class Connection implements AutoCloseable
         return commands.isFull();
     }
 
-    /** Waits until a command can be added. */
+    /** Waits until a command can be queued. */
     private void prepare()
     {
         if (null == end && !isPolling && !isFull() && cycle.isWritable(System.nanoTime()))
@@ -297,7 +310,11 @@ final class Connection implements AutoCloseable
         }
     }
 
-    /** @param start at which its ranges were read; 0 when it has none. */
+    /**
+     * Queues a batch and returns its ticket.
+     *
+     * @param start the timestamp at which the batch's ranges were read, or 0 if it has none.
+     */
     long submit(final Batch batch, final long start)
     {
         prepare();
@@ -331,13 +348,13 @@ final class Connection implements AutoCloseable
         return pages.open(timestamp);
     }
 
-    /** The answer is valid until the next call. */
+    /** Waits for the response to a command. The returned object is valid until the next call. */
     Answer answerTo(final long ticket)
     {
         awaitedTicket = ticket;
         try
         {
-            await(hasAnswer, Long.MAX_VALUE, Long.MAX_VALUE); // Each command ends in time.
+            await(hasAnswer, Long.MAX_VALUE, Long.MAX_VALUE); // The command has its own timeout.
         }
         finally
         {
@@ -367,10 +384,10 @@ final class Connection implements AutoCloseable
         return commands.count();
     }
 
-    /** By node, or by address; null for one that is silent. */
+    /** Returns the status of each replica by node name or address, with null for a replica that does not respond. */
     Map<String, CopyStatus> status()
     {
-        for (int round = 0; round < 2; round++) // The first one tells of further copies.
+        for (int round = 0; round < 2; round++) // The first round may discover further replicas.
         {
             final int known = copies.lines().size();
             copies.probe(System.nanoTime());
@@ -418,7 +435,7 @@ final class Connection implements AutoCloseable
                 ". Look at 'belay status'; what this copy has applied can still be read");
     }
 
-    /** In words, of an answer that is not DONE. */
+    /** Creates the exception for a response whose result is not DONE. */
     StoreException refusal(final Answer answer)
     {
         if (Result.INTERRUPTED == answer.result())
@@ -433,7 +450,7 @@ final class Connection implements AutoCloseable
                 (isClosing ? CLOSED : "the thread was interrupted"), answer.command(), null);
         }
 
-        turn.lock(); // An interrupt must not replace the command's result.
+        turn.lock(); // Not interruptible, because an interrupt must not replace the command's result.
         try
         {
             return new StoreException(answer.result(), explain(answer), answer.command(), null);
@@ -496,7 +513,7 @@ final class Connection implements AutoCloseable
         }
     }
 
-    /** Also gives up the turn. */
+    /** Releases all resources, and then the lock. */
     private void release()
     {
         final boolean mayAppend = null == end;

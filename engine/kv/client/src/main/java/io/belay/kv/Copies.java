@@ -23,15 +23,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * The copies that a client knows, and the one that it uses: that beside the owner, which is the first to know each commit, or
- * else any that serves. They are asked how they are only while the client has reason to wonder. Knows no Aeron.
+ * Tracks the replicas that a client knows and selects the one to use. It prefers the replica on the owner's node, which learns of
+ * each commit first, and falls back to any replica that is ready. Replicas are probed only while the client is waiting or is
+ * using a fallback. This class does not use Aeron.
  */
 final class Copies implements AutoCloseable
 {
-    /** Who has waited for so long asks all copies, and again after as long. */
+    /** How long a call waits before it probes all replicas, and the interval between further probes. */
     static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** What a copy has said of its clock does as the start of a command for so long: compaction stays further behind. */
+    /** How long a timestamp received from a replica may be used as the start of a command. Compaction lags further behind. */
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int MESSAGES_MAX = 256;
 
@@ -54,34 +55,34 @@ final class Copies implements AutoCloseable
     private long heardNs;
     private long seen;
 
-    /** Finds copies, and opens lines to them. */
+    /** Discovers replicas and connects to them. */
     interface Dialer
     {
-        /** The nodes of those that were started on this machine. */
+        /** Returns the node names of the replicas that have been started on this machine. */
         List<String> localNodes();
 
-        /** Whether copies may be on other machines. */
+        /** Returns whether the client may connect to replicas on other machines. */
         boolean isRemote();
 
-        /** Null when that cannot be now. */
+        /** Connects to a replica, or returns null if that is not possible now. */
         CopyLine dial(String place, boolean isLocal);
 
-        /** Where it was looked, and what was found, for people. */
+        /** Describes where replicas were searched for and what was found, for an error message. */
         String inWords();
     }
 
-    /** Hears what copies say. */
+    /** Receives the messages of replicas. */
     interface Listener
     {
         void onAnswer(KvAnswerDecoder answer, long nowNs);
 
         void onPage(DirectBuffer buffer, int offset, int length);
 
-        /** The chosen copy has applied so much, and has sent all answers that it will send for that. */
+        /** Called when the selected replica has applied this txid and has sent all responses that it will send up to it. */
         void onApplied(long txid);
     }
 
-    /** @param pinned the node whose copy alone is used; null for any. */
+    /** @param pinned the node of the only replica to use, or null for any. */
     Copies(final String store, final String pinned, final List<String> addresses, final Dialer dialer, final long session)
     {
         this.store = store;
@@ -166,7 +167,7 @@ final class Copies implements AutoCloseable
 
         if (best != chosen)
         {
-            // Both are told which one answers from now on.
+            // Tell both replicas which of them sends the responses from now on.
             Stream.of(chosen, best).filter(Objects::nonNull).forEach((line) -> line.ask(nowNs));
             chosen = best;
         }
@@ -177,7 +178,7 @@ final class Copies implements AutoCloseable
         return line.isAlive(nowNs) && line.status().isReady() && (null == pinned || pinned.equals(line.status().node()));
     }
 
-    /** Asks all how they are, unless that was done a moment ago. */
+    /** Probes all replicas, unless that was done within the last {@link #PROBE_NS}. */
     void wonder(final long timeNs)
     {
         if (timeNs - probedNs >= PROBE_NS)
@@ -210,19 +211,19 @@ final class Copies implements AutoCloseable
         }
     }
 
-    /** Null while none serves. */
+    /** Returns the selected replica, or null if none is ready. */
     CopyLine chosen()
     {
         return chosen;
     }
 
-    /** Whether a copy serves, and {@link #seen} does as the start of a command. */
+    /** Returns whether a replica is selected and {@link #seen} is recent enough to be the start of a command. */
     boolean isFresh(final long timeNs)
     {
         return null != chosen && 0 != seen && timeNs - heardNs < FRESH_NS;
     }
 
-    /** The newest timestamp that this client has heard of. It reads nothing older unless it asks to. */
+    /** Returns the highest timestamp that this client has observed. Only an explicit read of the past may return older data. */
     long seen()
     {
         return seen;

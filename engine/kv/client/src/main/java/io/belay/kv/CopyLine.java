@@ -10,13 +10,13 @@ import io.belay.transport.OutboundStream;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 
-/** The streams between a client and one copy, and what the client knows of that copy. */
+/** The streams between a client and one replica, and the last known status of that replica. */
 final class CopyLine implements AutoCloseable
 {
-    /** A copy that leaves a hello unanswered for so long is not chosen. */
+    /** A replica that does not respond to a hello within this time is not selected. */
     private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** Name of its node where it is on this machine, else its address. */
+    /** The name of the replica's node if it is on this machine, otherwise its address. */
     final String place;
     final OutboundStream requests;
     final InboundStream answers;
@@ -27,7 +27,7 @@ final class CopyLine implements AutoCloseable
     private boolean isAsked;
     private long askedNs;
 
-    /** @param ownEndpoint where the answers come; empty for shared memory. */
+    /** @param ownEndpoint the client's endpoint for responses; empty for IPC. */
     CopyLine(
         final String place,
         final OutboundStream requests,
@@ -47,7 +47,7 @@ final class CopyLine implements AutoCloseable
         return ownEndpoint.isEmpty();
     }
 
-    /** Null until it has told one. */
+    /** Returns the last status received, or null if there is none yet. */
     CopyStatus status()
     {
         return status;
@@ -86,7 +86,7 @@ final class CopyLine implements AutoCloseable
         return null != status && (!isAsked || nowNs - askedNs < SILENCE_NS);
     }
 
-    /** A deposed owner may not know it yet, but has an older epoch. */
+    /** Prefers the owner's replica, then the higher epoch (a deposed owner may not know it yet), then a local replica. */
     boolean isBetterThan(final CopyLine other)
     {
         if (status.isOwner() != other.status.isOwner())

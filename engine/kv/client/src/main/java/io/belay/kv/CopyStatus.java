@@ -10,26 +10,27 @@ import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One copy of a store, as its process tells it. Two copies with the same txid have the same digest.
+ * The status of one replica of a store, as returned by {@link BelayStore#status}. Two replicas at the same txid have the same
+ * digest unless one is corrupt. Immutable.
  *
- * @param node         beside which it runs.
- * @param market       of the store.
+ * @param node         the name of the node on whose machine the replica runs.
+ * @param market       the market that holds the store's log.
  * @param isOwner      whether that node owns the market.
- * @param isReady      whether it serves: it has caught up with its node.
- * @param trouble      what it waits for; empty when all is well.
- * @param epoch        of the last frame that it has applied.
- * @param txid         of that frame.
- * @param timestamp    of that frame.
- * @param compacted    the limit of compaction: the oldest timestamp that can be read.
- * @param keys         that have a value; one that has expired counts until it is compacted.
- * @param oldVersions  that are kept for reads of the past.
- * @param usedBytes    by keys, values, old versions and answers.
- * @param capacity     in bytes, beyond which puts are refused.
- * @param digest       over all that is stored.
- * @param foreignCount of frames that were no commands, and were passed over.
- * @param foreignTxid  of the last of them.
- * @param conflicts    that it has found since its process began.
- * @param snapshotTxid of the newest snapshot at its node; 0 for none.
+ * @param isReady      whether the replica has caught up with its node and serves clients.
+ * @param trouble      a description of an error or of what the replica is waiting for; empty if it is healthy.
+ * @param epoch        the epoch of the last applied frame.
+ * @param txid         the txid of the last applied frame.
+ * @param timestamp    the store's clock: the timestamp of the last applied command or maintenance frame.
+ * @param compacted    the compaction limit, which is the oldest timestamp that can be read.
+ * @param keys         the number of keys that have a value. An expired key counts until it is compacted.
+ * @param oldVersions  the number of old versions retained for reads of the past.
+ * @param usedBytes    the bytes accounted for keys, values, old versions and the deduplication table.
+ * @param capacity     the limit of {@code usedBytes} beyond which puts are rejected.
+ * @param digest       a hash of all stored entries.
+ * @param foreignCount the number of frames that were skipped because they are not store commands.
+ * @param foreignTxid  the txid of the last skipped frame.
+ * @param conflicts    the number of conflicts that the replica has detected since it was started or last reconnected.
+ * @param snapshotTxid the txid of the newest snapshot at the replica's node, or 0 if there is none.
  */
 public record CopyStatus(
     String node,
@@ -51,7 +52,7 @@ public record CopyStatus(
     long conflicts,
     long snapshotTxid)
 {
-    /** Leaves the decoder before its nodes. Null when the state in it cannot be read. */
+    /** Decodes a status, and leaves the decoder positioned at the node list. Returns null if the embedded state is malformed. */
     static CopyStatus of(final KvStatusDecoder status)
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);

@@ -2,7 +2,10 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** A key with one version of its value. The arrays are the caller's own. */
+/**
+ * A key and one version of its value, as returned by a read. The arrays belong to the caller: the store does not retain them, and
+ * the accessors do not copy them. An item can be shared between threads as long as its arrays are not modified.
+ */
 public final class Item
 {
     private final byte[] key;
@@ -18,14 +21,16 @@ public final class Item
         this.expiry = expiry;
     }
 
-    /** With arrays that nobody else has. */
+    /** Returns a deep copy. */
     Item copy()
     {
         return new Item(key.clone(), value.clone(), timestamp, expiry);
     }
 
     /**
-     * @return the key.
+     * Returns the key.
+     *
+     * @return the bytes of the key.
      */
     public byte[] key()
     {
@@ -33,7 +38,9 @@ public final class Item
     }
 
     /**
-     * @return the key, read as UTF-8.
+     * Returns the key as text.
+     *
+     * @return the key, decoded as UTF-8.
      */
     public String keyText()
     {
@@ -41,7 +48,9 @@ public final class Item
     }
 
     /**
-     * @return the value; empty where only keys were asked for.
+     * Returns the value.
+     *
+     * @return the bytes of the value; empty for a {@linkplain Range#keysOnly keys-only} scan.
      */
     public byte[] value()
     {
@@ -49,7 +58,9 @@ public final class Item
     }
 
     /**
-     * @return the value, read as UTF-8.
+     * Returns the value as text.
+     *
+     * @return the value, decoded as UTF-8.
      */
     public String text()
     {
@@ -57,7 +68,10 @@ public final class Item
     }
 
     /**
-     * @return when it was written: Unix milliseconds, and a counter in the low 16 bits. 0 before its transaction has committed.
+     * Returns the commit timestamp of this version, which corresponds to the modification revision in etcd. It can be passed to
+     * {@link Batch#expect} and {@link BelayStore#at(long)}.
+     *
+     * @return the {@linkplain Timestamps timestamp}, or 0 if a transaction has read its own uncommitted write.
      */
     public long timestamp()
     {
@@ -65,7 +79,10 @@ public final class Item
     }
 
     /**
-     * @return the first timestamp at which it is gone; 0 for never, and before its transaction has committed.
+     * Returns when this version expires.
+     *
+     * @return the first {@linkplain Timestamps timestamp} at which the key has no value, or 0 if it has no TTL or a transaction
+     *         has read its own uncommitted write.
      */
     public long expiry()
     {

@@ -16,10 +16,10 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A client's one read at a time: asks for a page until it is there, and steps through it. */
+/** Performs a client's reads, one at a time: requests a page until it arrives, and iterates over its items. */
 final class Pages
 {
-    /** A copy drops what it has no room to send, and forgets what it was asked when it starts again. */
+    /** Requests are repeated, because a replica drops a page under back pressure and forgets requests when it restarts. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Copies copies;
@@ -51,7 +51,7 @@ final class Pages
             .keysOnly(isKeysOnly ? BooleanType.T : BooleanType.F);
     }
 
-    /** Completes the request, which {@link #isAnswered} then sends. */
+    /** Finishes encoding the request, which {@link #isAnswered} then sends. */
     void request(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
         read.mode(mode).timestamp(ReadMode.AT == mode ? timestamp : copies.seen()).putFrom(from, 0, from.length)
@@ -69,7 +69,7 @@ final class Pages
     /**
      * Moves to the start of the page, and returns the timestamp at which it was read.
      *
-     * @param timestamp that was requested, for the error message.
+     * @param timestamp the requested timestamp, for the error message.
      */
     long open(final long timestamp)
     {
@@ -102,7 +102,7 @@ final class Pages
         return isThere;
     }
 
-    /** Of a form that was checked. */
+    /** Accepts a page if it belongs to the current request. The caller has validated the message's encoding. */
     void onPage(final DirectBuffer buffer, final int offset, final int length)
     {
         if (isThere || ticket != probe.wrapAndApplyHeader(buffer, offset, header).ticket())
@@ -150,7 +150,7 @@ final class Pages
         return (int)items.valueLength();
     }
 
-    /** Answers how much of the value this page has. */
+    /** Copies the part of the current value that is in this page, and returns its length. */
     int copyPart(final MutableDirectBuffer target, final int offset)
     {
         target.putBytes(offset, bytes, keyOffset + items.keyLength(), (int)items.partLength());
@@ -167,7 +167,7 @@ final class Pages
         return Long.MAX_VALUE == items.expiry() ? 0 : items.expiry();
     }
 
-    /** Once a page. */
+    /** Returns the key at which the scan continues, or an empty array at its end. May be called only once per page. */
     byte[] resume()
     {
         final byte[] resume = new byte[probe.resumeLength()];

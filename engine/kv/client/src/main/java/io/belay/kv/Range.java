@@ -8,13 +8,20 @@ import java.util.NavigableMap;
 
 import io.belay.kv.wire.Keys;
 
-/** The keys from one on and before another one, in the order of their bytes without sign. It never changes. */
+/**
+ * A half-open range of keys to scan, with an optional limit. Keys are ordered lexicographically by their unsigned bytes.
+ * Immutable and thread-safe; the factory methods copy their arrays.
+ * <pre>{@code
+ * List<Item> limits = store.scan(Range.prefix("limit/"));
+ * List<Item> lastTen = store.reverseScan(Range.of("order/1000", "order/2000").limit(10).keysOnly());
+ * }</pre>
+ */
 public final class Range
 {
     private static final byte[] NONE = {};
 
     final byte[] from;
-    /** Empty for no end. */
+    /** The exclusive end; empty if the range is unbounded. */
     final byte[] to;
     final long limit;
     final boolean isKeysOnly;
@@ -34,7 +41,9 @@ public final class Range
     }
 
     /**
-     * @return all keys.
+     * Returns the range of all keys.
+     *
+     * @return the range.
      */
     public static Range all()
     {
@@ -42,9 +51,12 @@ public final class Range
     }
 
     /**
-     * @param from the first key that belongs to it.
-     * @param to   the first one that does not; empty for no end.
+     * Returns the range between two keys.
+     *
+     * @param from the start, inclusive; empty to start at the first key.
+     * @param to   the end, exclusive; empty for no upper bound.
      * @return the range.
+     * @throws IllegalArgumentException if a bound is longer than 501 bytes.
      */
     public static Range of(final byte[] from, final byte[] to)
     {
@@ -52,9 +64,12 @@ public final class Range
     }
 
     /**
-     * @param from the first key that belongs to it, as UTF-8.
-     * @param to   the first one that does not; empty for no end.
+     * Returns the range between two keys, which are encoded as UTF-8.
+     *
+     * @param from the start, inclusive; empty to start at the first key.
+     * @param to   the end, exclusive; empty for no upper bound.
      * @return the range.
+     * @throws IllegalArgumentException if a bound is longer than 501 bytes.
      */
     public static Range of(final String from, final String to)
     {
@@ -62,8 +77,11 @@ public final class Range
     }
 
     /**
-     * @param prefix that keys begin with.
-     * @return all those.
+     * Returns the range of all keys that begin with a prefix.
+     *
+     * @param prefix the prefix; empty for all keys.
+     * @return the range.
+     * @throws IllegalArgumentException if the prefix is longer than 501 bytes.
      */
     public static Range prefix(final byte[] prefix)
     {
@@ -83,8 +101,11 @@ public final class Range
     }
 
     /**
-     * @param prefix that keys begin with, as UTF-8.
-     * @return all those.
+     * Returns the range of all keys that begin with a prefix, which is encoded as UTF-8.
+     *
+     * @param prefix the prefix; empty for all keys.
+     * @return the range.
+     * @throws IllegalArgumentException if the prefix is longer than 501 bytes.
      */
     public static Range prefix(final String prefix)
     {
@@ -92,8 +113,11 @@ public final class Range
     }
 
     /**
-     * @param count of keys after which a scan ends.
-     * @return the same range with that limit.
+     * Limits the number of keys that a scan returns. By default there is no limit.
+     *
+     * @param count the maximum number of keys.
+     * @return a new range with the same bounds and this limit.
+     * @throws IllegalArgumentException if the count is negative.
      */
     public Range limit(final long count)
     {
@@ -106,14 +130,18 @@ public final class Range
     }
 
     /**
-     * @return the same range, of which a scan leaves the values out.
+     * Makes a scan omit the values, so that {@link Item#value} is empty.
+     *
+     * @return a new range with the same bounds and limit.
      */
     public Range keysOnly()
     {
         return new Range(from, to, limit, true);
     }
 
-    /** The keys with a prefix, but for those with another one, which may be null: no range, one or two. */
+    /**
+     * Returns the zero, one or two ranges that cover the keys with a prefix, except those with the exclusion, which may be null.
+     */
     static List<Range> prefixWithout(final byte[] prefix, final byte[] exclusion)
     {
         final Range whole = prefix(prefix);
@@ -139,7 +167,7 @@ public final class Range
         return Arrays.equals(kept.to, whole.to) ? List.of(before) : List.of(before, of(kept.to, whole.to));
     }
 
-    /** The first place behind a key. */
+    /** Returns the smallest byte string that sorts after the key. */
     static byte[] behind(final byte[] key)
     {
         return Arrays.copyOf(key, key.length + 1);
@@ -150,7 +178,7 @@ public final class Range
         return Arrays.compareUnsigned(key, from) >= 0 && (0 == to.length || Arrays.compareUnsigned(key, to) < 0);
     }
 
-    /** What a map has of it, as a view. */
+    /** Returns a view of the map's entries in this range. */
     <T> NavigableMap<byte[], T> within(final NavigableMap<byte[], T> map)
     {
         return 0 == to.length ? map.tailMap(from, true) : map.subMap(from, true, contains(from) ? to : from, false);

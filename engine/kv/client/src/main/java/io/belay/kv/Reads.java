@@ -6,21 +6,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What can be read of a store. A key has 1 to 500 bytes; text is taken as UTF-8. */
+/**
+ * The read operations that {@link BelayStore}, {@link View} and {@link Transaction} have in common. The subclass determines the
+ * consistency and the thread safety:
+ * <ul>
+ * <li>{@link BelayStore}: each call is a linearizable read at its own timestamp.</li>
+ * <li>{@link View}: all calls read at the same timestamp.</li>
+ * <li>{@link Transaction}: all calls read at the same timestamp, and also see the transaction's own writes.</li>
+ * </ul>
+ * <p>
+ * A read blocks until a replica responds, and throws {@link StoreException} if none does within
+ * {@link BelayStore.Context#timeoutNs} or if its timestamp is compacted. A key has 1 to 500 bytes; any other length causes an
+ * {@link IllegalArgumentException}. Strings are encoded as UTF-8. The returned items and lists belong to the caller.
+ */
 public abstract class Reads
 {
     Reads()
     {
     }
 
-    /** Null when there is none. */
+    /** Returns the key's item, or null if the key has no value. */
     abstract Item find(byte[] key, boolean isKeyOnly);
 
     abstract void walk(Range range, boolean isReverse, Predicate<Item> handler);
 
     /**
-     * @param key to read.
-     * @return its version; null when it has none, is deleted, or has expired.
+     * Reads the value of a key.
+     *
+     * @param key the key to read.
+     * @return the item, or null if the key does not exist, is deleted or has expired.
+     * @throws StoreException if the read fails.
      */
     public final Item get(final byte[] key)
     {
@@ -28,8 +43,11 @@ public abstract class Reads
     }
 
     /**
-     * @param key to read.
-     * @return its version; null when it has none, is deleted, or has expired.
+     * Reads the value of a key.
+     *
+     * @param key the key to read, encoded as UTF-8.
+     * @return the item, or null if the key does not exist, is deleted or has expired.
+     * @throws StoreException if the read fails.
      */
     public final Item get(final String key)
     {
@@ -37,8 +55,11 @@ public abstract class Reads
     }
 
     /**
-     * @param key to look for.
-     * @return whether it has a value, if only an empty one.
+     * Checks whether a key has a value.
+     *
+     * @param key the key to check.
+     * @return true if the key has a value, even an empty one.
+     * @throws StoreException if the read fails.
      */
     public final boolean exists(final byte[] key)
     {
@@ -46,8 +67,11 @@ public abstract class Reads
     }
 
     /**
-     * @param key to look for.
-     * @return whether it has a value, if only an empty one.
+     * Checks whether a key has a value.
+     *
+     * @param key the key to check, encoded as UTF-8.
+     * @return true if the key has a value, even an empty one.
+     * @throws StoreException if the read fails.
      */
     public final boolean exists(final String key)
     {
@@ -55,8 +79,11 @@ public abstract class Reads
     }
 
     /**
-     * @param range to read.
-     * @return its keys in rising order, all as of one timestamp.
+     * Reads a range into memory, as of one timestamp. For a large range use {@link #scan(Range, Predicate)}.
+     *
+     * @param range the range to read.
+     * @return the items in ascending key order.
+     * @throws StoreException if the read fails.
      */
     public final List<Item> scan(final Range range)
     {
@@ -67,10 +94,20 @@ public abstract class Reads
     }
 
     /**
-     * Scans a range of any size, page by page.
+     * Streams a range of any size to a handler, in ascending key order and as of one timestamp. Items are fetched one page at a
+     * time.
+     * <pre>{@code
+     * store.scan(Range.prefix("limit/"), (item) ->
+     * {
+     *     System.out.println(item.keyText() + " = " + item.text());
+     *     return true;
+     * });
+     * }</pre>
      *
-     * @param range   to read.
-     * @param handler of each key in rising order; answers whether it wants the next one. It may use the store.
+     * @param range   the range to read.
+     * @param handler called for each item on the calling thread; returns true to continue or false to stop. It may retain the
+     *                item and may call the store.
+     * @throws StoreException if the read fails, possibly after some items have been delivered.
      */
     public final void scan(final Range range, final Predicate<Item> handler)
     {
@@ -78,8 +115,12 @@ public abstract class Reads
     }
 
     /**
-     * @param range to read.
-     * @return its keys in falling order, all as of one timestamp.
+     * Reads a range into memory in reverse, as of one timestamp. A {@linkplain Range#limit(long) limit} selects the last keys of
+     * the range.
+     *
+     * @param range the range to read.
+     * @return the items in descending key order.
+     * @throws StoreException if the read fails.
      */
     public final List<Item> reverseScan(final Range range)
     {
@@ -90,10 +131,13 @@ public abstract class Reads
     }
 
     /**
-     * Scans a range of any size, page by page.
+     * Streams a range of any size to a handler, in descending key order and as of one timestamp. Items are fetched one page at a
+     * time.
      *
-     * @param range   to read.
-     * @param handler of each key in falling order; answers whether it wants the next one. It may use the store.
+     * @param range   the range to read.
+     * @param handler called for each item on the calling thread; returns true to continue or false to stop. It may retain the
+     *                item and may call the store.
+     * @throws StoreException if the read fails, possibly after some items have been delivered.
      */
     public final void reverseScan(final Range range, final Predicate<Item> handler)
     {

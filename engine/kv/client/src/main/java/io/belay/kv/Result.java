@@ -2,30 +2,43 @@ package io.belay.kv;
 
 import io.belay.sbe.kv.KvCode;
 
-/** How a command or a read has ended. Of a command, only DONE has changed something, and UNKNOWN may have. */
+/**
+ * The outcome of a command or a read. A command has changed the store if its result is {@link #DONE}, may have changed it if the
+ * result is {@link #UNKNOWN}, and has not changed it otherwise.
+ */
 public enum Result
 {
-    /** It is applied, and on as many disks as its market has W. */
+    /**
+     * The command is applied and durable: its frame is fsynced on W nodes, which is two, or one while the market runs degraded.
+     */
     DONE,
-    /** Something that it has read has changed since. */
+    /** A condition of the batch failed, or data that the transaction read has changed since. */
     CONFLICT,
-    /** Its timestamp lies below the limit of compaction. */
+    /** The timestamp of the read, or the start timestamp of the command, is below the compaction limit. */
     COMPACTED,
-    /** The store has no room for what it writes. */
+    /**
+     * The command's writes would exceed the store's capacity. Deletes are still accepted, but free space only after compaction.
+     */
     FULL,
-    /** It reads or replaces more than one command may. */
+    /**
+     * The command exceeds a limit: its ranges contain more than 100,000 keys, or it replaces more bytes than a 32nd of
+     * {@code belay.kv.NAME.size} (at least 2 MiB and at most 16 MiB).
+     */
     TOO_LARGE,
-    /** Its timestamp lies more than 5 s ahead of the store's clock. */
+    /** The timestamp of the read is more than 5 s ahead of the store's clock. */
     FUTURE,
-    /** No answer came in time: it may be applied or not. {@link BelayStore#resend} finds out. */
+    /**
+     * The command may or may not have been applied, usually because no response arrived in time. {@link BelayStore#resend}
+     * resolves the outcome.
+     */
     UNKNOWN,
-    /** No media driver runs, or it is lost: connect again. */
+    /** No media driver is running, or the connection to it was lost. Close the store and connect again. */
     NO_DRIVER,
-    /** No {@code belay kv serve} has answered in time. */
+    /** No replica ({@code belay kv serve}) was reachable and ready within the timeout. */
     NO_STORE,
-    /** No node has taken appends to the store's market in time. */
+    /** No node accepted appends to the store's market within the timeout. Writes and linearizable reads require that. */
     NO_OWNER,
-    /** The thread was interrupted before anything was sent, or during a read. Its interrupt flag is still set. */
+    /** The thread was interrupted before a command was sent, or during a read. Its interrupt flag is still set. */
     INTERRUPTED;
 
     static Result of(final KvCode code)

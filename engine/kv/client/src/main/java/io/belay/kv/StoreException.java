@@ -1,6 +1,9 @@
 package io.belay.kv;
 
-/** What a store could not do. The message says what to do about it. */
+/**
+ * Thrown when a store operation fails. {@link #result} identifies the failure, and the message describes the cause and the
+ * remedy. A write that fails with {@link Result#UNKNOWN} may have been applied: see {@link BelayStore#resend}.
+ */
 public final class StoreException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
@@ -27,7 +30,9 @@ public final class StoreException extends RuntimeException
     }
 
     /**
-     * @return kind of failure.
+     * Returns the kind of failure.
+     *
+     * @return the result; never {@link Result#DONE}.
      */
     public Result result()
     {
@@ -35,7 +40,10 @@ public final class StoreException extends RuntimeException
     }
 
     /**
-     * @return with UNKNOWN what {@link BelayStore#resend} needs, also in another process; else null.
+     * Returns the encoded command, which {@link BelayStore#resend} accepts in this or any other process.
+     *
+     * @return the command if the result is {@link Result#UNKNOWN}, otherwise null. Also null for {@link BelayStore#compact},
+     *         which can simply be called again.
      */
     public byte[] command()
     {

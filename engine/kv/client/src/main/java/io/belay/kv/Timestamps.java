@@ -2,7 +2,13 @@ package io.belay.kv;
 
 import java.time.Instant;
 
-/** Timestamps of a store: Unix milliseconds, and a counter in the low 16 bits. After a failover they run up to 3 s ahead. */
+/**
+ * Converts between store timestamps and {@link Instant}. Thread-safe.
+ * <p>
+ * A timestamp is a hybrid logical clock value: Unix milliseconds in the high 48 bits and a counter in the low 16 bits. Commit
+ * timestamps increase strictly in commit order, like revisions in etcd, but are not consecutive. After a failover they may run up
+ * to 3 s ahead of the wall clock.
+ */
 public final class Timestamps
 {
     private static final int COUNTER_BITS = 16;
@@ -12,8 +18,11 @@ public final class Timestamps
     }
 
     /**
-     * @param time from 1970 to the year 6000.
-     * @return the first timestamp of its millisecond.
+     * Converts a wall-clock time to a timestamp.
+     *
+     * @param time a time from 1970 to about the year 6400.
+     * @return the first timestamp of that millisecond.
+     * @throws IllegalArgumentException if the time is out of range.
      */
     public static long of(final Instant time)
     {
@@ -26,8 +35,10 @@ public final class Timestamps
     }
 
     /**
-     * @param timestamp of a store.
-     * @return its millisecond.
+     * Converts a timestamp to a wall-clock time, dropping the counter.
+     *
+     * @param timestamp a store timestamp.
+     * @return the millisecond of the timestamp.
      */
     public static Instant instant(final long timestamp)
     {

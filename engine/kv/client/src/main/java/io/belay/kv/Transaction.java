@@ -11,18 +11,39 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * One attempt of a transaction. It reads the store as of one timestamp, and its own writes, which nobody else sees before the
- * commit. That fails when a key or a range that it has read has changed. Valid while its body runs.
+ * One attempt of an optimistic transaction, passed to the body of {@link BelayStore#transaction} or {@link BelayStore#compute}.
+ * <pre>{@code
+ * store.transaction((transaction) ->
+ * {
+ *     Item limit = transaction.get("limit/anna");
+ *     long remaining = null == limit ? 0 : Long.parseLong(limit.text());
+ *     if (remaining < 30)
+ *     {
+ *         throw new IllegalStateException("limit exceeded"); // Aborts the transaction.
+ *     }
+ *     transaction.put("limit/anna", Long.toString(remaining - 30));
+ * });
+ * }</pre>
+ * <p>
+ * Reads see the store as of one timestamp, plus the transaction's own writes. Writes are buffered in the client, so they do not
+ * block, and other clients see them only after the commit. The commit fails, and the body runs again with a new instance, if a
+ * key or range that was read has changed in the meantime.
+ * <p>
+ * The write methods copy their arrays, and validate their arguments as {@link Batch} does. A transaction may contain up to
+ * {@link Batch#COUNT_MAX} reads and writes.
+ * <p>
+ * Not thread-safe. An instance is valid only while the body runs; reading or writing afterwards throws
+ * {@link IllegalStateException}.
  */
 public final class Transaction extends Reads
 {
     private final View view;
     private final Batch batch = new Batch();
-    /** With null for a key that has no value. */
+    /** The keys read so far. The value is null for a key that had no value. */
     private final NavigableMap<byte[], Item> read = new TreeMap<>(Arrays::compareUnsigned);
     private final NavigableMap<byte[], Item> written = new TreeMap<>(Arrays::compareUnsigned);
     private final List<Range> deleted = new ArrayList<>();
-    /** Without the writes. */
+    /** The read set alone, used to validate the reads of a body that has thrown an exception. */
     private final Batch conditions = new Batch();
     private boolean hasWritten;
     private boolean isOver;
@@ -33,7 +54,10 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @return the timestamp that is read at.
+     * Returns the timestamp at which this attempt reads. If nothing has been read yet, blocks for one round trip to the replica.
+     *
+     * @return the read timestamp, which is not the commit timestamp.
+     * @throws StoreException if the request fails.
      */
     public long timestamp()
     {
@@ -41,8 +65,10 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has from the commit on.
+     * Sets the value of a key at commit, and removes any TTL.
+     *
+     * @param key   the key, 1 to 500 bytes.
+     * @param value the new value; may be empty.
      */
     public void put(final byte[] key, final byte[] value)
     {
@@ -50,8 +76,10 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has from the commit on.
+     * Sets the value of a key at commit, and removes any TTL.
+     *
+     * @param key   the key, 1 to 500 bytes in UTF-8.
+     * @param value the new value, encoded as UTF-8; may be empty.
      */
     public void put(final String key, final String value)
     {
@@ -59,9 +87,11 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param key   to write.
-     * @param value that it has for a while.
-     * @param life  from the commit on; null for ever.
+     * Sets the value of a key at commit, with a time to live (TTL).
+     *
+     * @param key   the key, 1 to 500 bytes.
+     * @param value the new value; may be empty.
+     * @param life  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      */
     public void put(final byte[] key, final byte[] value, final Duration life)
     {
@@ -70,8 +100,10 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param key  whose value gets another life, if it has one.
-     * @param life from the commit on; null for ever.
+     * Replaces the TTL of a key at commit, if the key has a value. Reads within this transaction do not show the new TTL.
+     *
+     * @param key  the key, 1 to 500 bytes.
+     * @param life the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      */
     public void expire(final byte[] key, final Duration life)
     {
@@ -79,7 +111,9 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param key that has no value from the commit on.
+     * Deletes a key at commit.
+     *
+     * @param key the key, 1 to 500 bytes.
      */
     public void delete(final byte[] key)
     {
@@ -88,7 +122,9 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param key that has no value from the commit on.
+     * Deletes a key at commit.
+     *
+     * @param key the key, 1 to 500 bytes in UTF-8.
      */
     public void delete(final String key)
     {
@@ -96,8 +132,11 @@ public final class Transaction extends Reads
     }
 
     /**
-     * @param prefix    of the keys that have no value from the commit on; empty for all.
-     * @param exclusion prefix of keys that stay; null for none.
+     * Deletes all keys with a prefix at commit. The commit fails with {@link Result#TOO_LARGE} if that is too much for one
+     * command.
+     *
+     * @param prefix    the prefix of the keys to delete; empty for all keys.
+     * @param exclusion the prefix of keys to keep, which must begin with {@code prefix}; null to keep none.
      */
     public void deletePrefix(final byte[] prefix, final byte[] exclusion)
     {
@@ -166,11 +205,11 @@ public final class Transaction extends Reads
         }
         finally
         {
-            merge.noteRange(); // Also what a handler has seen that throws.
+            merge.noteRange(); // Even if the handler throws, the keys that it has seen belong to the read set.
         }
     }
 
-    /** What is stored and what was written when the scan began, in one order. */
+    /** Merges the stored items with the writes that the transaction had made when the scan began, in key order. */
     private final class Merge
     {
         private final Range range;
@@ -179,7 +218,7 @@ public final class Transaction extends Reads
         private final NavigableMap<byte[], Item> own;
         private final List<Range> gone = List.copyOf(deleted);
         private long left;
-        /** The last key that was handed over; null once the range was read to its end. */
+        /** The last key delivered to the handler, or null once the range has been read to its end. */
         private byte[] last;
 
         Merge(final Range range, final boolean isReverse, final Predicate<Item> handler)
@@ -244,7 +283,7 @@ public final class Transaction extends Reads
         return hasWritten;
     }
 
-    /** Answers what is to be committed: all, or only what must still hold. */
+    /** Ends the attempt, and returns the batch to commit: the read set and the writes, or only the read set. */
     Batch end(final boolean isWithWrites)
     {
         isOver = true;

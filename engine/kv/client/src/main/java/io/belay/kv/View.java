@@ -11,8 +11,17 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A store as of one timestamp, which its first read settles. It holds nothing at the store, and can be read until compaction
- * has passed that timestamp. Of one thread.
+ * A consistent, read-only view of the store as of one timestamp. For {@link BelayStore#current} and {@link BelayStore#applied},
+ * the first read fixes the timestamp; for {@link BelayStore#at(long)}, the caller does. Later reads use the same timestamp and
+ * take one round trip to the replica.
+ * <pre>{@code
+ * View view = store.current();
+ * Item anna = view.get("limit/anna"); // A linearizable read, which fixes the timestamp.
+ * Item ben = view.get("limit/ben");   // Read at the same timestamp.
+ * }</pre>
+ * <p>
+ * A view holds no resources on the replica and need not be closed. It does not delay compaction: once compaction has passed its
+ * timestamp, reads fail with {@link Result#COMPACTED}. Not thread-safe.
  */
 public final class View extends Reads
 {
@@ -34,7 +43,10 @@ public final class View extends Reads
     }
 
     /**
-     * @return the timestamp that is read at.
+     * Returns the timestamp at which this view reads. If it is not fixed yet, this call fixes it, and blocks like a first read.
+     *
+     * @return the read timestamp.
+     * @throws StoreException if the request fails.
      */
     public long timestamp()
     {
@@ -42,9 +54,10 @@ public final class View extends Reads
     }
 
     /**
-     * Lets the next read settle the timestamp anew, unless the caller has named it.
+     * Makes the next read choose a new timestamp, so that the view can be reused without allocating. Has no effect on a view
+     * created with an explicit timestamp. Does not block.
      *
-     * @return this.
+     * @return this view.
      */
     public View renew()
     {
@@ -52,7 +65,7 @@ public final class View extends Reads
         return this;
     }
 
-    /** Answers the timestamp. The page can be read while the turn lasts. */
+    /** Fetches a page and returns its timestamp. The page is valid while the caller holds the lock. */
     private long ask(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
     {
         pages.begin(kind, count, isKeysOnly, 0);
@@ -63,11 +76,12 @@ public final class View extends Reads
     }
 
     /**
-     * Reads a value, and allocates nothing.
+     * Reads the value of a key into a buffer, without allocating. Blocks like any other read.
      *
-     * @param key    to read.
-     * @param target that has room for the value from 0 on, or grows.
-     * @return length of the value; -1 when the key has none.
+     * @param key    the key, 1 to 500 bytes.
+     * @param target receives the value at offset 0. It must be large enough or expandable, and is not retained.
+     * @return the length of the value in bytes, or -1 if the key has no value.
+     * @throws StoreException if the read fails.
      */
     public int get(final byte[] key, final MutableDirectBuffer target)
     {
@@ -91,7 +105,7 @@ public final class View extends Reads
         }
     }
 
-    /** Fetches the rest of a long value, which is the same at the same timestamp. */
+    /** Fetches the remaining parts of a value that spans pages. All parts are read at the same timestamp, so they match. */
     private void complete(final byte[] key, final MutableDirectBuffer target, final int first, final int length)
     {
         for (int offset = first; offset < length; offset += pages.copyPart(target, offset))
@@ -106,8 +120,12 @@ public final class View extends Reads
     }
 
     /**
-     * @param key to look for.
-     * @return the timestamp of its last write up to this view's, be that a delete, or expired; 0 when none is kept.
+     * Returns when a key was last written, up to this view's timestamp. Unlike {@link Item#timestamp}, this includes deletes and
+     * values that have expired. Blocks like any other read.
+     *
+     * @param key the key, 1 to 500 bytes.
+     * @return the commit timestamp of the last write, or 0 if the key was never written or its last version is compacted.
+     * @throws StoreException if the read fails.
      */
     public long newestTimestamp(final byte[] key)
     {
@@ -126,7 +144,7 @@ public final class View extends Reads
         return items.isEmpty() ? null : items.get(0);
     }
 
-    /** Answers where the next page begins. */
+    /** Adds the items of one page to the list, and returns the key at which the next page begins. */
     private byte[] take(
         final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isBare, final List<Item> items)
     {
@@ -138,7 +156,7 @@ public final class View extends Reads
         });
     }
 
-    /** Only the last value of a page may be a part. */
+    /** Decodes the current page. Only its last value can be incomplete. */
     private byte[] take(final List<Item> items)
     {
         final UnsafeBuffer value = new UnsafeBuffer(NONE);

@@ -18,16 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A child process. Each line of its output goes to a log file and a listener, or waits for {@link #nextLine}.
+ * A child process. Each line of its output is written to a log file, and either passed to a listener or queued for
+ * {@link #nextLine}.
  * <p>
- * Its standard input is a pipe that closes when this process exits for any reason, so a child can exit with its parent.
+ * The child's standard input is a pipe that closes when this process exits for any reason, so a child can exit with its parent.
  */
 public final class ChildProcess implements AutoCloseable
 {
-    /** No real line begins with this. It follows the last line of the output, and serves as a ready prefix that never matches. */
+    /** Marks the end of the output. No real line begins with it, so it also serves as a ready prefix that never matches. */
     public static final String END = "\0";
 
-    /** They name a node of this machine, and win over the files of a run. */
+    /** Environment variables that select a node installed on this machine, and would override the configuration of a run. */
     private static final Set<String> SAVED_DEFAULTS = Set.of("BELAY_AERON_DIR", "BELAY_DIR", "BELAY_NODE");
 
     private static final int LAST_LINES = 5;
@@ -55,13 +56,15 @@ public final class ChildProcess implements AutoCloseable
     }
 
     /**
-     * @param name        for people.
-     * @param command     to run.
-     * @param readyPrefix what the line begins with that says that it runs.
-     * @param log         file for what it prints.
-     * @param listener    of each line, on a thread of its own.
-     * @return the process; the caller closes it.
-     * @throws IOException when it cannot be started.
+     * Starts a process, with its standard error merged into its standard output.
+     *
+     * @param name        the name for messages.
+     * @param command     the program and its arguments.
+     * @param readyPrefix the prefix of the line that signals that the process is ready.
+     * @param log         the file for the process's output.
+     * @param listener    receives each line, on a dedicated thread.
+     * @return the process, which the caller must close.
+     * @throws IOException if the process cannot be started.
      */
     public static ChildProcess start(
         final String name,
@@ -149,18 +152,18 @@ public final class ChildProcess implements AutoCloseable
         return heard.poll(timeoutNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Writes a line to its standard input. The line is lost if the process has exited. */
+    /** Writes a line to the process's standard input. The line is lost if the process has exited. */
     public void tell(final String line)
     {
         new PrintWriter(process.getOutputStream(), true, StandardCharsets.UTF_8).println(line);
     }
 
     /**
-     * Waits until it says that it runs.
+     * Waits until the process prints its ready line.
      *
-     * @param timeoutMs to wait.
-     * @return false when it ended before, or the time was up.
-     * @throws InterruptedException when this thread is told to stop.
+     * @param timeoutMs the maximum time to wait.
+     * @return false if the output ended or the timeout expired first.
+     * @throws InterruptedException if the current thread is interrupted.
      */
     public boolean awaitReady(final long timeoutMs) throws InterruptedException
     {
@@ -168,11 +171,11 @@ public final class ChildProcess implements AutoCloseable
     }
 
     /**
-     * Waits until it has ended and all that it printed was read.
+     * Waits until the process has exited and all of its output has been read.
      *
-     * @param timeoutMs to wait.
-     * @return whether it has.
-     * @throws InterruptedException when this thread is told to stop.
+     * @param timeoutMs the maximum time for each of the two waits.
+     * @return whether the process has exited.
+     * @throws InterruptedException if the current thread is interrupted.
      */
     public boolean awaitEnd(final long timeoutMs) throws InterruptedException
     {
@@ -187,7 +190,7 @@ public final class ChildProcess implements AutoCloseable
     }
 
     /**
-     * @return whether it has said that it runs.
+     * Returns whether the process has printed its ready line.
      */
     public boolean isReady()
     {
@@ -195,31 +198,25 @@ public final class ChildProcess implements AutoCloseable
     }
 
     /**
-     * @return name for people.
+     * Returns the name used in messages.
      */
     public String name()
     {
         return name;
     }
 
-    /**
-     * @return id of the process.
-     */
     public long pid()
     {
         return process.pid();
     }
 
-    /**
-     * @return whether it runs.
-     */
     public boolean isAlive()
     {
         return process.isAlive();
     }
 
     /**
-     * @return exit code of a process that has ended.
+     * Returns the exit status. The process must have exited.
      */
     public int exitCode()
     {
@@ -227,7 +224,7 @@ public final class ChildProcess implements AutoCloseable
     }
 
     /**
-     * @return the last lines that it printed.
+     * Returns the last few lines of output, for error messages.
      */
     public String lastWords()
     {
@@ -246,17 +243,17 @@ public final class ChildProcess implements AutoCloseable
         }
     }
 
-    /** Tells it to end; {@link #close()} makes sure. */
+    /** Sends SIGTERM without waiting. {@link #close()} ensures that the process exits. */
     public void terminate()
     {
         process.destroy();
     }
 
     /**
-     * Ends it in the middle of whatever it does, as {@code kill -9}, and waits until it is gone.
+     * Sends SIGKILL and waits up to 5 s for the process to exit.
      *
-     * @return whether it is gone.
-     * @throws InterruptedException when this thread is told to stop.
+     * @return whether the process has exited.
+     * @throws InterruptedException if the current thread is interrupted.
      */
     public boolean kill() throws InterruptedException
     {

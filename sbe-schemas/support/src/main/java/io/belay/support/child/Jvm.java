@@ -12,10 +12,10 @@ import java.util.List;
  */
 public final class Jvm
 {
-    /** The program that runs this process. */
+    /** The path of the {@code java} executable of this JVM. */
     public static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-    /** The product's manifest has the same, but applies only with {@code -jar}. */
+    /** The product's manifest declares the same modules, but applies only with {@code -jar}. */
     private static final List<String> OPENS = List.of(
         "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
         "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
@@ -67,9 +67,9 @@ public final class Jvm
     /**
      * Creates or replaces a class data archive atomically, because a JVM crashes on an incomplete one.
      *
-     * @param command   of a JVM that will use the archive, for its flags and class path. Its main class is not run.
-     * @param classList as written by {@code -XX:DumpLoadedClassList}.
-     * @param archive   to write.
+     * @param command   the command of a JVM that will use the archive, for its flags and class path. Its main class is not run.
+     * @param classList the file written by {@code -XX:DumpLoadedClassList}.
+     * @param archive   the file to write.
      * @throws IOException if this JVM cannot create the archive.
      */
     public static void createArchive(final List<String> command, final Path classList, final Path archive)
@@ -77,7 +77,8 @@ public final class Jvm
     {
         final Path temporary = archive.resolveSibling(archive.getFileName() + "." + ProcessHandle.current().pid());
         final List<String> dump = new ArrayList<>(command);
-        dump.removeIf((flag) -> flag.startsWith("-XX:SharedArchiveFile=")); // It would win, and that archive would be replaced.
+        // That flag would take precedence, and its archive would be overwritten.
+        dump.removeIf((flag) -> flag.startsWith("-XX:SharedArchiveFile="));
         dump.addAll(1, List.of(
             "-Xshare:dump", "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + temporary, "-Xlog:disable"));
         try (ChildProcess process = ChildProcess.start("class archive", dump, ChildProcess.END, null, null))

@@ -1,4 +1,4 @@
 /**
- * Starts and watches child processes. Tests, demos, benchmarks and the crash harness all build on this.
+ * Starts and monitors child processes, for tests, demos, benchmarks and the crash harness.
  */
 package io.belay.support.child;

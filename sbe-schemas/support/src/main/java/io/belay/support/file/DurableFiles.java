@@ -13,7 +13,7 @@ public final class DurableFiles
     {
     }
 
-    /** Fsyncs a file, or the names in a directory. */
+    /** Fsyncs a file, or the entries of a directory. */
     public static void force(final Path path) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path))
@@ -22,7 +22,7 @@ public final class DurableFiles
         }
     }
 
-    /** Creates or replaces a small file atomically, by way of a temporary file whose name has the suffix. */
+    /** Creates or replaces a small file atomically and durably, by renaming a temporary file that has the given suffix. */
     public static void replace(final Path file, final String temporarySuffix, final byte[] content) throws IOException
     {
         final Path temporary = Files.write(file.resolveSibling(file.getFileName() + temporarySuffix), content);

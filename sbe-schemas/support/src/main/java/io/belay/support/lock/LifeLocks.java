@@ -20,30 +20,33 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
- * Files that processes hold locked for as long as they live. The system frees a lock when its process dies, whatever it dies of,
- * and shows it through the borders of containers: so a death is plain to see at once, and a life whatever the clocks say.
+ * File locks that a process holds for its lifetime, to prove that it is alive. The operating system releases a lock when its
+ * process dies for any reason, and locks are visible across containers. A death is therefore detected immediately, and liveness
+ * does not depend on clocks.
  * <p>
- * <b>The system also frees a lock when its process closes any other descriptor of the file,</b> and Java forgets a lock that
- * nobody refers to. So nobody else may open such a file, and it is closed here only while nothing in this process has the lock.
+ * <b>POSIX also releases a lock when the process closes any other descriptor of the same file,</b> and Java may release a lock
+ * that is no longer referenced. Other code must therefore never open these files, and this class closes one only while nothing in
+ * this process holds its lock.
  * <p>
- * A process has one of these for each kind of file. Threads wait here for each other, and so for the disk of that kind.
+ * Use one instance per process for each kind of file. The methods are synchronized and do I/O, so a slow disk blocks all threads
+ * that use the same instance.
  */
 public final class LifeLocks
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** What this process has open, by file rather than by path, for several paths may lead to one file. */
+    /** The files that this process has open, by file key, because several paths may refer to the same file. */
     private final Map<Object, Held> open = new HashMap<>();
     private final Consumer<Path> onCreated;
 
-    /** For files that keep the mode and group they are created with. */
+    /** Creates an instance for files that keep their default mode and group. */
     public LifeLocks()
     {
         this((path) -> { });
     }
 
     /**
-     * @param onCreated called for each new file before it is locked, so it may open the file.
+     * @param onCreated called for each new file before it is locked, so the callback may safely open the file.
      */
     public LifeLocks(final Consumer<Path> onCreated)
     {
@@ -55,7 +58,7 @@ public final class LifeLocks
     {
         private final Object file;
         private final FileChannel channel;
-        /** Null where another copy of these classes, in this process, has it. */
+        /** Null if these classes were also loaded by another class loader, and that instance holds the lock. */
         private FileLock lock;
 
         private Held(final Object file, final FileChannel channel)
@@ -64,13 +67,13 @@ public final class LifeLocks
             this.channel = channel;
         }
 
-        /** For what is written into the file. */
+        /** Returns the channel, which is the only safe way to access the file. */
         public FileChannel channel()
         {
             return channel;
         }
 
-        /** Whether a path still leads to it. */
+        /** Returns whether the path still refers to this file. */
         public boolean isAt(final Path path) throws IOException
         {
             return file.equals(fileAt(path));
@@ -90,11 +93,11 @@ public final class LifeLocks
     }
 
     /**
-     * Takes a file.
+     * Tries to lock a file exclusively, without waiting.
      *
-     * @param path of the file; made when it is not there.
-     * @return null when a living process has it, this one included, or looks at it in this moment.
-     * @throws IOException when it cannot be opened.
+     * @param path the file, which is created if it does not exist.
+     * @return the lock, or null if a live process, including this one, holds it or is probing it at this moment.
+     * @throws IOException if the file cannot be opened.
      */
     public synchronized Held tryHold(final Path path) throws IOException
     {
@@ -115,7 +118,7 @@ public final class LifeLocks
         final Held held = lock(file, channel, false);
         if (null != held && !held.isAt(path))
         {
-            held.close(); // Who had it before has deleted it.
+            held.close(); // The previous holder has deleted the file.
 
             return null;
         }
@@ -124,12 +127,12 @@ public final class LifeLocks
     }
 
     /**
-     * As above, and tries again while others have it.
+     * Tries to lock a file exclusively, and retries while it is locked.
      *
-     * @param path   as above.
-     * @param waitNs for so long at the most.
-     * @return as above.
-     * @throws IOException as above.
+     * @param path   the file, which is created if it does not exist.
+     * @param waitNs the maximum time to retry.
+     * @return the lock, or null if the file is still locked after that time.
+     * @throws IOException if the file cannot be opened.
      */
     public Held tryHold(final Path path, final long waitNs) throws IOException
     {
@@ -145,11 +148,11 @@ public final class LifeLocks
     }
 
     /**
-     * Looks at a file, which who has it does not notice.
+     * Probes whether a file is locked, without affecting the holder.
      *
-     * @param path of the file.
-     * @return whether a living process has it, this one included; false when there is no such file.
-     * @throws IOException when that cannot be seen, as where this user may not read the file.
+     * @param path the file.
+     * @return whether a live process, including this one, holds the lock; false if the file does not exist.
+     * @throws IOException if that cannot be determined, for example without permission to read the file.
      */
     public synchronized boolean isHeld(final Path path) throws IOException
     {
@@ -170,11 +173,11 @@ public final class LifeLocks
         }
         catch (final NoSuchFileException ex)
         {
-            return false; // It has just been deleted.
+            return false; // The file has just been deleted.
         }
     }
 
-    /** Null when another one has it. */
+    /** Returns the lock, or null if the file is already locked. */
     private Held lock(final Object file, final FileChannel channel, final boolean isShared) throws IOException
     {
         final Held held = new Held(file, channel);
@@ -185,7 +188,7 @@ public final class LifeLocks
         }
         catch (final OverlappingFileLockException ex)
         {
-            return null; // Another copy of these classes has it, and would lose it if this were closed.
+            return null; // Another class loader's instance holds the lock, and closing the channel would release it.
         }
         catch (final IOException ex)
         {
@@ -204,11 +207,11 @@ public final class LifeLocks
     }
 
     /**
-     * Reads a file that others may have.
+     * Reads a file that another process may have locked.
      *
-     * @param path of the file.
-     * @return what stands in it; null when this process has it, and would lose it by reading.
-     * @throws IOException when it cannot be read.
+     * @param path the file.
+     * @return the content, or null if this process holds the lock, which reading would release.
+     * @throws IOException if the file cannot be read.
      */
     public synchronized String textIn(final Path path) throws IOException
     {
@@ -216,9 +219,11 @@ public final class LifeLocks
     }
 
     /**
-     * @param path of a file.
-     * @return what tells it from all others, whatever their paths; null when there is none.
-     * @throws IOException when that cannot be seen.
+     * Returns the identity of a file, which is the same for all paths that refer to it.
+     *
+     * @param path the file.
+     * @return the file key, or null if the file does not exist.
+     * @throws IOException if the file's attributes cannot be read.
      */
     public static Object fileAt(final Path path) throws IOException
     {

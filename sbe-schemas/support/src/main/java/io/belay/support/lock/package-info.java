@@ -1,4 +1,4 @@
 /**
- * How processes of one machine know that others live.
+ * File locks by which processes on the same machine detect whether others are alive.
  */
 package io.belay.support.lock;

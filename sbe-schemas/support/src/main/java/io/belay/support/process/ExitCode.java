@@ -7,9 +7,9 @@ public class ExitCode
 {
     /** Success. */
     public static final int OK = 0;
-    /** The answer is no. */
+    /** The command ran, but the result is negative: for example, a key was not found or a check failed. */
     public static final int NEGATIVE = 1;
-    /** The command line or a configuration is wrong. */
+    /** The command line or the configuration is invalid. */
     public static final int USAGE = 2;
     /** Data is corrupt. */
     public static final int CORRUPTION = 3;

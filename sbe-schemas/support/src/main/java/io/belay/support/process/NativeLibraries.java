@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 import org.agrona.IoUtil;
 
-/** Gives jffi and LMDB, which unpack their native code before they load it, a directory from which programs may run. */
+/** Provides jffi and LMDB, which extract their native code before loading it, with a directory that allows execution. */
 public final class NativeLibraries
 {
     private static final String USER_PROPERTY = "lmdbjava.extract.dir";
@@ -28,11 +28,12 @@ public final class NativeLibraries
     }
 
     /**
-     * Runs a loader, and deletes what it has unpacked: loaded code stays in memory, and a killed process leaves no files.
+     * Runs a loader, and then deletes the files that it extracted. Loaded code stays in memory, so a process that is killed later
+     * leaves no files behind.
      *
-     * @param library     its name, for messages.
-     * @param directories to try in this order, unless the user has named one.
-     * @throws IOException if no directory lets programs run.
+     * @param library     the name of the library, for messages.
+     * @param directories the directories to try in order, unless the user has specified one.
+     * @throws IOException if no directory allows execution.
      */
     public static synchronized void load(final String library, final List<Path> directories, final Runnable loader)
         throws IOException
@@ -55,7 +56,7 @@ public final class NativeLibraries
         }
     }
 
-    /** Returns a new directory in the first one that qualifies. */
+    /** Returns a new subdirectory of the first directory that is writable and allows execution. */
     private static Path firstThatExecutes(final String library, final List<Path> places) throws IOException
     {
         for (final Path place : places.stream().filter(Files::isWritable).toList())

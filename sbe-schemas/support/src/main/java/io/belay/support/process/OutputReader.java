@@ -8,7 +8,7 @@ import java.io.PrintWriter;
 import java.lang.reflect.Method;
 
 /**
- * Whoever reads standard output. It may go before the command has ended, as {@code head} does.
+ * Detects that the process reading standard output has closed the pipe before the command finished, as {@code head} does.
  */
 public final class OutputReader
 {
@@ -26,8 +26,8 @@ public final class OutputReader
     }
 
     /**
-     * Ends this process with exit code 141 when the reader goes, also while there is nothing to write: as Ctrl-C would,
-     * so that whoever has to clean up does. Where the machine cannot tell, only a write notices.
+     * Starts a thread that exits the process with status 141 when the pipe is closed, even if nothing is being written. Shutdown
+     * hooks run, as for Ctrl-C. If the JVM does not allow polling the pipe, only a failed write detects the closure.
      */
     public static void endProcessWithIt()
     {
@@ -44,13 +44,13 @@ public final class OutputReader
                 events = poll(NO_END);
             }
 
-            // A command that is about to end anyway does so with its own code: grep -q goes as soon as it has found a line.
+            // Let a command that is about to finish exit with its own status: grep -q closes the pipe at its first match.
             Thread.sleep(FAREWELL_MS);
             isGone = 0 != (events & (POLLERR | POLLHUP));
         }
         catch (final ReflectiveOperationException | RuntimeException ex)
         {
-            return; // Another Java, or one that was not told to open the package.
+            return; // A different JDK, or one started without --add-opens for the package.
         }
 
         if (isGone)
@@ -59,7 +59,9 @@ public final class OutputReader
         }
     }
 
-    /** Sleeps until the other end is closed, or for so long. Java has poll(2) for its own channels only. */
+    /**
+     * Blocks until the pipe is closed or the timeout expires. Uses reflection, because Java exposes poll(2) only for channels.
+     */
     private static int poll(final long timeoutMs) throws ReflectiveOperationException
     {
         final Method poll = Class.forName("sun.nio.ch.Net")
@@ -69,7 +71,7 @@ public final class OutputReader
         return (int)poll.invoke(null, FileDescriptor.out, NO_EVENTS, timeoutMs);
     }
 
-    /** Whether that is why a write has failed. The system's own words for it depend on its language. */
+    /** Returns whether a write failed because the pipe is closed. The error message alone is not enough, as it is localised. */
     public static boolean isGone(final IOException failure)
     {
         try
@@ -78,12 +80,12 @@ public final class OutputReader
         }
         catch (final ReflectiveOperationException | RuntimeException ex)
         {
-            return false; // As in the thread above.
+            return false; // The pipe cannot be polled in this JVM.
         }
     }
 
     /**
-     * @return whether it was seen that nobody reads standard output any more.
+     * Returns whether the monitoring thread has detected that the pipe is closed.
      */
     public static boolean isGone()
     {
@@ -91,14 +93,14 @@ public final class OutputReader
     }
 
     /**
-     * Flushes, for what is not written finds no reader missing.
+     * Flushes the writer, because only an actual write can fail, and checks for a closed pipe.
      *
-     * @param out that writes to standard output.
-     * @return whether nobody reads it any more.
+     * @param out a writer on standard output.
+     * @return whether the pipe is closed or a write has failed.
      */
     public static boolean isGone(final PrintWriter out)
     {
-        // A writer around standard output may hide what that has swallowed.
+        // System.out swallows errors, so a writer that wraps it may not see them.
         return out.checkError() || System.out.checkError() || isGone;
     }
 }

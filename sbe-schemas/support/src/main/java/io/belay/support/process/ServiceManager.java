@@ -5,8 +5,8 @@ import java.io.PrintWriter;
 import java.util.Map;
 
 /**
- * The program that started this process and waits until it does its work: systemd, where the unit says {@code Type=notify}.
- * So what is ordered behind a driver finds one.
+ * Notifies systemd that this process is ready, for units with {@code Type=notify}. Units ordered after the media driver, for
+ * example, then start only when the driver is usable.
  */
 public final class ServiceManager
 {
@@ -15,10 +15,10 @@ public final class ServiceManager
     }
 
     /**
-     * Say that this process does its work from now on. Does nothing where nobody waits for that.
+     * Reports that this process is ready. Does nothing unless {@code NOTIFY_SOCKET} is set.
      *
-     * @param environment of this process.
-     * @param err         for the reason when it cannot be said.
+     * @param environment the environment variables of this process.
+     * @param err         receives a warning if the notification cannot be sent.
      */
     public static void tellReady(final Map<String, String> environment, final PrintWriter err)
     {
@@ -29,7 +29,7 @@ public final class ServiceManager
 
         try
         {
-            // It is a datagram to a socket in the file system, which Java cannot send.
+            // The notification is a datagram on a Unix domain socket, which Java cannot send.
             new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
         }
         catch (final IOException ex)

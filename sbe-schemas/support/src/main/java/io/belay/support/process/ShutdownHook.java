@@ -1,23 +1,23 @@
 package io.belay.support.process;
 
-/** A task that runs when the process exits, between {@link #register} and {@link #close}. */
+/** A task that runs if the process exits between {@link #register} and {@link #close}. */
 public final class ShutdownHook implements AutoCloseable
 {
     private final Thread thread;
 
-    /** @param name of the thread that runs the task. */
+    /** @param name the name of the thread that runs the task. */
     public ShutdownHook(final String name, final Runnable task)
     {
         thread = new Thread(task, name);
     }
 
-    /** Throws {@link IllegalStateException} if the process is already exiting. */
+    /** Registers the task, or throws {@link IllegalStateException} if the process is already exiting. */
     public void register()
     {
         Runtime.getRuntime().addShutdownHook(thread);
     }
 
-    /** Returns false if the process is already exiting. The task then does not run. */
+    /** Registers the task. Returns false if the process is already exiting, in which case the task does not run. */
     public boolean tryRegister()
     {
         try

@@ -9,12 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /**
- * Standard output of a process that a user has started. Java's print streams forget why a write has failed; this one keeps
- * it, so that a full disk is told from a reader that has gone.
+ * The standard output of a command. Java's print streams discard the cause of a failed write. This stream records it, so that a
+ * full disk can be distinguished from a closed pipe.
  */
 public final class StandardOutput extends OutputStream
 {
-    /** Corrupt data, appends that are not durable, and a defect. Other exit codes would make a script trust the output. */
+    /** The exit statuses that take precedence over lost output. With any other status, a script might trust the output. */
     private static final Set<Integer> WORSE_THAN_LOST_OUTPUT =
         Set.of(ExitCode.CORRUPTION, ExitCode.NOT_DURABLE, ExitCode.INTERNAL);
     private static final StandardOutput OF_PROCESS = new StandardOutput();
@@ -26,18 +26,18 @@ public final class StandardOutput extends OutputStream
     {
     }
 
-    /** From now on {@link System#out} is watched. To be called first, for others keep what they find there. */
+    /** Replaces {@link System#out} with this stream. Call it first, because other code may cache the previous stream. */
     public static void watch()
     {
         System.setOut(new PrintStream(OF_PROCESS, false, StandardCharsets.UTF_8));
     }
 
     /**
-     * Says what was lost, if anything was.
+     * Flushes standard output, and reports if any output was lost.
      *
-     * @param exitCode that the process is to end with.
-     * @param err      to say it.
-     * @return 74 if output was lost, unless the exit code reports something worse; otherwise the exit code.
+     * @param exitCode the exit status of the command.
+     * @param err      receives the error message.
+     * @return 74 if output was lost, unless the command's status reports something worse; otherwise the command's status.
      */
     public static int conclude(final int exitCode, final PrintStream err)
     {
@@ -54,7 +54,7 @@ public final class StandardOutput extends OutputStream
         return WORSE_THAN_LOST_OUTPUT.contains(exitCode) ? exitCode : ExitCode.OUTPUT_LOST;
     }
 
-    /** Returns the message for a write that has failed. */
+    /** Returns the error message for a failed write. */
     public static String words(final IOException failure)
     {
         return "cannot write to standard output: " + failure.getMessage() + ". What stands there is not whole";

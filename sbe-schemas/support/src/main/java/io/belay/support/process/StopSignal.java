@@ -7,17 +7,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a command waits for that runs until it is told to stop: a signal to its process, or a word of its own threads.
+ * Lets a long-running command wait for a stop request: a signal to the process, or a call from one of its own threads.
  * <p>
- * The process ends when this is closed, or a moment after the signal, whatever the command waits for by then: all that it
- * runs must bear to be killed. Its exit code is the signal's.
+ * After a signal, the process exits as soon as this object is closed, or after a short grace period regardless of what the
+ * command is doing. Everything that the command runs must therefore be crash-safe. The exit status is that of the signal.
  */
 public final class StopSignal implements AutoCloseable
 {
-    /** Supervisors and people expect an end within two seconds. */
+    /** Supervisors and users expect the process to exit within two seconds. */
     private static final long FAREWELL_MS = 1_500;
 
-    /** Longer than a busy disk takes. */
+    /** Longer than a shutdown takes on a busy disk. */
     private static final long HANG_MS = 15_000;
 
     private final Semaphore words = new Semaphore(0);
@@ -25,12 +25,12 @@ public final class StopSignal implements AutoCloseable
     private final ShutdownHook hook = new ShutdownHook("belay-stop", this::onProcessEnds);
     private volatile boolean isProcessEnding;
 
-    /** From now on a signal does not end the process at once. */
+    /** Registers a shutdown hook, so that a signal does not terminate the process immediately. */
     public StopSignal()
     {
         if (!hook.tryRegister())
         {
-            isProcessEnding = true; // A moment earlier.
+            isProcessEnding = true; // The signal has already arrived.
         }
     }
 
@@ -41,13 +41,13 @@ public final class StopSignal implements AutoCloseable
         isClosedWithin(FAREWELL_MS);
     }
 
-    /** Wakes who awaits it; safe from any thread. */
+    /** Wakes a thread in {@link #await}. Thread-safe. */
     public void raise()
     {
         words.release();
     }
 
-    /** Returns once for each time that it was raised, and always when the process ends. */
+    /** Blocks until {@link #raise} is called, consuming one call. Returns immediately if the process is exiting. */
     public void await()
     {
         if (!isProcessEnding)
@@ -56,7 +56,7 @@ public final class StopSignal implements AutoCloseable
         }
     }
 
-    /** Ends the process with an exit code when this is not closed within some seconds, whatever holds that up. */
+    /** Waits for this object to be closed, and halts the process with the given status if that takes longer than 15 s. */
     public void haltUnlessClosed(final int exitCode)
     {
         if (!isClosedWithin(HANG_MS))
@@ -71,8 +71,8 @@ public final class StopSignal implements AutoCloseable
     }
 
     /**
-     * What {@code System.exit} may be given. Once a signal ends the process that is 0: then the call waits for the end, where
-     * another code could overtake the signal's.
+     * Returns the status to pass to {@code System.exit}. If a signal is already terminating the process, this is 0, which makes
+     * the call block until the process exits; a non-zero status could override that of the signal.
      */
     public static int unlessSignalled(final int exitCode)
     {
@@ -82,7 +82,7 @@ public final class StopSignal implements AutoCloseable
         }
     }
 
-    /** Returns if a signal has told the process to end. */
+    /** Returns whether the process has begun to exit, usually because of a signal. */
     public boolean isProcessEnding()
     {
         return isProcessEnding;

@@ -1,2 +1,2 @@
-/** A process and its surroundings: signals, systemd, standard output, exit statuses and native libraries. */
+/** The interface between a process and its environment: signals, systemd, standard output, exit statuses and native libraries. */
 package io.belay.support.process;

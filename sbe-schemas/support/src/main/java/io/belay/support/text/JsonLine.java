@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A line that is one JSON object. Parsers that keep numbers as doubles round those of more than 53 bits, so such a number has its
- * text beside it: {@code "hlc":117…,"hlcText":"117…"}.
+ * A line that is one JSON object. Parsers that use doubles round integers of more than 53 bits, so such a number is also written
+ * as a string: {@code "hlc":117…,"hlcText":"117…"}.
  */
 public final class JsonLine extends Line
 {
@@ -78,23 +78,23 @@ public final class JsonLine extends Line
         }
         else
         {
-            text(name, Double.toString(value)); // JSON has no number for it.
+            text(name, Double.toString(value)); // JSON cannot represent NaN or infinity as a number.
         }
     }
 
-    /** With so many decimals, and null for NaN. */
+    /** Writes a number with a fixed count of decimals, or null for NaN. */
     public void rounded(final String name, final double value, final int decimals)
     {
         begin(name).append(Double.isNaN(value) ? "null" : String.format(Locale.ROOT, "%." + decimals + "f", value));
     }
 
-    /** A value that another line has written. */
+    /** Writes a value that is already encoded as JSON. */
     public void nested(final String name, final String json)
     {
         begin(name).append(json);
     }
 
-    /** A list of values that other lines have written. */
+    /** Writes a list of values that are already encoded as JSON. */
     public void nested(final String name, final List<String> jsons)
     {
         beginList(name);

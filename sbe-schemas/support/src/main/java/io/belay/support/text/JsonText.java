@@ -1,8 +1,8 @@
 package io.belay.support.text;
 
 /**
- * Quotes text as a JSON string. Text stays as it is, except for characters that could control a terminal, break or reorder a
- * line, or have no UTF-8 encoding.
+ * Quotes text as a JSON string. Besides quotes and backslashes, it escapes only characters that could control a terminal, break
+ * or reorder a line, or have no UTF-8 encoding.
  */
 public final class JsonText
 {
@@ -13,10 +13,7 @@ public final class JsonText
     }
 
     /**
-     * Quotes text.
-     *
-     * @param text to quote.
-     * @return a JSON string.
+     * Returns the text as a JSON string, including the quotes.
      */
     public static String quote(final CharSequence text)
     {
@@ -27,10 +24,7 @@ public final class JsonText
     }
 
     /**
-     * Appends text as a JSON string.
-     *
-     * @param out  to append to.
-     * @param text to quote.
+     * Appends the text as a JSON string, including the quotes.
      */
     public static void quote(final StringBuilder out, final CharSequence text)
     {
@@ -46,7 +40,7 @@ public final class JsonText
         out.append('"');
     }
 
-    /** All of these are in the Basic Multilingual Plane. */
+    /** Returns whether a character must be escaped. All such characters are in the Basic Multilingual Plane. */
     private static boolean isUnprintable(final int character)
     {
         return Character.isISOControl(character) ||

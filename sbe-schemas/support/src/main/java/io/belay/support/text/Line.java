@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One line of output, member by member: the same calls make a line for people or a JSON object.
- * <p>
- * In a list, a member has no name: null is passed.
+ * Builds one line of output field by field. The same calls produce human-readable text or a JSON object, depending on the
+ * subclass. For the elements of a list, pass null as the name.
  */
 public abstract class Line
 {
@@ -14,7 +13,7 @@ public abstract class Line
     private boolean isFirst = true;
 
     /**
-     * @param out that holds what every line begins with.
+     * @param out the buffer, which already contains the prefix of every line.
      */
     public Line(final StringBuilder out)
     {
@@ -22,18 +21,18 @@ public abstract class Line
     }
 
     /**
-     * A member that people read by its place at the beginning of the line, without its name.
+     * Writes a leading field. Text output omits the name, because the position identifies the field.
      *
-     * @param name  of the member.
-     * @param value or null when it is not known.
+     * @param name  the name of the field.
+     * @param value the value, or null if it is unknown.
      */
     public abstract void lead(String name, String value);
 
     /**
-     * A number that people read by its place at the beginning of the line, without its name.
+     * Writes a leading numeric field. Text output omits the name, because the position identifies the field.
      *
-     * @param name  of the member.
-     * @param value unsigned.
+     * @param name  the name of the field.
+     * @param value the value, treated as unsigned.
      */
     public abstract void lead(String name, long value);
 
@@ -50,10 +49,7 @@ public abstract class Line
     public abstract void decimal(String name, double value);
 
     /**
-     * An epoch: a number, and counter dot node for people.
-     *
-     * @param name  of the member.
-     * @param epoch to show.
+     * Writes an epoch: as a number in JSON, and as {@code counter.node} in text.
      */
     public abstract void epoch(String name, long epoch);
 
@@ -63,18 +59,12 @@ public abstract class Line
     }
 
     /**
-     * A value of letters, digits and punctuation, which needs no quotes.
-     *
-     * @param name  of the member.
-     * @param value to show.
+     * Writes a value of letters, digits and punctuation, which needs no quotes in text output.
      */
     public abstract void word(String name, String value);
 
     /**
-     * Any text: it is quoted and escaped.
-     *
-     * @param name  of the member.
-     * @param value to show.
+     * Writes arbitrary text, quoted and escaped.
      */
     public final void text(final String name, final String value)
     {
@@ -82,9 +72,7 @@ public abstract class Line
     }
 
     /**
-     * A member without a value.
-     *
-     * @param name of the member.
+     * Writes a field that has no value.
      */
     public abstract void absent(String name);
 
@@ -112,7 +100,7 @@ public abstract class Line
         isFirst = false;
     }
 
-    /** A list with an object for each element, whose members the consumer writes to this line. */
+    /** Writes a list with one object per element. The consumer writes the fields of each object to this line. */
     public final <T> void objects(final String name, final List<T> elements, final Consumer<T> members)
     {
         beginList(name);
@@ -126,7 +114,7 @@ public abstract class Line
         endList();
     }
 
-    /** A list of texts. */
+    /** Writes a list of strings. */
     public final void texts(final String name, final List<String> values)
     {
         beginList(name);
@@ -135,19 +123,19 @@ public abstract class Line
     }
 
     /**
-     * Ends the line and begins the next one.
+     * Finishes the line and starts the next one.
      *
-     * @return the line, without a line break.
+     * @return the finished line, without a line break.
      */
     public abstract String take();
 
-    /** Appends what stands between two members. */
+    /** Appends the separator between two fields. */
     protected abstract void separate(StringBuilder line);
 
-    /** Appends the name of a member and what stands before its value. */
+    /** Appends the name of a field and the delimiter before its value. */
     protected abstract void name(StringBuilder line, String name);
 
-    /** Begins a member; its value is to be appended to what is returned. */
+    /** Starts a field, and returns the buffer to which the caller appends the value. */
     public final StringBuilder begin(final String name)
     {
         if (!isFirst)
@@ -164,7 +152,7 @@ public abstract class Line
         return out;
     }
 
-    /** Ends the line and begins the next one, with the first characters of this one. */
+    /** Returns the finished line, and starts the next one with the first {@code keptLength} characters of this one. */
     public final String take(final int keptLength)
     {
         final String line = out.toString();

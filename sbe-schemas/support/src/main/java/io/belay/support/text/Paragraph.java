@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Text for people in lines of 80 columns. A longer word, such as a path, stays whole. */
+/** Wraps text at 80 columns. A longer word, such as a path, is not broken. */
 public final class Paragraph
 {
     public static final int COLUMNS = 80;
@@ -20,8 +20,8 @@ public final class Paragraph
     }
 
     /**
-     * Breaks a line that is too long, and indents the continuation. Unlike {@link #of} it keeps runs of blanks, which align table
-     * cells and separate figures, and it prefers to break at such a run.
+     * Wraps a line that is too long, and indents the continuation. Unlike {@link #of}, it preserves runs of spaces, which align
+     * table cells and separate values, and it prefers to break at such a run.
      */
     public static List<String> fold(final String line, final int columns)
     {
@@ -38,7 +38,7 @@ public final class Paragraph
         return lines;
     }
 
-    /** Returns -1 if the line fits or cannot be broken. */
+    /** Returns the index at which to break the line, or -1 if it fits or cannot be broken. */
     private static int breakOf(final String line, final int columns)
     {
         if (line.length() <= columns)
@@ -58,7 +58,7 @@ public final class Paragraph
         return blank > start ? blank : line.indexOf(' ', start);
     }
 
-    /** Further lines begin with as many blanks as the lead is long. */
+    /** Returns the lead followed by the wrapped text. Continuation lines are indented by the length of the lead. */
     public static String of(final String lead, final String text)
     {
         final StringBuilder lines = new StringBuilder(lead);

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * What a person meant by a value, without what editors, word processors and shells leave around it.
+ * Cleans up values entered by users, removing what editors, word processors and shells leave around them.
  */
 public final class PlainText
 {
-    /** Also those that cannot be seen, as a byte-order mark in the middle of joined files. */
+    /** Includes invisible characters, such as a byte-order mark in the middle of concatenated files. */
     private static final String BLANKS = "[\\s\\p{Z}\\p{Cf}]+";
     private static final Pattern AROUND = Pattern.compile("^" + BLANKS + "|" + BLANKS + "$");
     private static final Pattern SHELL_HOME = Pattern.compile("~([^/]*/.*)?");
@@ -21,8 +21,7 @@ public final class PlainText
     }
 
     /**
-     * @param value as it was written.
-     * @return the value without blanks and quotes around it.
+     * Returns the value without surrounding white space and quotes. Quotes are kept if a file has exactly that name.
      */
     public static String of(final String value)
     {
@@ -35,9 +34,12 @@ public final class PlainText
     }
 
     /**
-     * @param text that names a file or a folder.
-     * @return its path.
-     * @throws IllegalArgumentException when it holds what only a shell replaces, so that a folder named ~ would be made.
+     * Converts text to a path.
+     *
+     * @param text the path of a file or directory.
+     * @return the path.
+     * @throws IllegalArgumentException if no such file exists and the text contains shell syntax or control characters. This
+     *         prevents, for example, creating a directory named ~.
      */
     public static Path path(final String text)
     {
@@ -74,7 +76,7 @@ public final class PlainText
         return AROUND.matcher(text).replaceAll("");
     }
 
-    /** What is there was meant, whatever it is called. */
+    /** Returns whether a file with exactly this name exists, in which case the name is taken literally. */
     public static boolean isThere(final String text)
     {
         try

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Locale;
 
 /**
- * Finds the key that was meant by one that nobody knows.
+ * Suggests the intended key for a misspelled one.
  */
 public final class Spelling
 {
@@ -16,9 +16,11 @@ public final class Spelling
     }
 
     /**
-     * @param key        that nobody knows.
-     * @param candidates that are known.
-     * @return the one that is written most like it, or null when none is.
+     * Returns the known key that is most similar to an unknown one.
+     *
+     * @param key        the unknown key.
+     * @param candidates the known keys.
+     * @return the closest candidate, or null if none is similar.
      */
     public static String nearest(final String key, final Collection<String> candidates)
     {
@@ -38,16 +40,18 @@ public final class Spelling
     }
 
     /**
-     * @param key       that was written.
-     * @param candidate that may have been meant; null for none.
-     * @return whether so little parts them that it must be a slip.
+     * Returns whether two keys are so similar that the difference must be a typo.
+     *
+     * @param key       the key as written.
+     * @param candidate the key that may have been intended, or null.
+     * @return false if the candidate is null or too different.
      */
     public static boolean isTypo(final String key, final String candidate)
     {
         return null != candidate && distance(key, candidate) <= TYPO_DISTANCE_MAX;
     }
 
-    /** How many letters must be put in, taken out or changed; capitals and what stands between words do not count. */
+    /** Returns the Levenshtein distance, ignoring case and treating '.', '_' and '-' as equal. */
     private static int distance(final String one, final String other)
     {
         final String a = plain(one);

@@ -3,14 +3,14 @@ package io.belay.support.text;
 import java.util.Properties;
 
 /**
- * Properties that refuse a key which stands twice in what they are loaded from: which of its values was meant?
+ * Properties that reject a duplicate key when they are loaded, because the intended value would be ambiguous.
  */
 public final class StrictProperties extends Properties
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @throws IllegalArgumentException when the key has a value already, naming both.
+     * @throws IllegalArgumentException if the key already has a value. The message includes both values.
      */
     @Override
     public synchronized Object put(final Object key, final Object value)

@@ -3,12 +3,11 @@ package io.belay.support.text;
 import java.util.regex.Pattern;
 
 /**
- * Text that others wrote, made fit to be shown: it can neither steer a terminal nor turn the order of what stands beside
- * it.
+ * Sanitises untrusted text for display, so that it can neither control a terminal nor reorder the text around it.
  */
 public final class TerminalText
 {
-    /** Characters that embed, override or isolate a direction of writing. */
+    /** The Unicode bidirectional embedding, override and isolate characters. */
     public static final String DIRECTIONS = "\u202A-\u202E\u2066-\u2069";
 
     private static final Pattern HARMFUL = Pattern.compile("[\\p{Cc}" + DIRECTIONS + "&&[^\n\t]]");
@@ -18,8 +17,7 @@ public final class TerminalText
     }
 
     /**
-     * @param text to show.
-     * @return the same, with what could do harm as {@code \\u001b}; line feeds and tabs stay.
+     * Returns the text with unsafe characters escaped, as in {@code \\u001b}. Line feeds and tabs are kept.
      */
     public static String of(final String text)
     {

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A table for people, with one row for each element of a list. By default a column is as wide as its longest cell, so that the
- * table fits into a terminal where it can.
+ * A human-readable table with one row per element of a list. By default a column is only as wide as its longest cell, so that the
+ * table fits into a terminal if possible.
  */
 public final class TextTable<T>
 {
@@ -37,7 +37,7 @@ public final class TextTable<T>
             width = widthOf(cells.stream(), 0);
         }
 
-        /** Fixes the width. A longer cell is not cut: it shifts the rest of its row. */
+        /** Sets a fixed width. A longer cell is not truncated; it shifts the rest of its row. */
         public Column width(final int fixedWidth)
         {
             width = fixedWidth;
@@ -50,7 +50,7 @@ public final class TextTable<T>
             return width(Math.max(width, widthMin));
         }
 
-        /** Sets the number of blanks before this column. */
+        /** Sets the number of spaces before this column. */
         public Column gap(final int blanks)
         {
             gap = blanks;
@@ -72,7 +72,7 @@ public final class TextTable<T>
         this(shown, GAP_DEFAULT);
     }
 
-    /** @param gap number of blanks between two columns. */
+    /** @param gap the number of spaces between columns. */
     public TextTable(final List<T> shown, final int gap)
     {
         this.shown = shown;
@@ -102,7 +102,7 @@ public final class TextTable<T>
         return cells.mapToInt(String::length).reduce(widthMin, Math::max);
     }
 
-    /** Returns the headings, even if there is no row, and then the rows. A line whose last cell is empty ends in blanks. */
+    /** Returns the heading line, even if there are no rows, and then the rows. A line whose last cell is empty ends in spaces. */
     public Stream<String> lines()
     {
         return lines(columns);
@@ -114,7 +114,7 @@ public final class TextTable<T>
         return lines().skip(1);
     }
 
-    /** Prints the lines without trailing blanks, and nothing if there is no row. */
+    /** Prints the lines without trailing spaces. Prints nothing if there are no rows. */
     public void print(final PrintWriter out)
     {
         print(columns, out);

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Admits one thread at a time to an object that is not thread-safe. Threads may take turns; one that calls while another is in a
- * call gets an exception that names both. A call costs one uncontended compare-and-set.
+ * Detects concurrent calls to an object that is not thread-safe. Different threads may call it one after another, but a thread
+ * that calls while another is in a call gets an exception that names both. A call costs one uncontended compare-and-set.
  * <p>
  * Any thread may {@link #close} the object. Its resources are released only between calls, because unmapping memory that another
  * thread is reading would crash the process.
@@ -28,8 +28,8 @@ public final class CallGuard
     private Thread borrower;
 
     /**
-     * @param subject names the object in messages.
-     * @param release frees its resources. It runs once, on the thread that closes or on the one whose call returns.
+     * @param subject the name of the object in messages.
+     * @param release frees the object's resources. It runs once, on the closing thread or on the thread whose call returns.
      */
     public CallGuard(final String subject, final Runnable release)
     {
@@ -46,7 +46,7 @@ public final class CallGuard
     /**
      * Begins a call.
      *
-     * @return the argument for {@link #exit}: false if this thread is in a call already, as a handler is.
+     * @return the argument for {@link #exit}: false for a reentrant call, such as one from a handler.
      * @throws IllegalStateException if another thread is in a call.
      */
     public boolean enter()
@@ -93,7 +93,10 @@ public final class CallGuard
         }
     }
 
-    /** Within a call, says whether the caller will access the object's memory between calls. Other threads' closes then wait. */
+    /**
+     * Declares, during a call, whether this thread will access the object's memory between calls. If so, a close by another
+     * thread waits.
+     */
     public void lendMemory(final boolean isLent)
     {
         borrower = isLent ? Thread.currentThread() : null;
@@ -111,7 +114,7 @@ public final class CallGuard
         return null != closer;
     }
 
-    /** Returns whether the last {@link #close} came from another thread than the current one. */
+    /** Returns whether the last {@link #close} was called by a thread other than the current one. */
     public boolean isClosedByAnotherThread()
     {
         return isClosing() && Thread.currentThread() != closer;

@@ -9,9 +9,9 @@ import java.io.IOException;
 public final class Interrupts
 {
     /**
-     * A file operation that can be repeated from its beginning.
+     * A file operation that can safely be repeated from the beginning.
      *
-     * @param <T> type of its result.
+     * @param <T> the type of its result.
      */
     @FunctionalInterface
     public interface Operation<T>

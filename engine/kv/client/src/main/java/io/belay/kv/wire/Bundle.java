@@ -11,12 +11,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Several commands in one frame: nodes, journals and readers have work for each frame, hardly for its length. Of one thread. */
+/**
+ * Encodes and decodes several commands as one frame. This raises throughput, because the cost in nodes, journals and readers is
+ * per frame and hardly depends on its length. Not thread-safe.
+ */
 public final class Bundle
 {
-    /** Of commands. A copy cannot commit between them, so what they write together must be bounded. */
+    /** The maximum number of commands. A replica cannot commit between them, so their total writes must be bounded. */
     public static final int COUNT_MAX = 64;
-    /** Of the frame. */
+    /** The maximum length of the frame. */
     public static final int BYTES_MAX = 16 << 10;
 
     private static final int HEAD_BYTES =
@@ -41,7 +44,7 @@ public final class Bundle
         return count;
     }
 
-    /** Answers false, and stays as it is, when the frame would become too long. */
+    /** Adds a command. Returns false, and changes nothing, if the bundle is full or the frame would be too long. */
     public boolean add(final DirectBuffer command, final int length, final int frameLengthMax)
     {
         final int frameLength = HEAD_BYTES + (count + 1) * KvBundleEncoder.PartsEncoder.sbeBlockLength() + ends[count] + length;
@@ -57,7 +60,7 @@ public final class Bundle
         return true;
     }
 
-    /** Answers the length of the frame. */
+    /** Encodes the bundle and returns the length of the frame. */
     public int encode(final MutableDirectBuffer frame)
     {
         final KvBundleEncoder.PartsEncoder parts = encoder.wrapAndApplyHeader(frame, 0, headerEncoder).partsCount(count);
@@ -69,7 +72,7 @@ public final class Bundle
         return encoder.putBytes(bytes, 0, ends[count]).limit();
     }
 
-    /** Answers whether the bytes of a frame are a bundle within the limits. Its parts may be anything. */
+    /** Decodes a frame, and returns whether it is a bundle within the limits. The parts are not validated. */
     public boolean decode(final DirectBuffer buffer, final int offset, final int length)
     {
         clear();
@@ -88,7 +91,7 @@ public final class Bundle
         return count > 0 && !parts.hasNext() && ends[count] == decoder.getBytes(bytes, 0, BYTES_MAX);
     }
 
-    /** The whole of the buffer, until the next call. */
+    /** Returns a buffer that wraps exactly one part. It is valid until the next call. */
     public DirectBuffer part(final int index)
     {
         part.wrap(bytes, ends[index], ends[index + 1] - ends[index]);

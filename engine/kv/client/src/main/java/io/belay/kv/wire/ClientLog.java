@@ -12,7 +12,7 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import org.agrona.DirectBuffer;
 
-/** The log of a shard, reached by a {@link BelayClient} that is connected when it is needed, and again when it is lost. */
+/** A {@link ShardLog} that appends through a {@link BelayClient}. It connects on demand, and reconnects after a failure. */
 public final class ClientLog implements ShardLog, AutoCloseable
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -25,7 +25,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
     private long failedNs = System.nanoTime() - RETRY_NS;
     private String trouble = "";
 
-    /** What is to be reached now. */
+    /** The client settings and the market for the next connection attempt. */
     public record Target(BelayClient.Context context, String market)
     {
     }
@@ -34,7 +34,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
     {
     }
 
-    /** @param connector runs the connect, which blocks. */
+    /** @param connector runs the connection attempts, which block. */
     public ClientLog(final Supplier<Target> targets, final Executor connector)
     {
         this.targets = targets;
@@ -59,7 +59,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
             }
             catch (final CompletionException ex)
             {
-                if (ex.getCause() instanceof Error error) // Such as a jar that is missing: no owner would mend that.
+                if (ex.getCause() instanceof Error error) // For example a missing jar, which retrying cannot fix.
                 {
                     throw error;
                 }
@@ -103,7 +103,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
         }
         catch (final BelayException | IllegalArgumentException ex)
         {
-            trouble = ex.getMessage(); // The client goes on looking for an owner.
+            trouble = ex.getMessage(); // The client keeps searching for an owner.
             return Market.TRY_LATER;
         }
     }
@@ -134,7 +134,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
         return trouble;
     }
 
-    /** It may be opened again. */
+    /** Closes the connection. The log may be opened again afterwards. */
     @Override
     public void close()
     {

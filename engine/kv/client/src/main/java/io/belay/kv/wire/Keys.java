@@ -2,25 +2,29 @@ package io.belay.kv.wire;
 
 import org.agrona.DirectBuffer;
 
-/** What a key can be, and the order of keys: byte by byte, without sign. */
+/** Validates and compares keys. Keys are ordered lexicographically by their unsigned bytes. */
 public final class Keys
 {
-    /** LMDB ends at 511, and a timestamp stands before the key of an old version. */
+    /** LMDB allows 511 bytes, and the key of an old version is prefixed with a timestamp. */
     public static final int LENGTH_MAX = 500;
-    /** Of an end of a range: the place right behind a key is that key and a zero. */
+    /** The maximum length of a range bound. The successor of a key is that key followed by a zero byte. */
     public static final int BOUND_LENGTH_MAX = LENGTH_MAX + 1;
 
     private Keys()
     {
     }
 
-    /** Whether the whole of a buffer is a key. */
+    /** Returns whether the buffer's capacity is a valid key length. */
     public static boolean isKey(final DirectBuffer key)
     {
         return key.capacity() > 0 && key.capacity() <= LENGTH_MAX;
     }
 
-    /** @throws IllegalArgumentException when it is no key. */
+    /**
+     * Returns the key.
+     *
+     * @throws IllegalArgumentException if the key is empty or too long.
+     */
     public static byte[] checked(final byte[] key)
     {
         if (0 == key.length || key.length > LENGTH_MAX)
@@ -32,7 +36,7 @@ public final class Keys
         return key;
     }
 
-    /** Of the whole of two buffers. */
+    /** Compares the entire contents of two buffers in key order. */
     public static int compare(final DirectBuffer one, final DirectBuffer other)
     {
         final int shared = Math.min(one.capacity(), other.capacity());
@@ -48,7 +52,7 @@ public final class Keys
         return one.capacity() - other.capacity();
     }
 
-    /** The whole of a buffer. */
+    /** Copies the entire buffer into a new array. */
     public static byte[] copy(final DirectBuffer buffer)
     {
         final byte[] bytes = new byte[buffer.capacity()];

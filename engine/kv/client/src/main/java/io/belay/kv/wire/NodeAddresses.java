@@ -7,21 +7,21 @@ import io.belay.client.BelayClient;
 import io.belay.transport.HostAddress;
 
 /**
- * Where a node is reached from other machines. An address that is not set is empty.
+ * The addresses at which other machines reach a node. An address that is not configured is empty.
  *
- * @param node    name of it.
- * @param appends its {@code belay.node.NAME.clients}.
- * @param store   its {@code belay.node.NAME.kv}.
+ * @param node    the name of the node.
+ * @param appends the value of {@code belay.node.NAME.clients}.
+ * @param store   the value of {@code belay.node.NAME.kv}.
  */
 public record NodeAddresses(String node, String appends, String store)
 {
-    /** A line for each. */
+    /** Encodes the nodes as text, one per line. */
     public static String text(final List<NodeAddresses> nodes)
     {
         return nodes.stream().map((each) -> each.node + ' ' + each.appends + ' ' + each.store).collect(Collectors.joining("\n"));
     }
 
-    /** What makes no sense is left out. */
+    /** Parses the result of {@link #text}, skipping malformed lines. */
     public static List<NodeAddresses> parse(final String text)
     {
         return text.lines().map((line) -> line.split(" ", -1))
@@ -34,7 +34,7 @@ public record NodeAddresses(String node, String appends, String store)
         return word.isEmpty() || HostAddress.isEndpoint(word);
     }
 
-    /** Lets a client go to those that take appends from other machines. */
+    /** Adds each node that accepts remote appends to the client context, and returns the context. */
     public static BelayClient.Context reach(final List<NodeAddresses> nodes, final BelayClient.Context context)
     {
         nodes.stream().filter((each) -> !each.appends.isEmpty()).forEach((each) -> context.remoteNode(each.node, each.appends));

@@ -3,32 +3,32 @@ package io.belay.kv.wire;
 import io.belay.client.Market;
 import org.agrona.DirectBuffer;
 
-/** The way into the market of a shard. Of one thread. */
+/** Appends frames to the market of a shard. Not thread-safe. */
 public interface ShardLog
 {
-    /** In place of a txid: this append is certainly not in the log. */
+    /** Passed instead of a txid if the append is definitely not in the log. */
     long REFUSED = -1;
 
-    /** Hears how appends end. */
+    /** Receives the outcomes of appends. */
     @FunctionalInterface
     interface Listener
     {
-        /** @param txid of the frame; or {@link #REFUSED}; or 0 when it is in doubt. */
+        /** @param txid the txid of the frame, {@link #REFUSED}, or 0 if the outcome is unknown. */
         void onOutcome(long sequence, long txid);
     }
 
-    /** Answers whether appends can be tried, and sets out to make it so. */
+    /** Starts connecting if necessary, and returns whether appends can be attempted. */
     boolean open();
 
-    /** Answers the sequence of the append, or {@link Market#TRY_LATER}. */
+    /** Appends a frame, and returns the sequence of the append or {@link Market#TRY_LATER}. */
     long append(DirectBuffer buffer, int length);
 
-    /** Tells the listener of what has ended. */
+    /** Delivers the available outcomes to the listener. */
     void poll(Listener listener);
 
-    /** Of a frame, once it is open. */
+    /** Returns the maximum length of a frame. The log must be open. */
     int lengthMax();
 
-    /** Why the last append or opening has failed, for people; empty when it has not. */
+    /** Returns why the last append or connection attempt failed, or an empty string if it succeeded. */
     String trouble();
 }

@@ -11,19 +11,19 @@ import java.util.zip.CRC32C;
 
 import io.belay.transport.Channels;
 
-/** How clients find the copies of a store, and the streams between them. */
+/** Defines how clients discover the replicas of a store, and the channels and stream ids between them. */
 public final class StoreStreams
 {
-    /** What {@link #isName} asks for, for people. */
+    /** Describes the rule of {@link #isName}, for error messages. */
     public static final String NAME_IN_WORDS = "a store's name is 1 to 32 letters, digits or _-";
-    /** Of keys and values in a page. A longer value comes in parts. */
+    /** The maximum bytes of keys and values in a page. A longer value is sent in parts. */
     public static final int PAGE_BYTES = 48 << 10;
 
     private static final int REQUEST_STREAM_BIT = 0x2000_0000;
     private static final int ANSWER_STREAM_BIT = 0x4000_0000;
     private static final int MTU_BYTES = 1408;
     private static final int REQUEST_TERM_BYTES = 64 << 10;
-    /** An eighth of it is the longest message. */
+    /** Aeron limits a message to an eighth of the term length. */
     private static final int ANSWER_TERM_BYTES = 512 << 10;
     private static final String SUFFIX = ".lock";
 
@@ -31,19 +31,19 @@ public final class StoreStreams
     {
     }
 
-    /** Whether a store can have that name. */
+    /** Returns whether the name is valid for a store. */
     public static boolean isName(final String name)
     {
         return name.matches("[A-Za-z0-9_-]{1,32}");
     }
 
-    /** By which a copy shows itself in the directory of its media driver. */
+    /** Returns the lock file by which a replica registers itself in the directory of its media driver. */
     public static Path file(final Path driverDirectory, final String store, final String node)
     {
         return driverDirectory.resolve("belay-kv-" + store + '@' + node + SUFFIX);
     }
 
-    /** The nodes of the copies that were started with a driver, by the names of their stores. Some may have ended. */
+    /** Returns, by store name, the nodes of the replicas that have registered with a media driver. Some may have exited. */
     public static Map<String, List<String>> copiesAt(final Path driverDirectory)
     {
         final Map<String, List<String>> nodes = new TreeMap<>();
@@ -61,7 +61,11 @@ public final class StoreStreams
         return nodes;
     }
 
-    /** @param node of a copy on this machine; empty over the network, where the port tells copies apart. */
+    /**
+     * Returns the id of the stream on which a replica receives requests.
+     *
+     * @param node the node of a local replica; empty for UDP, where the port identifies the replica.
+     */
     public static int requestStreamId(final String store, final String node)
     {
         final CRC32C crc = new CRC32C();
@@ -71,21 +75,29 @@ public final class StoreStreams
     }
 
     /**
-     * Maps a number into the range of answer streams; an id in that range is unchanged. A replica applies this to the id that a
-     * remote client asks for, which could otherwise direct the answers into a stream of a node.
+     * Maps a number into the range of response stream ids; an id in that range is unchanged. A replica applies this to the id
+     * that a remote client requests, which could otherwise direct the responses into one of a node's streams.
      */
     public static int answerStreamId(final long number)
     {
         return ANSWER_STREAM_BIT | (int)(number & (ANSWER_STREAM_BIT - 1));
     }
 
-    /** @param endpoint of a copy; empty for one on this machine. */
+    /**
+     * Returns the channel for requests.
+     *
+     * @param endpoint the replica's endpoint; empty for a replica on this machine.
+     */
     public static String toCopy(final String endpoint)
     {
         return channel(endpoint, REQUEST_TERM_BYTES);
     }
 
-    /** @param endpoint of a client; empty for one on this machine. */
+    /**
+     * Returns the channel for responses.
+     *
+     * @param endpoint the client's endpoint; empty for a client on this machine.
+     */
     public static String toClient(final String endpoint)
     {
         return channel(endpoint, ANSWER_TERM_BYTES);

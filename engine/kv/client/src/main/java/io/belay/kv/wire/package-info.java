@@ -1,2 +1,2 @@
-/** What clients and copies of a store both need. No part of what programs are written against. */
+/** Code shared by store clients and replicas. Not part of the public API. */
 package io.belay.kv.wire;

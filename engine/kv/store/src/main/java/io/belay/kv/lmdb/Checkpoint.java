@@ -12,10 +12,12 @@ import io.belay.kv.state.DamagedStoreException;
 import io.belay.support.file.DurableFiles;
 
 /**
- * The last commit that is known to be on the disk, in a file beside the data: its meta page, the length of the data, a CRC32C.
+ * Records the last LMDB commit that is known to be fsynced. The checkpoint file, next to the data file, contains the meta page of
+ * that commit, the length of the data file, and a CRC32C.
  * <p>
- * LMDB has two meta pages, and the kernel may write them before the pages that they point to. So neither is believed at a start:
- * this one is written over both. The pages that it points to are kept from reuse until a later checkpoint is stored.
+ * LMDB has two meta pages, and the kernel may write them to disk before the pages that they refer to. Neither is therefore
+ * trusted at startup: both are overwritten with the checkpoint's meta page. The pages that it refers to are protected from reuse
+ * until a later checkpoint has been stored.
  */
 final class Checkpoint
 {
@@ -31,7 +33,7 @@ final class Checkpoint
         return Files.exists(folder.resolve(FILE));
     }
 
-    /** Right after a commit. */
+    /** Returns the content of the checkpoint file for a transaction. Must be called immediately after its commit. */
     static byte[] take(final FileChannel data, final long transactionId, final int pageBytes) throws IOException
     {
         final ByteBuffer bytes = ByteBuffer.allocate(pageBytes + TRAILER_LENGTH).limit(pageBytes);
@@ -56,13 +58,13 @@ final class Checkpoint
         return (int)crc.getValue();
     }
 
-    /** Once the data is synced. */
+    /** Stores a checkpoint durably. The data file must have been fsynced first. */
     static void store(final Path folder, final byte[] checkpoint) throws IOException
     {
         DurableFiles.replace(folder.resolve(FILE), ".next", checkpoint);
     }
 
-    /** For good: the data is nothing without it. */
+    /** Deletes the checkpoint durably, which invalidates the data file. */
     static void remove(final Path folder) throws IOException
     {
         if (Files.deleteIfExists(folder.resolve(FILE)))
@@ -71,7 +73,7 @@ final class Checkpoint
         }
     }
 
-    /** Sets the data back to it, while nobody has that open. */
+    /** Rolls the data file back to the checkpoint. The data file must not be open. */
     static void restore(final Path folder, final Path dataFile) throws IOException
     {
         final byte[] checkpoint = Files.readAllBytes(folder.resolve(FILE));

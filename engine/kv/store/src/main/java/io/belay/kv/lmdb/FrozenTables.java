@@ -11,7 +11,10 @@ import org.agrona.DirectBuffer;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 
-/** The tables as of a commit, for another thread, which closes them. No page of the file is used again until then. */
+/**
+ * A read-only view of the tables as of one commit, for use by another thread, which must close it. LMDB cannot reuse freed pages
+ * while it is open.
+ */
 public final class FrozenTables implements Tables, AutoCloseable
 {
     private final Txn<DirectBuffer> transaction;

@@ -5,7 +5,7 @@ import org.agrona.DirectBuffer;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
 
-/** A cursor of LMDB. */
+/** Adapts an LMDB cursor to {@link Tables.Cursor}. */
 final class LmdbCursor implements Tables.Cursor, AutoCloseable
 {
     private final Cursor<DirectBuffer> cursor;

@@ -36,24 +36,32 @@ import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /**
- * Tables in one file of LMDB, whose blocks are reserved. Each commit becomes a {@link Checkpoint}, on another thread and one at a
- * time, and the store opens at the last one that was stored.
+ * Stores the tables in one preallocated LMDB file. Each commit becomes a {@link Checkpoint}, which another thread fsyncs and
+ * stores, one at a time. The store always opens at the last stored checkpoint.
  * <p>
- * So commits are rare, and the log holds what lies between them. A commit for each frame would copy the pages from the root of
- * each table down, into pages that the checkpoint keeps from reuse. Of the thread that has opened it.
+ * Commits are infrequent, and the changes since the last one are recovered from the log. Committing each frame would copy the
+ * path from the root of each table to a leaf every time, while the checkpoint prevents the old pages from being reused.
+ * <p>
+ * Only the thread that opened the store may use it.
  */
 public final class LmdbStore implements OrderedStore, AutoCloseable
 {
-    /** Name of the data in the store's folder. */
+    /** The name of the data file in the store's directory. */
     public static final String DATA_FILE = "data.mdb";
-    /** Between two commits. So much of the log is applied again after a kill, and a page in use is copied and written once. */
+    /**
+     * The interval between commits. It bounds how much of the log is replayed after a crash. A frequently modified page is copied
+     * and written only once per interval.
+     */
     public static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final String LOCK_FILE = "lock.mdb";
-    /** Two checkpoints and a snapshot read at once. */
+    /** Two checkpoints and a snapshot may have read transactions open at the same time. */
     private static final int READERS_MAX = 8;
     private static final long FREE_BYTES_MIN = 1L << 30;
-    /** The pages of the two checkpoints stay beside those of the open transaction, and what it touches is only estimated. */
+    /**
+     * The open transaction may use one part in this many of the free space, because the pages of two checkpoints are retained as
+     * well and the transaction's size is only an estimate.
+     */
     private static final int SHARES = 6;
     private static final PutFlags[] NO_FLAGS = {};
     private static final PutFlags[] AT_THE_END = { PutFlags.MDB_APPEND };
@@ -66,7 +74,10 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     private final int pageBytes;
     private final Map<Table, Dbi<DirectBuffer>> tables = new EnumMap<>(Table.class);
     private final Map<Table, LmdbCursor> cursors = new EnumMap<>(Table.class);
-    /** For gets and puts: a cursor looks on its page first, so a key that is read and then written is searched once. */
+    /**
+     * Cursors for gets and puts. An LMDB cursor checks its current page first, so reading and then writing a key takes one
+     * search.
+     */
     private final Map<Table, org.lmdbjava.Cursor<DirectBuffer>> fingers = new EnumMap<>(Table.class);
     private Txn<DirectBuffer> transaction;
     private Txn<DirectBuffer> storedPin;
@@ -93,7 +104,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
             final Txn<DirectBuffer> first = transaction();
             for (final Table table : Table.values())
             {
-                // The C library reads the name up to a zero.
+                // The C library expects a null-terminated name.
                 tables.put(table, env.openDbi(first, (table + "\0").getBytes(US_ASCII), null, false, DbiFlags.MDB_CREATE));
             }
 
@@ -108,11 +119,12 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     }
 
     /**
-     * Opens the store in a folder at its checkpoint, or an empty one where there is none. Nobody else uses the folder.
+     * Opens the store in a directory at its checkpoint, or creates an empty store if there is no checkpoint. The caller must have
+     * exclusive use of the directory.
      *
-     * @param sizeBytes of the file; one that is larger stays so.
-     * @param syncer    runs the syncs.
-     * @throws DamagedStoreException when the files are not what was written.
+     * @param sizeBytes the size of the data file. A larger existing file is not shrunk.
+     * @param syncer    runs the fsyncs.
+     * @throws DamagedStoreException if the files are corrupt.
      */
     public static LmdbStore open(final Path folder, final long sizeBytes, final Executor syncer) throws IOException
     {
@@ -143,7 +155,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
         catch (final LmdbException ex)
         {
-            // Codes of LMDB's own are negative, those of the system are not.
+            // LMDB's own error codes are negative; operating system errors are positive.
             if (isNew || (ex instanceof LmdbNativeException failure && failure.getResultCode() > 0))
             {
                 throw new IOException(file + " cannot be opened: " + ex.getMessage(), ex);
@@ -154,7 +166,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     }
 
     /**
-     * The disk may be a node's, which refuses appends when that is full: so a gigabyte stays free, or a twentieth of a small one.
+     * Checks that the bytes can be allocated while 1 GiB, or a twentieth of a smaller disk, stays free. The disk may be shared
+     * with a node, which rejects appends when it is full.
      */
     public static void requireRoom(final Path folder, final long bytes) throws IOException
     {
@@ -167,14 +180,14 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
     }
 
-    /** The next store in that folder is an empty one. */
+    /** Deletes the data, so that the next store opened in the directory is empty. */
     public static void discard(final Path folder) throws IOException
     {
         Checkpoint.remove(folder);
         Files.deleteIfExists(folder.resolve(DATA_FILE));
     }
 
-    /** Whether what a call has thrown says that the file is not what LMDB has written. */
+    /** Returns whether an exception indicates that the data file is corrupt. */
     public static boolean isDamage(final Throwable failure)
     {
         return failure instanceof DamagedStoreException ||
@@ -258,19 +271,21 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         writtenBytes += length + Long.BYTES;
     }
 
-    /** Until the next commit the keys of each table come in their order, and so fill their pages. */
+    /**
+     * Enables append mode, which fills pages completely. Until the next commit, each table's keys must be put in ascending order.
+     */
     public void expectKeysInOrder()
     {
         putFlags = AT_THE_END;
     }
 
-    /** Whether the open transaction may grow. A page is copied when it is first touched, and only then. */
+    /** Returns whether the open transaction may grow further. The estimate assumes that each page is copied at most once. */
     public boolean hasRoom()
     {
         return Math.min(usedBytes, 3 * scatteredCount * pageBytes / 2) + 2 * writtenBytes < (sizeBytes - usedBytes) / SHARES;
     }
 
-    /** Whether {@link #commit} would not have to wait. */
+    /** Returns whether {@link #commit} can proceed without blocking. */
     public boolean mayCommit()
     {
         if (checkpoint.isDone())
@@ -281,7 +296,10 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         return checkpoint.isDone() && frozen.isDone();
     }
 
-    /** Waits for the last checkpoint and for frozen tables first: else the file would fill with pages that they keep. */
+    /**
+     * Commits, and starts a checkpoint in the background. First waits for the previous checkpoint and for frozen tables, because
+     * the file would otherwise fill up with the pages that they retain.
+     */
     @Override
     public void commit()
     {
@@ -340,7 +358,11 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
     }
 
-    /** @throws UncheckedIOException from now on, when it has failed: the disk may lack what the cache shows. */
+    /**
+     * Waits until the last checkpoint is stored.
+     *
+     * @throws UncheckedIOException if it failed, and on every later call, because the page cache may differ from the disk.
+     */
     public void awaitCheckpoint()
     {
         try
@@ -363,7 +385,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
     }
 
-    /** As of the last commit. One at a time. */
+    /** Returns a view of the last commit, after waiting for the previous view to be closed. */
     public FrozenTables freeze()
     {
         frozen.join();
@@ -381,7 +403,10 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         fingers.clear();
     }
 
-    /** What was not committed is lost. Waits for who still reads or syncs: they would end the process otherwise. */
+    /**
+     * Closes the store and discards uncommitted writes. First waits for other threads that are reading or fsyncing, because
+     * unmapping the file under them would crash the process.
+     */
     @Override
     public void close()
     {

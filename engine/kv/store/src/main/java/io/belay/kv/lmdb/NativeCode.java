@@ -11,7 +11,7 @@ import jnr.ffi.LibraryLoader;
 import jnr.ffi.Platform;
 import org.lmdbjava.Meta;
 
-/** Loads LMDB, which its jar unpacks into a folder first, and does to files what Java cannot. */
+/** Loads the LMDB native library, which must first be extracted from its jar, and makes the file system calls that Java lacks. */
 public final class NativeCode
 {
     private static final int O_WRONLY = 1;
@@ -23,7 +23,7 @@ public final class NativeCode
 
     private static LibC libC;
 
-    /** What is needed of the C library. */
+    /** The required functions of the C library. */
     public interface LibC
     {
         int open(String path, int flags);
@@ -42,10 +42,10 @@ public final class NativeCode
     }
 
     /**
-     * Once a process; later calls do nothing.
+     * Loads LMDB and the C library. Only the first successful call in a process has an effect.
      *
-     * @param folder to unpack into, as long as it lets programs run; else the folder for temporary files is taken.
-     * @throws IOException when it cannot be loaded.
+     * @param folder where to extract the library. If code cannot be executed there, the temporary directory is used.
+     * @throws IOException if the library cannot be loaded.
      */
     public static synchronized void load(final Path folder) throws IOException
     {
@@ -71,8 +71,9 @@ public final class NativeCode
     }
 
     /**
-     * Writes what is dirty in a file piece by piece, so that the syncs of a journal on the same disk get in between. It promises
-     * nothing, and gives up on a slow disk: the sync that follows writes the rest, and tells of errors.
+     * Writes back the dirty pages of a file in small ranges, so that the fsyncs of a journal on the same disk are not delayed for
+     * long. This gives no durability guarantee and stops early on a slow disk: the following fsync writes the rest and reports
+     * errors.
      */
     static void trickle(final Path file, final long length)
     {
@@ -94,7 +95,7 @@ public final class NativeCode
         libC.close(descriptor);
     }
 
-    /** Without this a write into the map would end the process once the disk is full. */
+    /** Preallocates the file. Otherwise a write to its memory mapping would crash the process when the disk is full. */
     static synchronized void reserve(final Path file, final long length) throws IOException
     {
         final int descriptor = libC.open(file.toString(), O_WRONLY);

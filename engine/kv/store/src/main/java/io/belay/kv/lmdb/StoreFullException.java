@@ -1,6 +1,6 @@
 package io.belay.kv.lmdb;
 
-/** LMDB has found no room in its file. The open transaction is lost, and all commits stand. */
+/** Thrown when LMDB has no free pages left in its file. The open transaction is lost; earlier commits are intact. */
 public final class StoreFullException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -29,12 +29,15 @@ import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
- * The folder of one copy. All in it follows from the newest snapshot and the log, so what cannot be used is made anew. Of the
- * store's thread.
+ * Manages the directory of one replica. Its contents can be derived from the newest snapshot and the log, so a replica that is
+ * unusable is rebuilt. Used by the store's thread.
  */
 final class CopyFolder
 {
-    /** Counts the attempts to read the whole file that did not end: damage may crash LMDB, and with it the process. */
+    /**
+     * Has one byte for each verification of the data file that did not finish. Corruption can crash LMDB, and the process with
+     * it.
+     */
     private static final String ATTEMPTS_FILE = "opening";
     private static final int ATTEMPTS_MAX = 2;
 
@@ -57,13 +60,16 @@ final class CopyFolder
         snapshots = new SnapshotFiles(process.nodeDirectory().resolve(SnapshotFiles.FOLDER));
     }
 
-    /** Where the store is written as a stream. */
+    /** Returns the temporary file to which the store is serialised. */
     Path streamFile()
     {
         return folder.resolve("snapshot.tmp");
     }
 
-    /** At its checkpoint, once all of it was read and found whole; else at the newest snapshot, or empty. */
+    /**
+     * Opens the replica at its checkpoint, after verifying the whole file. A new or corrupt replica is restored from the newest
+     * snapshot, or starts empty if there is none.
+     */
     LmdbStore open() throws IOException
     {
         Files.deleteIfExists(streamFile());
@@ -105,7 +111,7 @@ final class CopyFolder
             store = LmdbStore.open(folder, config.sizeBytes(), executor);
             if (store.cursor(Table.STATE).first())
             {
-                new VersionedStore(store, marketId).commit(); // Only a write reads LMDB's list of free pages.
+                new VersionedStore(store, marketId).commit(); // Only a write makes LMDB read its free list.
             }
 
             StoreStream.verify(store, marketId);
@@ -123,7 +129,7 @@ final class CopyFolder
         }
     }
 
-    /** Null when there is none that may be of use. */
+    /** Returns the newest snapshot, or null if there is none or it is known to be unusable. */
     StoredSnapshot newestSnapshot() throws IOException
     {
         try
@@ -193,7 +199,7 @@ final class CopyFolder
             " MiB: raise belay.kv." + config.name() + ".size, to the same value at all nodes. Nothing is lost");
     }
 
-    /** Writes frozen tables into {@link #streamFile}, and closes them. Any thread may. */
+    /** Serialises frozen tables to {@link #streamFile} and closes them. May be called from any thread. */
     ShardState writeStream(final FrozenTables tables, final long usedBytes) throws IOException
     {
         try (tables; OutputStream out = Files.newOutputStream(streamFile()))
@@ -204,7 +210,7 @@ final class CopyFolder
         }
     }
 
-    /** Closes a store whose free pages are too scattered, and makes it anew from its last commit. */
+    /** Closes a store whose free pages are too fragmented, and rewrites it from its last commit. */
     LmdbStore repack(final LmdbStore store, final long usedBytes) throws IOException
     {
         try (store)
@@ -227,7 +233,10 @@ final class CopyFolder
         LmdbStore.discard(folder);
     }
 
-    /** Keeps the last folder that could not be used, since it may hold what nothing else does. The store is closed. */
+    /**
+     * Moves the directory aside instead of deleting it, because it may hold data that exists nowhere else. Only the most recent
+     * such directory is kept. The store must be closed.
+     */
     void setAside(final String why) throws IOException
     {
         final Path aside = folder.resolveSibling(config.name() + ".aside");

@@ -14,10 +14,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Answers a read with one page, in a bounded time. */
+/** Encodes one page in response to a read request, with a bounded amount of work. */
 final class PageWriter
 {
-    /** Of keys that are looked at for one page, with a value or not, and of the old versions on the way to theirs. */
+    /** The maximum number of lookups for one page. It counts keys, with or without a value, and the old versions traversed. */
     private static final int VISITS_MAX = 2048;
     private static final int ROW_BYTES = KvPageEncoder.ItemsEncoder.sbeBlockLength();
     private static final int ROW_LENGTH = 5;
@@ -44,14 +44,14 @@ final class PageWriter
         this.store = store;
     }
 
-    /** Each of these two answers the length of the page. */
+    /** Encodes an error response and returns its length. */
     int refuse(final MutableDirectBuffer target, final long ticket, final KvCode code, final long timestamp)
     {
         begin();
         return encode(target, ticket, code, timestamp);
     }
 
-    /** The ends of the read are within their limit. */
+    /** Encodes the result of a read and returns its length. The caller has checked the lengths of the range bounds. */
     int write(final MutableDirectBuffer target, final KvReadDecoder asked, final long timestamp)
     {
         begin();

@@ -6,19 +6,19 @@ import java.util.List;
 import io.belay.kv.wire.NodeAddresses;
 
 /**
- * The stores beside one node.
+ * The configuration of the store process on one node's machine.
  *
- * @param node            name of it.
- * @param nodeDirectory   where its snapshots are.
- * @param driverDirectory of the media driver that it uses.
- * @param folder          in which each store has one of its name.
- * @param nodes           all of the cluster, this one too.
- * @param stores          to be served.
+ * @param node            the name of the node.
+ * @param nodeDirectory   the node's directory, which contains its snapshots.
+ * @param driverDirectory the directory of the media driver that the node uses.
+ * @param folder          the parent directory of the replicas; each has a subdirectory named after its store.
+ * @param nodes           all nodes of the cluster, including this one.
+ * @param stores          the stores to serve.
  */
 public record ProcessConfig(
     String node, Path nodeDirectory, String driverDirectory, Path folder, List<NodeAddresses> nodes, List<StoreConfig> stores)
 {
-    /** Where clients of other machines are heard; empty for nowhere. */
+    /** Returns the address on which to listen for remote clients, or an empty string if none is configured. */
     public String address()
     {
         return nodes.stream().filter((each) -> node.equals(each.node())).map(NodeAddresses::store).findFirst().orElse("");

@@ -21,8 +21,8 @@ import io.belay.sbe.kv.KvStatusEncoder;
 import org.agrona.CloseHelper;
 
 /**
- * The duty cycle of a store replica: it follows the log, applies commands, answers clients and commits. It reads no clock, never
- * sleeps and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
+ * The duty cycle of a store replica: it reads the log, applies commands, responds to clients and commits. It reads no clock,
+ * never sleeps and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
  */
 public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
 {
@@ -33,7 +33,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
     private static final int FRAMES_MAX = 256;
     private static final int PUTS_A_TURN = 4;
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** A standby does not wake its replica, which therefore sleeps only this long while frames arrive or a client waits. */
+    /** A standby node does not wake its replica, so the replica sleeps only this long while frames arrive or a client waits. */
     private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long after the last frame the short sleeps continue. */
     private static final long NAPS_NS = TimeUnit.SECONDS.toNanos(2);
@@ -66,24 +66,28 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
     /**
      * Identifies a replica.
      *
-     * @param node    on whose machine it runs.
-     * @param nodes   of the cluster, which it reports to clients.
-     * @param session of the frames that it appends itself; no client has the same.
+     * @param node    the node on whose machine the replica runs.
+     * @param nodes   all nodes of the cluster, which the replica reports to clients.
+     * @param session the session id of the replica's own frames, distinct from that of any client.
      */
     public record Identity(String node, List<NodeAddresses> nodes, long session)
     {
     }
 
-    /** The streams, files and thread of a replica. */
+    /** Provides the streams, files and thread of a replica. */
     public interface Host extends StoreServer.Opener
     {
         /** Passes waiting requests to the server, and returns their number. */
         int pollRequests(StoreServer server, long nowNs);
 
-        /** @throws ReaderException if the node's log cannot be read now. */
+        /**
+         * Opens a reader of the store's market.
+         *
+         * @throws ReaderException if the node's log cannot be read now.
+         */
         NodeFollower openReader(ReadPosition from);
 
-        /** Returns what the replica now waits for, or throws if waiting cannot help. */
+        /** Handles a failure to read the log. Returns what the replica is waiting for, or throws if waiting cannot help. */
         String onUnreadable(RuntimeException failure, long txid) throws IOException;
 
         void onReadable();
@@ -93,21 +97,21 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         {
         }
 
-        /** Wakes the clients to which answers were sent. */
+        /** Wakes the clients to which responses were sent. */
         void wakeClients();
 
-        /** Called between pieces of work that no client waits for. */
+        /** Offers the CPU to other threads. Called between units of background work. */
         void letOthersRun();
 
-        /** Whether the open transaction may grow. */
+        /** Returns whether the open transaction may grow further. */
         boolean hasRoom();
 
-        /** Whether a commit would not have to wait for the disk. */
+        /** Returns whether a commit can proceed without waiting for the disk. */
         boolean mayCommit();
 
         boolean isSnapshotDue(boolean isOwner, long nowNs, long nowMs);
 
-        /** Stores what was just committed as a snapshot. */
+        /** Stores the state that was just committed as a snapshot. */
         void storeSnapshot();
 
         /** Returns the txid of the newest snapshot, or 0. */
@@ -145,8 +149,8 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
     /**
      * Runs one duty cycle.
      *
-     * @param timeNs by the monotonic clock.
-     * @param nowMs  by the wall clock.
+     * @param timeNs the monotonic time.
+     * @param nowMs  the wall-clock time.
      * @return how long the thread may sleep in nanoseconds, or {@link #BUSY}.
      */
     public long doWork(final long timeNs, final long nowMs) throws IOException
@@ -193,7 +197,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
                 reader = host.openReader(store.state().place());
             }
 
-            // Asked first: a node that becomes the owner afterwards may know of more than was read.
+            // Check ownership before polling: a node that becomes the owner in between may have frames that were not read.
             final boolean isAtOwner = reader.isAtOwner();
             final int count = reader.poll(onFrame, FRAMES_MAX);
             final boolean isAtHead = reader.isAtHead();
@@ -214,7 +218,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
             readerNs = nowNs;
             isOwner = false;
             readerTrouble = host.onUnreadable(ex, store.state().txid());
-            // What it holds is true, but falls behind for as long as this lasts.
+            // The replica's data is valid, but becomes increasingly stale until the log is readable again.
             hasCaughtUp = false;
 
             return 0;
@@ -225,7 +229,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
     {
         if (!host.hasRoom())
         {
-            commit(); // It waits for the disk, if it must: no frame is ever left out.
+            commit(); // This may block on the disk, because a frame must never be skipped.
         }
 
         applier.apply(frame);
@@ -240,7 +244,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
 
     private void doChores(final long nowMs)
     {
-        if (store.state().foreignCount() > 2 * foreignCount) // Ever more seldom.
+        if (store.state().foreignCount() > 2 * foreignCount) // Log at exponentially growing intervals.
         {
             foreignCount = store.state().foreignCount();
             host.log("passes over frames that are no commands, " + foreignCount + " by now: somebody else appends to market '" +
@@ -279,7 +283,10 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         committedNs = nowNs;
     }
 
-    /** The first frame is the capacity, which only the owner's copy writes, and only into an empty market. */
+    /**
+     * Requires at least one applied frame. The first frame sets the capacity, and the owner's replica appends it to the empty
+     * market.
+     */
     @Override
     public boolean isReady()
     {
@@ -294,6 +301,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
             .nodes(NodeAddresses.text(identity.nodes()));
     }
 
+    /** Describes the replica's problem, if any. Clients prefix the text with a subject, so it must begin with a verb. */
     private String trouble()
     {
         if (!readerTrouble.isEmpty())

@@ -56,7 +56,7 @@ final class ServingCopy implements ReplicaCycle.Host, AutoCloseable
     private InboundStream remoteRequests;
     private long driverCheckNs = System.nanoTime();
 
-    /** @throws TransportException when no driver runs. */
+    /** @throws TransportException if no media driver is running. */
     ServingCopy(final Shard shard, final LmdbStore file, final VersionedStore store)
     {
         this.shard = shard;
@@ -92,7 +92,11 @@ final class ServingCopy implements ReplicaCycle.Host, AutoCloseable
             (error) -> shard.say("cannot answer a client: " + error.getMessage()));
     }
 
-    /** @throws IOException when another process serves this copy, or its address cannot be listened at. */
+    /**
+     * Registers the replica and subscribes to client requests.
+     *
+     * @throws IOException if another process serves this replica, or its address cannot be bound.
+     */
     void listen() throws IOException
     {
         sign = SHARED_LOCKS.tryHold(

@@ -22,7 +22,10 @@ import io.belay.transport.TransportException;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
-/** The thread of one store. It waits for its driver and its node, and makes its copy anew where that cannot go on. */
+/**
+ * The thread that runs the replica of one store. It waits for the media driver and the node, and rebuilds the replica if that is
+ * corrupt, has diverged from the log, or has fallen behind retention.
+ */
 final class Shard
 {
     static final LifeLocks LOCKS = new LifeLocks();
@@ -33,7 +36,7 @@ final class Shard
     final StoreConfig config;
     final Executor executor;
     final Snapshots snapshots;
-    /** Done once the copy is open, and listens if there is a driver. */
+    /** Completes when the replica is open and, if a media driver is running, listening for clients. */
     final CompletableFuture<Void> begun = new CompletableFuture<>();
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CopyFolder folder;
@@ -45,12 +48,12 @@ final class Shard
     private long openedTxid;
     private boolean isRemade;
 
-    /** The copy is of no use any more. */
+    /** Signals that the replica cannot continue from its current state and must be rebuilt. */
     private static final class Outdated extends RuntimeException
     {
         private static final long serialVersionUID = 1L;
 
-        /** Whether it holds what the log does not. */
+        /** Whether the replica may hold data that the log does not, so that its files must be preserved. */
         private final boolean isToKeep;
 
         Outdated(final boolean isToKeep, final String why)
@@ -149,7 +152,7 @@ final class Shard
         }
         catch (final RuntimeException ex)
         {
-            // Aeron has many words for a driver that goes.
+            // Aeron reports a lost media driver with many different exceptions.
             if (!(ex instanceof TransportException) && (LmdbStore.isDamage(ex) || null == copy || copy.isDriverAlive()))
             {
                 throw ex;
@@ -165,7 +168,7 @@ final class Shard
         }
     }
 
-    /** Pages of old versions are scattered, and a long value needs them in a row. */
+    /** Defragments the file. The pages freed by old versions are scattered, but a long value needs contiguous pages. */
     private void repack() throws IOException
     {
         final long committedTxid;
@@ -207,16 +210,16 @@ final class Shard
     }
 
     /**
-     * The log cannot be read on. Answers what the copy waits for, unless waiting is of no use.
+     * Handles a failure to read the log. Returns what the replica is waiting for, or throws if waiting cannot help.
      *
-     * @throws IOException when the market is no store's.
+     * @throws IOException if the market is used for something other than a store.
      */
     String onUnreadable(final RuntimeException failure, final long txid) throws IOException
     {
         final ReaderException.Code code = failure instanceof ReaderException refusal ? refusal.code() : null;
         if (failure instanceof UnfitLogException unfit && unfit.isForeign())
         {
-            folder.discard(); // It is empty, but its blocks are reserved.
+            folder.discard(); // The replica is empty, but its file is preallocated.
             throw new IOException("market '" + config.market() + "' holds other frames than commands of a store, and nothing " +
                 "was appended to it. Give store '" + config.name() + "' a market of its own: a new name in belay.markets and " +
                 "belay.kv." + config.name() + ".markets, at all nodes");
@@ -243,7 +246,7 @@ final class Shard
             ".snapshot.interval: hand the market over to a node whose copy follows");
     }
 
-    /** Says each trouble once. */
+    /** Logs a problem unless it repeats the previous one, and returns it. */
     private String onTrouble(final String text)
     {
         if (!text.equals(trouble))

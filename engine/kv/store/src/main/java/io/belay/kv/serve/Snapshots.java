@@ -25,9 +25,11 @@ import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 
 /**
- * Stores a copy as a snapshot of its market, beside the owner: at once while there is none, since retention would delete the
- * first frames, and then at each interval. Also when nothing has changed: retention keeps the whole journal behind the newest
- * one. Of the store's thread; what takes time runs on another.
+ * Stores the replica on the owner's node as a snapshot of its market. The first snapshot is taken immediately, because retention
+ * would otherwise delete the first frames. Later ones are taken at the configured interval even if nothing has changed, because
+ * retention keeps the whole journal after the newest snapshot.
+ * <p>
+ * Called by the store's thread; slow work runs on the executor.
  */
 final class Snapshots
 {
@@ -69,13 +71,17 @@ final class Snapshots
         return null == known ? 0 : known.txid();
     }
 
-    /** Why the last one was not stored; empty when it was. */
+    /** Returns why the last snapshot could not be stored, or an empty string. */
     String trouble()
     {
         return trouble;
     }
 
-    /** @throws DamagedStoreException when the last one has found the copy damaged. */
+    /**
+     * Returns whether a snapshot should be taken now.
+     *
+     * @throws DamagedStoreException if writing the last snapshot revealed that the replica is corrupt.
+     */
     boolean isDue(final boolean isOwner, final long nowNs, final long nowMs)
     {
         if (running.isCompletedExceptionally())
@@ -122,7 +128,9 @@ final class Snapshots
         trouble = text;
     }
 
-    /** The age of the newest one counts, whoever has made it: so restarts do not put the next one off. */
+    /**
+     * Schedules the next snapshot by the age of the newest one, whichever replica made it, so that restarts do not postpone it.
+     */
     private void look()
     {
         try
@@ -144,7 +152,7 @@ final class Snapshots
         }
         catch (final NoSuchFileException ex)
         {
-            dueMs = Long.MAX_VALUE; // A newer one has just taken its place.
+            dueMs = Long.MAX_VALUE; // A newer snapshot has just replaced it.
         }
         catch (final IOException | SnapshotException | DamagedStoreException ex)
         {
@@ -152,7 +160,7 @@ final class Snapshots
         }
     }
 
-    /** Takes over tables whose last frame is committed in the log. */
+    /** Stores a snapshot in the background, and takes ownership of the tables. Their last frame must be committed in the log. */
     void store(final FrozenTables tables, final long usedBytes)
     {
         dueMs = Long.MAX_VALUE;

@@ -1,17 +1,20 @@
 package io.belay.kv.serve;
 
 /**
- * One store.
+ * The configuration of one store.
  *
- * @param name               by which clients know it.
- * @param market             whose frames are its commands.
- * @param sizeBytes          of the file of a copy.
- * @param historyNs          for which old versions and answers are kept.
- * @param snapshotIntervalNs between two snapshots.
+ * @param name               the name that clients use.
+ * @param market             the market that holds the store's commands.
+ * @param sizeBytes          the size of each replica's data file.
+ * @param historyNs          how long old versions and command results are retained.
+ * @param snapshotIntervalNs the interval between snapshots.
  */
 public record StoreConfig(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs)
 {
-    /** Pages are half full at worst, and those that two checkpoints keep need room beside them. */
+    /**
+     * Returns the logical capacity in bytes, a quarter of the file. Pages may be only half full, and two checkpoints retain
+     * further pages.
+     */
     public long capacity()
     {
         return sizeBytes / 4;

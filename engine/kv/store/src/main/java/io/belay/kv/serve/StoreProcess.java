@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import io.belay.support.lock.LifeLocks;
 import io.belay.support.thread.Daemons;
 
-/** The threads of {@code belay kv serve}: one for each store, and others for what waits for a disk or a node. */
+/** Owns the threads of {@code belay kv serve}: one per store, and a pool for work that blocks on a disk or a node. */
 public final class StoreProcess implements AutoCloseable
 {
     private static final long END_S = 15;
@@ -25,10 +25,11 @@ public final class StoreProcess implements AutoCloseable
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-kv helper"));
 
     /**
-     * Returns when all copies are open. A node or a driver that is not there is waited for.
+     * Starts the replicas, and returns when all are open. If the node or the media driver is not running, they wait for it in the
+     * background.
      *
-     * @param words told of troubles, by any thread.
-     * @throws IOException when the folder is taken, or a copy cannot be opened.
+     * @param words receives log messages, from any thread.
+     * @throws IOException if the directory is in use or a replica cannot be opened.
      */
     public StoreProcess(final ProcessConfig config, final Consumer<String> words) throws IOException
     {
@@ -74,9 +75,9 @@ public final class StoreProcess implements AutoCloseable
     }
 
     /**
-     * To be called now and then.
+     * Checks that all replicas are still running. Call this periodically.
      *
-     * @throws IOException when a store has ended for good.
+     * @throws IOException if a replica has failed permanently.
      */
     public void check() throws IOException
     {
@@ -89,7 +90,7 @@ public final class StoreProcess implements AutoCloseable
         }
     }
 
-    /** Commits what was applied, if the disk lets it. */
+    /** Stops the replicas, which commit what they have applied if the disk responds in time. */
     @Override
     public void close()
     {
@@ -97,7 +98,7 @@ public final class StoreProcess implements AutoCloseable
         final boolean haveEnded = CompletableFuture.allOf(shards.stream().map((shard) -> shard.ended)
             .toArray(CompletableFuture<?>[]::new)).handle((nothing, failure) -> true)
             .completeOnTimeout(false, END_S, TimeUnit.SECONDS).join();
-        if (haveEnded) // Else a thread still has the file, until the process ends.
+        if (haveEnded) // Otherwise a thread still has its file open, so the lock is kept until the process exits.
         {
             executor.shutdown();
             lock.close();

@@ -31,17 +31,18 @@ import org.agrona.collections.ArrayListUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The sessions of one copy's clients: tells them its status and what became of their frames, and reads for them. It waits for no
- * client. What finds no room in a stream is left out, for a client asks until it has its answer. Knows neither Aeron nor nodes.
+ * Manages the client sessions of one replica: sends status messages and command results, and serves reads. It never waits for a
+ * client. A result or page that meets back pressure is dropped, because clients retry until they have a response. This class does
+ * not depend on Aeron or on the node.
  */
 public final class StoreServer implements AutoCloseable
 {
-    /** Each takes 1.5 MiB of the media driver's memory. */
+    /** Each session uses 1.5 MiB of the media driver's memory. */
     public static final int SESSIONS_MAX = 512;
 
     private static final int REQUESTS_MAX = 64;
     private static final int READ_LENGTH_MAX = 2048;
-    /** A session ends when nobody has listened to it for so long. */
+    /** A session expires if its client has sent nothing for this long and is not subscribed to the responses. */
     private static final long DEAF_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FUTURE_MAX = Hlc.of(5_000, 0);
@@ -52,7 +53,7 @@ public final class StoreServer implements AutoCloseable
     private final Self self;
     private final PageWriter pages;
     private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, DEAF_NS);
-    /** That are owed a status or a page. */
+    /** The sessions that are waiting for a status or a page. */
     private final ArrayList<ClientSession> owed = new ArrayList<>();
     private final MessageHandler onLocal =
         (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, sourceId, true);
@@ -68,21 +69,23 @@ public final class StoreServer implements AutoCloseable
     private long nowNs;
     private long sweptNs;
 
-    /** Opens a stream to a client, without waiting for it. */
+    /** Opens a response stream to a client without blocking. */
     @FunctionalInterface
     public interface Opener
     {
-        /** @param endpoint address and port of the client; empty for one on this machine. */
+        /** @param endpoint the client's address and port; empty for a client on this machine. */
         OutboundStream open(String endpoint, int streamId);
     }
 
-    /** What the copy knows of itself. */
+    /** Provides the status of the replica. */
     public interface Self
     {
-        /** Whether it has caught up with its node since it began: before that it would show less than it has shown. */
+        /**
+         * Returns whether the replica has caught up with its node. Until then it could return older data than before a restart.
+         */
         boolean isReady();
 
-        /** Writes the rest of a status, behind its state. */
+        /** Encodes the remaining fields of a status message, after the state. */
         void describe(KvStatusEncoder status);
     }
 
@@ -96,7 +99,7 @@ public final class StoreServer implements AutoCloseable
         private boolean isStatusOwed;
         private boolean isPageOwed;
         private long ticket;
-        /** That the read waits for; 0 until it needs one. */
+        /** The read barrier that the pending read is waiting for, or 0 if it has not requested one. */
         private long tick;
 
         ClientSession(final OutboundStream answers, final int streamId, final int sourceId, final boolean isLocal)
@@ -107,19 +110,19 @@ public final class StoreServer implements AutoCloseable
             this.isLocal = isLocal;
         }
 
-        /** The session id alone proves nothing: every reader of the store's market can see it. */
+        /** Checks the source of a request. The session id alone proves nothing, because every reader of the market can see it. */
         boolean isFrom(final int source, final boolean isLocalSource)
         {
             return sourceId == source && isLocal == isLocalSource;
         }
 
-        /** An idle client sends nothing, so its session lasts while it listens. */
+        /** An idle client sends nothing, so its session lasts as long as it is subscribed. */
         @Override
         protected boolean isOver(final long timeNs, final boolean isTimedOut)
         {
             if (isTimedOut)
             {
-                owed.remove(this); // A client that still waited would have asked again.
+                owed.remove(this); // A client that was still waiting would have repeated its request.
                 isStatusOwed = false;
                 isPageOwed = false;
             }
@@ -138,7 +141,7 @@ public final class StoreServer implements AutoCloseable
         sweptNs = nowNs;
     }
 
-    /** Takes the requests of clients on this machine, or on others. */
+    /** Polls a stream of local or remote requests, and returns the number received. */
     public int poll(final InboundStream requests, final boolean isLocal, final long timeNs)
     {
         nowNs = timeNs;
@@ -167,7 +170,7 @@ public final class StoreServer implements AutoCloseable
         final ClientSession session = null != known ? known : open(said, sourceId, isLocal);
         if (null == session || session.streamId != said.streamId() || !session.isFrom(sourceId, isLocal))
         {
-            return; // Refused, or the client knows this replica by two addresses, or another client uses its session id.
+            return; // Rejected, or the client knows this replica by two addresses, or another client uses its session id.
         }
 
         owe(session);
@@ -188,7 +191,7 @@ public final class StoreServer implements AutoCloseable
             read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
         {
             owe(session);
-            // One that is asked again keeps its tick, unless it waits for a time to come.
+            // A repeated linearizable read keeps its barrier. A read of a future timestamp needs a new one, to advance the clock.
             session.tick = session.ticket == read.ticket() && ReadMode.CURRENT == read.mode() ? session.tick : 0;
             session.ticket = read.ticket();
             session.read.putBytes(0, buffer, offset, length);
@@ -222,7 +225,7 @@ public final class StoreServer implements AutoCloseable
         return session.replies().offer(out, 0, length);
     }
 
-    /** Sends what is owed and can be said by now. Answers whether a client waits for this copy to apply more. */
+    /** Sends the pending responses that are ready, and returns whether any client is still waiting. */
     public boolean answer(final long timeNs)
     {
         nowNs = timeNs;

@@ -15,13 +15,13 @@ import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The frames that a copy appends itself, one at a time. Any of them is a tick: once it is applied, the copy has all that was
- * committed before it was sent. The copy beside the owner also logs the capacity, compacts, and moves the clock when a key
- * expires.
+ * Appends a replica's own maintenance frames, one at a time. Each of them is a read barrier (a <i>tick</i> in the wire format):
+ * once it is applied, the replica has everything that was committed before it was sent. The replica on the owner's node also sets
+ * the capacity, runs compaction, and advances the store's clock when a key expires.
  */
 public final class Upkeep
 {
-    /** A frame that is lost says nothing. One that comes twice does no harm. */
+    /** A lost frame is not reported, so another is sent after this time. A duplicate is harmless. */
     private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int FRAME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvUpkeepEncoder.BLOCK_LENGTH;
@@ -46,7 +46,7 @@ public final class Upkeep
     private long limit;
     private long compactionTicket;
 
-    /** @param session that no client has. */
+    /** @param session a session id that no client uses. */
     public Upkeep(
         final StoreConfig config,
         final VersionedStore store,
@@ -64,7 +64,9 @@ public final class Upkeep
         roundNs = nowNs;
     }
 
-    /** Answers the number of a tick that has not been sent yet, and so is shared by all who ask until then. */
+    /**
+     * Requests a read barrier and returns its number. The barrier has not been sent yet, and all requests until then share it.
+     */
     public long askForTick()
     {
         wanted = sent + 1;
@@ -86,8 +88,10 @@ public final class Upkeep
     }
 
     /**
-     * @param isOwner whether the copy's node owns the shard, and the copy has caught up with it.
-     * @param nowMs   by the wall clock, which only says when to look.
+     * Appends the next maintenance frame if one is due.
+     *
+     * @param isOwner whether the replica's node owns the shard and the replica has caught up with it.
+     * @param nowMs   the wall-clock time, used only to decide when to advance the store's clock.
      */
     public void doWork(final boolean isOwner, final long nowNs, final long nowMs)
     {
@@ -128,13 +132,14 @@ public final class Upkeep
 
         if (nowNs - roundNs >= config.historyNs() / ROUNDS_A_HISTORY)
         {
-            // By the clock of a round ago: that of a quiet shard is old, and who reads at it must not be overtaken at once.
+            // Use the store's clock from the previous round. An idle shard's clock is old, and a read at that timestamp must not
+            // be compacted as soon as the clock advances.
             final long next = clockOfLastRound - Hlc.of(TimeUnit.NANOSECONDS.toMillis(config.historyNs()), 0);
             final long due = isOwner ? applier.firstDue() : Version.NEVER;
             limit = due <= Math.max(next, store.state().compacted()) ? Math.max(next, 1) : 0;
             if (0 == limit && due <= store.state().clock() + 1)
             {
-                askForTick(); // In a quiet shard nothing would ever grow old.
+                askForTick(); // Advance the clock, or nothing in an idle shard would ever become old enough.
             }
 
             roundNs = nowNs;
@@ -152,7 +157,7 @@ public final class Upkeep
         }
     }
 
-    /** Why its frames do not come through; empty while they do. */
+    /** Returns why maintenance frames cannot be appended, or an empty string. */
     public String trouble()
     {
         return applied < Math.max(wanted, sent) || 0 == store.state().txid() ? log.trouble() : "";

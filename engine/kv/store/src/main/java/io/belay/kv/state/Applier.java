@@ -15,12 +15,12 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
 /**
- * Applies the committed frames of a shard, in their order. Whatever it decides follows from the frames alone, so all copies
- * decide alike, also one that applies a frame again after a crash. Its caller flushes and commits the store, between frames.
+ * Applies the committed frames of a shard in order. Every decision depends only on the frames, so all replicas decide alike,
+ * including one that replays frames after a crash. The caller flushes and commits the store between frames.
  */
 public final class Applier
 {
-    /** Of entries that one frame of compaction removes. */
+    /** The maximum number of entries removed per compaction frame. */
     public static final int SWEEP_MAX = 1000;
 
     private final VersionedStore store;
@@ -38,7 +38,7 @@ public final class Applier
     private DirectBuffer found;
     private long conflictCount;
 
-    /** @param listener told what became of each command and each upkeep, once it is applied. */
+    /** @param listener receives the result of each command and maintenance frame after it is applied. */
     public Applier(final VersionedStore store, final Consumer<Verdict> listener)
     {
         this.store = store;
@@ -48,13 +48,17 @@ public final class Applier
         answers = new KeptAnswers(store);
     }
 
-    /** @throws UnfitLogException when frames are missing before this one, or the market has begun with something else. */
+    /**
+     * Applies the next frame.
+     *
+     * @throws UnfitLogException if frames are missing before this one, or the market's first frame is not a store command.
+     */
     public void apply(final CommittedFrame frame)
     {
         apply(frame.epoch(), frame.position(), frame.txid(), frame.hlc(), frame.buffer(), frame.offset(), frame.length());
     }
 
-    /** As above, for who has no reader. */
+    /** Applies the next frame, for callers that have no {@link CommittedFrame}. */
     public void apply(
         final long epoch,
         final long position,
@@ -92,7 +96,9 @@ public final class Applier
         }
     }
 
-    /** 0 for what is neither a sound command nor upkeep. The ops are those of a command afterwards. */
+    /**
+     * Returns the template id of a valid command or maintenance frame, or 0. For a command, also wraps {@link #ops} around it.
+     */
     private int ownTemplate(final DirectBuffer buffer, final int offset, final int length, final long timestamp)
     {
         final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
@@ -138,11 +144,13 @@ public final class Applier
 
         if (command.start() < state.compacted)
         {
-            verdict.code = KvCode.COMPACTED; // The limit never falls, so this needs no record.
+            // The limit never decreases, so a retry gets the same result without a deduplication entry.
+            verdict.code = KvCode.COMPACTED;
             return;
         }
 
-        final long usedBefore = store.isAbove(state.capacity) ? state.used : 0; // It matters only there, and is exact then.
+        // The usage matters only above the capacity, and in that case the check has made it exact.
+        final long usedBefore = store.isAbove(state.capacity) ? state.used : 0;
         judge.judge(ops);
         conflictCount += KvCode.CONFLICT == verdict.code ? 1 : 0;
         for (ops.rewind(); KvCode.DONE == verdict.code && ops.next();)
@@ -197,8 +205,9 @@ public final class Applier
     }
 
     /**
-     * Deletes and refusals take room in a full store, too. If they could fill its file, the frame that frees room would never be
-     * reached. So an eighth above the capacity the oldest history goes at once, for as much as a command has added.
+     * Compacts early if the store is more than an eighth above its capacity, freeing as much as the command has added. Deletes
+     * and rejected commands use space even in a full store. If they could fill the file, the replica would never reach the frame
+     * that frees space.
      */
     private void makeRoom(final long usedBefore)
     {
@@ -233,13 +242,13 @@ public final class Applier
         return answers.sweep() || store.sweep();
     }
 
-    /** The lowest limit at which compaction would remove something; {@link Version#NEVER} when none would. */
+    /** Returns the lowest compaction limit that would remove an entry, or {@link Version#NEVER} if there is none. */
     public long firstDue()
     {
         return Math.min(store.firstDue(), answers.firstDue());
     }
 
-    /** Since this was made. */
+    /** Returns the number of conflicts since this object was created. */
     public long conflictCount()
     {
         return conflictCount;

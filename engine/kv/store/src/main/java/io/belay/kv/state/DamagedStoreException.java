@@ -1,6 +1,6 @@
 package io.belay.kv.state;
 
-/** The file of a copy, or a snapshot, is not what was written. */
+/** Thrown when a replica's data file or a snapshot is corrupt. */
 public final class DamagedStoreException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -8,13 +8,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The old versions, in the order in which they were replaced. So writes add to one end of the table and compaction takes from the
- * other, where an order by key would have each of them copy a page, and write that to the disk.
+ * Stores old versions in the order in which they were replaced. Writes therefore append to one end of the table and compaction
+ * removes from the other. If the table were ordered by key, each write would copy a random page and write it to disk.
  * <p>
- * The timestamp of a version names the one before it. So that a read need not visit them all, each version also ends a <i>run</i>
- * of its key's versions, and knows where that starts. A run grows by one up to a height of 8. Then a version joins the two
- * runs before it into a higher one if they are equally high, and begins a new one otherwise (Myers, "An applicative random-access
- * stack", 1983). So one write in nine looks an old version up, and of n versions a read visits 3 log2 n at the most.
+ * A version's timestamp and key form the table key of its predecessor. To avoid traversing this whole chain, each version also
+ * ends a <i>run</i> of its key's versions and stores where that run starts, as a skip pointer. A run grows by one version at a
+ * time up to a height of 8. The next version then merges the two preceding runs into a higher one if their heights are equal, and
+ * otherwise starts a new run (Myers, "An applicative random-access stack", 1983). As a result, one write in nine looks up an old
+ * version, and a read visits at most 3 log2 n of n versions.
  */
 final class History
 {
@@ -32,7 +33,10 @@ final class History
         this.store = store;
     }
 
-    /** The newest version up to a timestamp, from this one back; null when none is kept. */
+    /**
+     * Searches backwards from the newest version, and returns the first one at or before the timestamp, or null if none is
+     * retained.
+     */
     DirectBuffer find(final DirectBuffer key, final DirectBuffer newest, final long at)
     {
         DirectBuffer version = Version.checked(newest);
@@ -62,9 +66,9 @@ final class History
     }
 
     /**
-     * Keeps the version that another one is about to replace, and writes the run into the head of that one.
+     * Saves the version that is about to be replaced, and writes the run into the header of its successor.
      *
-     * @param replaced null when the key has none.
+     * @param replaced the current version, or null if the key has none.
      */
     void replace(final DirectBuffer key, final DirectBuffer replaced, final MutableDirectBuffer next)
     {
@@ -75,7 +79,8 @@ final class History
             return;
         }
 
-        final boolean isSeen = Version.timestamp(replaced) != timestamp; // Else it is of the same command.
+        // Otherwise the same command wrote it, and no read can see it.
+        final boolean isSeen = Version.timestamp(replaced) != timestamp;
         final byte height = replaced.getByte(HEIGHT_OFFSET);
         final byte heightBefore = replaced.getByte(HEIGHT_BEFORE_OFFSET);
         if (!isSeen || height < FLAT_HEIGHT)
@@ -109,7 +114,7 @@ final class History
         version.putByte(HEIGHT_BEFORE_OFFSET, (byte)heightBefore);
     }
 
-    /** Removes the oldest one, if it was replaced at the limit or below. */
+    /** Removes the oldest version if it was replaced at or before the compaction limit, and returns whether it did. */
     boolean sweep()
     {
         final Tables.Cursor oldest = store.tables().cursor(Table.HISTORY);

@@ -4,17 +4,17 @@ import io.belay.sbe.kv.KvCode;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides whether a command may be applied, before anything of it is. It may if all that it has read is still so at its commit
- * timestamp: then it is as if it had run at that moment.
+ * Validates a command before any of it is applied. A command commits only if its read set is unchanged at the commit timestamp,
+ * which makes it equivalent to having run at that instant. It must also be within the size limits and the store's capacity.
  */
 final class Judge
 {
-    /** That the ranges of one command may hold, so that no frame keeps the store from the others for long. */
+    /** The maximum number of keys in the ranges of one command, so that no frame blocks the store for long. */
     static final int KEYS_MAX = 100_000;
 
     private static final long REPLACED_BYTES_MIN = 2 << 20;
     private static final long REPLACED_BYTES_MAX = 16 << 20;
-    /** What a write adds beside its key and value: the head of its version, its place in the history, a share of the answer. */
+    /** The bytes that a write adds beyond its key and value: the version header, the history key, and part of the result. */
     private static final int WRITE_OVERHEAD = 128;
 
     private final VersionedStore store;
@@ -32,7 +32,7 @@ final class Judge
         state = store.state();
     }
 
-    /** Leaves the verdict DONE, or says why not. */
+    /** Leaves the result as DONE if the command may be applied, and otherwise sets the reason for rejecting it. */
     void judge(final Ops ops)
     {
         keysLeft = KEYS_MAX;
@@ -48,7 +48,7 @@ final class Judge
                 case READ_RANGE -> store.scan(ops.key, ops.value, false, verdict.timestamp, onRead);
                 case DELETE_RANGE ->
                 {
-                    if (take(ops.key, putCount, 0)) // It will meet what the command itself has put, too.
+                    if (take(ops.key, putCount, 0)) // The range may also contain the command's own earlier puts.
                     {
                         store.scan(ops.key, ops.value, false, verdict.timestamp, onDeleted);
                     }
@@ -58,7 +58,7 @@ final class Judge
                     putCount++;
                     putLengthMax = Math.max(putLengthMax, ops.value.capacity());
                     added += ShardState.cost(2 * ops.key.capacity(), ops.value.capacity() + WRITE_OVERHEAD);
-                    if (ops.count() > 1) // No value alone is too large, so such a command need not wait for a read.
+                    if (ops.count() > 1) // A single value cannot exceed the limit, so a lone put skips this lookup.
                     {
                         replace(ops.key, 0);
                     }
@@ -83,7 +83,7 @@ final class Judge
         }
     }
 
-    /** A key that has expired since the start has changed, too. */
+    /** Checks one key of a range that was read. A key that has expired since the start timestamp also counts as changed. */
     private boolean onRead(final DirectBuffer key, final DirectBuffer version)
     {
         if (Version.timestamp(version) > verdict.start ||
@@ -101,7 +101,7 @@ final class Judge
         return take(key, 1, Version.isAlive(version, verdict.timestamp) ? costOf(key, version.capacity()) : 0);
     }
 
-    /** Answers the bytes that are written anew. */
+    /** Charges the replacement of a key's current version against the limits, and returns the bytes charged. */
     private long replace(final DirectBuffer key, final int lengthMin)
     {
         final DirectBuffer version = store.get(key, verdict.timestamp);

@@ -9,7 +9,10 @@ import io.belay.sbe.kv.KvCommandDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The answer of each command under its id, refusals too, until the limit has passed its start. */
+/**
+ * The deduplication table. It stores the result of each command, including rejections, under the command's id until the
+ * compaction limit passes the command's start timestamp.
+ */
 final class KeptAnswers
 {
     private static final int ID_LENGTH = 3 * Long.BYTES;
@@ -27,7 +30,9 @@ final class KeptAnswers
         this.store = store;
     }
 
-    /** The start comes first: answers are added near one end of their table, and removed at the other. */
+    /**
+     * The start timestamp comes first in the id, so that results are inserted near one end of the table and removed at the other.
+     */
     private DirectBuffer idOf(final KvCommandDecoder command)
     {
         id.room.putLong(0, command.start(), ByteOrder.BIG_ENDIAN);
@@ -37,7 +42,7 @@ final class KeptAnswers
         return id.first(ID_LENGTH);
     }
 
-    /** Answers whether the command was applied before; then the verdict is that one's. */
+    /** Returns whether the command is a duplicate, and if so loads its original result. */
     boolean recall(final KvCommandDecoder command, final Verdict verdict)
     {
         final DirectBuffer kept = store.tables().get(Table.ANSWERS, idOf(command));
@@ -60,7 +65,7 @@ final class KeptAnswers
         store.insert(Table.ANSWERS, idOf(command), value.copy(KEY_OFFSET, verdict.key()));
     }
 
-    /** The lowest limit at which one can go; {@link Version#NEVER} when there is none. */
+    /** Returns the lowest compaction limit that would remove a result, or {@link Version#NEVER} if the table is empty. */
     long firstDue()
     {
         final long start = store.firstDue(Table.ANSWERS);

@@ -10,21 +10,21 @@ import io.belay.sbe.kv.OpKind;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Steps through the reads and writes of a command, as often as wanted. */
+/** A rewindable iterator over the reads and writes of a command. */
 final class Ops
 {
     private static final long LIFE_MS_MAX = Duration.ofDays(36_500).toMillis();
 
     final KvCommandDecoder command = new KvCommandDecoder();
     final UnsafeBuffer key = new UnsafeBuffer(0, 0);
-    /** Of a range: its end. */
+    /** The value of a put, or the end of a range. */
     final UnsafeBuffer value = new UnsafeBuffer(0, 0);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
     private KvCommandDecoder.OpsDecoder row;
     private int offset;
 
-    /** Answers whether a KvCommand, whose form was checked, makes sense. */
+    /** Wraps a KvCommand whose encoding has been checked, and returns whether its operations are valid. */
     boolean wrap(final DirectBuffer buffer, final int frameOffset)
     {
         long length = 0;
@@ -88,7 +88,7 @@ final class Ops
         return row.number();
     }
 
-    /** Of a write at that timestamp. */
+    /** Returns the expiry of the current write if it commits at the timestamp. */
     long expiry(final long timestamp)
     {
         return 0 == number() ? Version.NEVER : timestamp + Hlc.of(number(), 0);

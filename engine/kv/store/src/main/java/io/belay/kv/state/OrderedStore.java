@@ -3,18 +3,19 @@ package io.belay.kv.state;
 import org.agrona.DirectBuffer;
 
 /**
- * The storage seam: tables with keys in the order of their bytes, and one transaction that is always open. Reads see its writes.
- * A crash leaves what some commit has left, whole. What is given to it lies off the heap. Of one thread.
+ * The interface to the storage engine: tables ordered by key bytes, with one transaction that is always open. Reads see the
+ * writes of that transaction. After a crash, the tables are exactly as of some earlier commit. Buffers passed in must be
+ * off-heap. Not thread-safe.
  */
 public interface OrderedStore extends Tables
 {
-    /** Null when there is none. */
+    /** Returns the value, or null if the key is absent. */
     DirectBuffer get(Table table, DirectBuffer key);
 
     void put(Table table, DirectBuffer key, DirectBuffer value);
 
     void delete(Table table, DirectBuffer key);
 
-    /** Ends the transaction, and begins the next one. */
+    /** Commits the open transaction and begins the next one. */
     void commit();
 }

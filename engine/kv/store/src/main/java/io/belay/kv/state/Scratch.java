@@ -6,12 +6,12 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Room off the heap for a key or a value, and a view of exactly what was written there. */
+/** A reusable off-heap buffer for a key or a value, with a view of exactly the bytes written. */
 final class Scratch
 {
-    /** Of any key of a table. */
+    /** Enough for any key of any table. */
     static final int KEY_BYTES = 512;
-    /** Of any value: a frame has a mebibyte at the most. */
+    /** Enough for any stored version, because a frame is at most 1 MiB. */
     static final int VALUE_BYTES = (1 << 20) + Version.HEAD_LENGTH;
 
     final UnsafeBuffer room;
@@ -28,14 +28,14 @@ final class Scratch
         return view;
     }
 
-    /** The whole of a buffer, behind so many bytes that stay as they are. */
+    /** Copies the entire source to the offset, and returns a view that includes the unchanged bytes before it. */
     DirectBuffer copy(final int offset, final DirectBuffer source)
     {
         room.putBytes(offset, source, 0, source.capacity());
         return first(offset + source.capacity());
     }
 
-    /** A number that sorts, and a key. */
+    /** Returns a table key that consists of a big-endian timestamp, which sorts numerically, and a key. */
     DirectBuffer timed(final long timestamp, final DirectBuffer key)
     {
         room.putLong(0, timestamp, ByteOrder.BIG_ENDIAN);

@@ -15,19 +15,19 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** What a copy knows beside its tables: the fields of a KvState. Equal at all copies that have applied the same frame. */
+/** The metadata of a replica, encoded as a KvState. It is identical on all replicas that have applied the same frames. */
 public final class ShardState
 {
-    /** Of its encoding. */
+    /** The encoded length. */
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvStateEncoder.BLOCK_LENGTH;
 
-    /** Of the tables: the key of the state, and the end of the name of their stream. */
+    /** The format version of the tables. It is the key of the state entry, and the last character of a snapshot's magic. */
     static final byte FORM = 3;
-    /** As it is stored: the digest covers all other entries, and a CRC32C behind it this one. */
+    /** The stored length, including a trailing CRC32C. The digest covers only the other entries. */
     static final int STORED_LENGTH = LENGTH + Integer.BYTES;
 
     private static final long ENTRY_OVERHEAD = 10;
-    /** LMDB keeps a longer value in pages of its own. */
+    /** LMDB stores a longer value in overflow pages. */
     private static final int INLINE_MAX = 2000;
     private static final int PAGE_BYTES = 4096;
 
@@ -47,14 +47,14 @@ public final class ShardState
     long foreignTxid;
     private final Crc32c crc = new Crc32c();
 
-    /** Makes an encoded state a stored one, and answers its length. */
+    /** Appends the checksum to an encoded state, and returns the stored length. */
     static int seal(final MutableDirectBuffer buffer)
     {
         buffer.putInt(LENGTH, new Crc32c().compute(buffer, 0, LENGTH), LITTLE_ENDIAN);
         return STORED_LENGTH;
     }
 
-    /** Null when the whole of the buffer is no stored state of this version. */
+    /** Decodes a stored state, or returns null if the buffer is corrupt or has another format version. */
     static ShardState decode(final DirectBuffer buffer)
     {
         if (STORED_LENGTH != buffer.capacity() ||
@@ -85,7 +85,7 @@ public final class ShardState
         return state;
     }
 
-    /** Writes {@link #LENGTH} bytes from 0 on. */
+    /** Writes {@link #LENGTH} bytes at offset 0. */
     public void encode(final MutableDirectBuffer buffer)
     {
         new KvStateEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -94,14 +94,21 @@ public final class ShardState
             .foreignCount(foreignCount).foreignTxid(foreignTxid);
     }
 
-    /** What an entry counts as. The real size would do worse: it differs between copies, and all must be full at once. */
+    /**
+     * Returns the bytes accounted for an entry. The physical size cannot be used, because it differs between replicas and all of
+     * them must become full at the same frame.
+     */
     static long cost(final int keyLength, final int valueLength)
     {
         return ENTRY_OVERHEAD + keyLength +
             (keyLength + valueLength > INLINE_MAX ? BitUtil.align(valueLength + Version.HEAD_LENGTH, PAGE_BYTES) : valueLength);
     }
 
-    /** @param sign 1 for an entry that comes, -1 for one that goes. */
+    /**
+     * Updates the digest and the used bytes.
+     *
+     * @param sign 1 for an inserted entry, -1 for a removed one.
+     */
     void count(final int sign, final Table table, final DirectBuffer key, final DirectBuffer value)
     {
         final long sums = ((long)crc.compute(key, 0, key.capacity()) << Integer.SIZE) +
@@ -111,7 +118,7 @@ public final class ShardState
         used += sign * cost(key.capacity(), value.capacity());
     }
 
-    /** The last frame that was applied. */
+    /** Returns the position of the last applied frame. */
     public ReadPosition place()
     {
         return new ReadPosition(epoch, position, txid, hlc);

@@ -20,9 +20,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * All that a copy holds, as a stream: the form of its snapshots, whatever holds the tables. Behind eight bytes that name the form
- * come the entries, the state first, each as table, length of key and of value (1, 2 and 4 bytes, big-endian), key and value.
- * The byte 255 ends them. Whatever is written, read or checked is summed up and compared with the state.
+ * Serialises the contents of a replica. This is the snapshot format, and is independent of the storage engine.
+ * <p>
+ * A stream begins with an 8-byte magic that includes the format version. The entries follow, the state first. Each consists of
+ * the table number, the key length and the value length (1, 2 and 4 bytes, big-endian), the key and the value. The byte 255 ends
+ * the stream. Writing, loading and verifying all recompute the digest and compare it with the state.
  */
 public final class StoreStream
 {
@@ -35,7 +37,7 @@ public final class StoreStream
     {
     }
 
-    /** A new one for tables that have none. */
+    /** Returns the state stored in the tables, or an initial state if there is none. */
     public static ShardState stateOf(final Tables tables, final long marketId)
     {
         final Tables.Cursor cursor = tables.cursor(Table.STATE);
@@ -62,15 +64,21 @@ public final class StoreStream
         return state;
     }
 
-    /** @throws DamagedStoreException when the entries are not those that the state has counted. */
+    /**
+     * Reads all entries and checks them against the state.
+     *
+     * @throws DamagedStoreException if the entries do not match the state's digest and size.
+     */
     public static void verify(final Tables tables, final long marketId) throws IOException
     {
         walk(tables, marketId, null);
     }
 
     /**
+     * Writes the tables to a stream.
+     *
      * @return the state that was written.
-     * @throws DamagedStoreException as {@link #verify} does; then the stream has no end.
+     * @throws DamagedStoreException as for {@link #verify}; the stream then lacks its end marker.
      */
     public static ShardState write(final Tables tables, final long marketId, final OutputStream target) throws IOException
     {
@@ -134,16 +142,16 @@ public final class StoreStream
         }
     }
 
-    /** Of a stream, of which only the beginning is read. */
+    /** Returns the state of a stream, reading only its beginning. */
     public static ShardState stateOf(final InputStream source, final long marketId) throws IOException
     {
         return read(source, marketId, null);
     }
 
     /**
-     * Puts the entries of a stream into empty tables, and does not commit them.
+     * Loads the entries of a stream into empty tables, without committing.
      *
-     * @throws DamagedStoreException when it is no stream of this market's store, or not whole.
+     * @throws DamagedStoreException if the stream is corrupt, incomplete, or not from this market's store.
      */
     public static void load(final InputStream source, final long marketId, final OrderedStore target) throws IOException
     {

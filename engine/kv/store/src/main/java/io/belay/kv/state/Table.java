@@ -1,17 +1,17 @@
 package io.belay.kv.state;
 
-/** The tables of a shard. Numbers in keys are big-endian, so that they sort. */
+/** The tables of a shard. Numbers in keys are big-endian, so that they sort numerically. */
 public enum Table
 {
-    /** Key: its newest {@link Version}. A key that has old versions has one here. */
+    /** Maps a key to its newest {@link Version}. Every key that has old versions has an entry here. */
     CURRENT(1),
-    /** Timestamp and key: the version before that timestamp, which can go once the limit is there. */
+    /** Maps a timestamp and a key to the version replaced at that timestamp. Removable once compaction reaches the timestamp. */
     HISTORY(2),
-    /** Expiry and key: the newest version can go once the limit is there. */
+    /** An index by expiry and key. The key's newest version is removable once compaction reaches the expiry. */
     EXPIRIES(3),
-    /** Start, client and sequence of a command: code, timestamp, count and key of its answer. */
+    /** The deduplication table: maps a command's start, client and sequence to its result's code, timestamp, count and key. */
     ANSWERS(4),
-    /** One entry: the form of all tables, and a KvState. It counts the entries of all others. */
+    /** A single entry that maps the format version to a KvState, which accounts for the entries of all other tables. */
     STATE(0);
 
     private final int number;
@@ -21,7 +21,7 @@ public enum Table
         this.number = number;
     }
 
-    /** By which a snapshot names it: from 0 on, without a gap. */
+    /** Returns the number that identifies the table in a snapshot. The numbers are consecutive from 0. */
     public int number()
     {
         return number;

@@ -2,16 +2,18 @@ package io.belay.kv.state;
 
 import org.agrona.DirectBuffer;
 
-/** Tables that can be read. A buffer that is given or answered counts as a whole; one that is answered lasts for one call. */
+/**
+ * Read access to the tables. A key or value always occupies its entire buffer. A returned buffer is valid until the next call.
+ */
 public interface Tables
 {
-    /** The one cursor of a table. After a write it has to be placed anew. */
+    /** Returns the table's single shared cursor. It must be repositioned after a write. */
     Cursor cursor(Table table);
 
-    /** Each move answers whether it stands at an entry. */
+    /** A position in a table. Each method that moves the cursor returns whether it is at an entry. */
     interface Cursor
     {
-        /** To the first key that is not below this one, which is off the heap and not empty. */
+        /** Moves to the first key that is greater than or equal to the given one, which must be off-heap and not empty. */
         boolean seek(DirectBuffer key);
 
         boolean first();
@@ -22,7 +24,7 @@ public interface Tables
 
         boolean previous();
 
-        /** Until this cursor moves, or its table is written. */
+        /** Returns the current key. It is valid until the cursor moves or the table is written. */
         DirectBuffer key();
 
         DirectBuffer value();

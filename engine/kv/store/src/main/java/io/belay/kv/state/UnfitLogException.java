@@ -1,6 +1,6 @@
 package io.belay.kv.state;
 
-/** A copy cannot go on with the frames that it is given. Nothing of that frame was applied. */
+/** Thrown when a replica cannot apply the next frame of its log. No part of that frame was applied. */
 public final class UnfitLogException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class UnfitLogException extends RuntimeException
         this.isForeign = isForeign;
     }
 
-    /** Whether the market is used for something else. Otherwise frames are missing. */
+    /** Returns true if the market is used for something other than a store, and false if frames are missing. */
     public boolean isForeign()
     {
         return isForeign;

@@ -3,7 +3,7 @@ package io.belay.kv.state;
 import io.belay.sbe.kv.KvCode;
 import org.agrona.DirectBuffer;
 
-/** What became of a frame, and who is to hear it. Used again for the next one. */
+/** The result of a command or maintenance frame, and the session to send it to. The object is reused for the next result. */
 public final class Verdict
 {
     long session;

@@ -6,18 +6,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A stored version: int64 timestamp, int64 expiry, its run in the {@link History} (int64 start, two int8 heights), an int32
- * checksum of key and value, an int32 hash of all these numbers, and the value. A tombstone is one that has expired when it was
- * written.
+ * The layout of a stored version: int64 timestamp, int64 expiry, its run in the {@link History} (int64 start and two int8
+ * heights), an int32 checksum of key and value, an int32 hash of all preceding fields, and the value. A tombstone is a version
+ * whose expiry equals its timestamp.
  */
 public final class Version
 {
-    /** Where the value begins. */
+    /** The length of the header, and thus the offset of the value. */
     public static final int HEAD_LENGTH = 3 * Long.BYTES + 2 + 2 * Integer.BYTES;
-    /** In place of an expiry. */
+    /** The expiry of a version without a TTL. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Odd, and with bits all over: a product with it spreads a change. */
+    /** The constant for multiplicative hashing: odd, and with well-distributed bits. */
     static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
     static final int RUN_OFFSET = 2 * Long.BYTES;
     static final int CHECKSUM_OFFSET = HEAD_LENGTH - 2 * Integer.BYTES;
@@ -38,22 +38,26 @@ public final class Version
         return version.getLong(Long.BYTES, LITTLE_ENDIAN);
     }
 
-    /** Of the newest version up to that timestamp, which may be null: it hides older ones even when it has expired. */
+    /**
+     * Returns whether a key has a value at a timestamp, given its newest version up to that timestamp or null. An expired version
+     * still hides older ones.
+     */
     public static boolean isAlive(final DirectBuffer version, final long at)
     {
         return null != version && at < expiry(version);
     }
 
-    /** Last of all that is written into a head. */
+    /** Writes the header's hash. Must be called after all other header fields are written. */
     static void putHash(final MutableDirectBuffer version)
     {
         version.putInt(HASH_OFFSET, hashOf(version), LITTLE_ENDIAN);
     }
 
     /**
-     * Answers the version, which may be null. Cheap enough for each key of a scan, unlike a checksum of its value.
+     * Verifies the header and returns the version, which may be null. Unlike verifying the value, this is cheap enough for every
+     * key of a scan.
      *
-     * @throws DamagedStoreException when its head is not what was written: a copy would decide unlike the others by that.
+     * @throws DamagedStoreException if the header is corrupt, which could make this replica decide differently from the others.
      */
     static DirectBuffer checked(final DirectBuffer version)
     {

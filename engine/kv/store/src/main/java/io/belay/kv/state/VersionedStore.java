@@ -9,7 +9,7 @@ import io.belay.wire.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Keys with many versions, on ordered tables. A key or a version that is given or answered is the whole of its buffer. */
+/** A multi-version (MVCC) key-value store on top of ordered tables. A key or version always occupies its entire buffer. */
 public final class VersionedStore
 {
     private static final int STATE_KEY_LENGTH = 1;
@@ -26,18 +26,18 @@ public final class VersionedStore
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
     private final DirectBuffer nothing = new Scratch(1).first(0);
 
-    /** Takes the keys of a range. */
+    /** Receives the keys of a scan. */
     @FunctionalInterface
     public interface Visitor
     {
-        /** Answers whether it wants the next one. It may read the store, but not write or scan it. */
+        /** Returns true to continue the scan. May look up keys, but must not write to the store or start another scan. */
         boolean onKey(DirectBuffer key, DirectBuffer version);
     }
 
     /**
-     * Goes on with what the tables hold.
+     * Resumes from the state stored in the tables.
      *
-     * @throws DamagedStoreException when they are of another market, or of a later version.
+     * @throws DamagedStoreException if the tables belong to another market or have another format version.
      */
     public VersionedStore(final OrderedStore tables, final long marketId)
     {
@@ -46,28 +46,31 @@ public final class VersionedStore
         history = new History(this);
     }
 
-    /** What it counts of the tables lacks the puts that wait for {@link #flush}. */
+    /** Returns the state. Its counts and digest exclude buffered puts until {@link #flush} is called. */
     public ShardState state()
     {
         return state;
     }
 
     /**
-     * Writes the puts that were decided since it was last called, as each read and each commit does. So their answers can leave
-     * first, and the tables are written while the next commands are on their way to the disks.
+     * Writes the buffered puts to the tables, as every read and commit also does. Buffering lets responses be sent first, so that
+     * the tables are written while the next commands are being fsynced in the log.
      */
     public void flush()
     {
         waiting.writeAll();
     }
 
-    /** As {@link #flush}, for so many puts at the most. Answers whether more wait. */
+    /** Writes at most {@code count} buffered puts, and returns whether more remain. */
     public boolean flushSome(final int count)
     {
         return waiting.write(count);
     }
 
-    /** Whether more than so many bytes are used, with the puts that wait: that must not depend on when they are written. */
+    /**
+     * Returns whether the used bytes exceed a value. Includes buffered puts, so the result does not depend on when they are
+     * flushed.
+     */
     boolean isAbove(final long bytes)
     {
         if (state.used + waiting.costMax() > bytes)
@@ -78,7 +81,9 @@ public final class VersionedStore
         return state.used > bytes;
     }
 
-    /** With the state, and so with the position: what a crash leaves is the store as of one frame. */
+    /**
+     * Commits the tables together with the state, which includes the log position. A crash thus leaves the store as of one frame.
+     */
     public void commit()
     {
         flush();
@@ -88,7 +93,10 @@ public final class VersionedStore
         tables.commit();
     }
 
-    /** The newest version of a key up to a timestamp, alive or not; null when none is kept. */
+    /**
+     * Returns the newest version of a key up to a timestamp, even if it is a tombstone or has expired, or null if none is
+     * retained.
+     */
     public DirectBuffer get(final DirectBuffer wanted, final long at)
     {
         flush();
@@ -96,9 +104,9 @@ public final class VersionedStore
     }
 
     /**
-     * For a value that is about to be used: LMDB has no checksums.
+     * Verifies the checksum of a value before it is used, because LMDB has no checksums of its own.
      *
-     * @throws DamagedStoreException when it is not what was written under that key.
+     * @throws DamagedStoreException if the key or the value is corrupt.
      */
     public void verify(final DirectBuffer ofKey, final DirectBuffer version)
     {
@@ -114,18 +122,18 @@ public final class VersionedStore
             crc.compute(version, Version.HEAD_LENGTH, version.capacity() - Version.HEAD_LENGTH);
     }
 
-    /** How often an old version was looked up, since this was made. */
+    /** Returns the number of old versions looked up since this object was created. */
     public long historyVisitCount()
     {
         return history.visitCount();
     }
 
     /**
-     * Visits each key of a range with what {@link #get} answers, so also keys that have no value at that timestamp: a visitor
-     * that counts them can bound its time.
+     * Visits each key of a range with the version that {@link #get} would return. This includes keys that have no value at the
+     * timestamp, so that a visitor can bound its work by counting them.
      *
-     * @param from empty for the first key.
-     * @param to   the first key that is not visited; empty for no end.
+     * @param from the start, inclusive; empty to start at the first key.
+     * @param to   the end, exclusive; empty for no upper bound.
      */
     public void scan(
         final DirectBuffer from, final DirectBuffer to, final boolean isReverse, final long at, final Visitor visitor)
@@ -149,7 +157,7 @@ public final class VersionedStore
         }
     }
 
-    /** The timestamp of this write and of the following ones is not below that of any version. */
+    /** Buffers a put. For this and the other writes, the timestamp must not be lower than that of any existing version. */
     void put(final DirectBuffer written, final DirectBuffer value, final long timestamp, final long expiry)
     {
         waiting.add(written, value, timestamp, expiry);
@@ -180,7 +188,7 @@ public final class VersionedStore
         }
     }
 
-    /** It is overwritten in a moment. */
+    /** Removes a version that is about to be overwritten from the accounting and the expiry index. */
     private void retire(final DirectBuffer own, final DirectBuffer version)
     {
         state.count(-1, Table.CURRENT, own, version);
@@ -191,7 +199,7 @@ public final class VersionedStore
         }
     }
 
-    /** Answers whether the key had a value. */
+    /** Writes a new version with another expiry if the key has a value, and returns whether it had one. */
     boolean expire(final DirectBuffer written, final long timestamp, final long expiry)
     {
         final DirectBuffer current = get(written, timestamp);
@@ -211,7 +219,7 @@ public final class VersionedStore
         return expire(written, timestamp, timestamp);
     }
 
-    /** The lowest limit at which a version can go; {@link Version#NEVER} when none can. */
+    /** Returns the lowest compaction limit that would remove a version, or {@link Version#NEVER} if there is none. */
     long firstDue()
     {
         return Math.min(firstDue(Table.HISTORY), firstDue(Table.EXPIRIES));
@@ -225,7 +233,7 @@ public final class VersionedStore
         return cursor.first() ? cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
     }
 
-    /** When the next key expires; {@link Version#NEVER} when none will. */
+    /** Returns when the next key expires, or {@link Version#NEVER} if no key will. */
     public long nextExpiry()
     {
         flush();
@@ -235,7 +243,10 @@ public final class VersionedStore
             cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
     }
 
-    /** Removes a version that no read at the limit or above needs, if there is one. Old ones first: a newest one hides them. */
+    /**
+     * Removes one version that no read at or above the compaction limit needs, and returns whether there was one. Old versions
+     * are removed first, because removing the newest version could otherwise expose them.
+     */
     boolean sweep()
     {
         flush();

@@ -3,7 +3,7 @@ package io.belay.kv.state;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Puts that are decided, and not in the tables yet. In their order. */
+/** A FIFO write buffer for puts that have been validated but not yet written to the tables. */
 final class WaitingPuts
 {
     private static final int BYTES_MAX = 32 << 10;
@@ -11,7 +11,7 @@ final class WaitingPuts
     private static final int KEY_LENGTH_OFFSET = EXPIRY_OFFSET + Long.BYTES;
     private static final int VALUE_LENGTH_OFFSET = KEY_LENGTH_OFFSET + Integer.BYTES;
     private static final int KEY_OFFSET = VALUE_LENGTH_OFFSET + Integer.BYTES;
-    /** Beside its bytes: its key again, and the new version and the old one may each be rounded up to pages. */
+    /** Bounds a put's cost beyond its bytes: a second copy of the key, and the rounding of the new and old versions to pages. */
     private static final int COST_MAX = 10_000;
 
     private final UnsafeBuffer bytes = new Scratch(BYTES_MAX).room;
@@ -22,7 +22,7 @@ final class WaitingPuts
     private int length;
     private int count;
 
-    /** Brings a put into the tables. */
+    /** Writes a put to the tables. */
     @FunctionalInterface
     interface Writer
     {
@@ -34,7 +34,7 @@ final class WaitingPuts
         this.writer = writer;
     }
 
-    /** One that finds no room is written at once, behind the others. */
+    /** Buffers a put. If it does not fit, writes all buffered puts and then this one. */
     void add(final DirectBuffer putKey, final DirectBuffer putValue, final long timestamp, final long expiry)
     {
         final int end = length + KEY_OFFSET + putKey.capacity() + putValue.capacity();
@@ -60,7 +60,7 @@ final class WaitingPuts
         write(count);
     }
 
-    /** The oldest ones. Answers whether more wait. */
+    /** Writes up to {@code countMax} of the oldest puts, and returns whether more remain. */
     boolean write(final int countMax)
     {
         for (int left = Math.min(count, countMax); left > 0; left--)
@@ -81,7 +81,7 @@ final class WaitingPuts
         return count > 0;
     }
 
-    /** They add no more than this to what the store counts as used. */
+    /** Returns an upper bound on what the buffered puts will add to the store's used bytes. */
     long costMax()
     {
         return length + (long)count * COST_MAX;

@@ -1,5 +1,5 @@
 /**
- * A shard as a state machine: begin with {@link io.belay.kv.state.Applier}. Pure: the same frames give the same tables and the
- * same answers at every copy, whatever holds the tables.
+ * The replicated state machine of a shard. Start with {@link io.belay.kv.state.Applier}. It is deterministic: the same frames
+ * produce the same tables and results on every replica, whatever the storage engine.
  */
 package io.belay.kv.state;
