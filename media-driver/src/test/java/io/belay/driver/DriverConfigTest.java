@@ -48,7 +48,7 @@ class DriverConfigTest
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV);
         final DriverRefusedException ex =
             assertThrows(DriverRefusedException.class, () -> config.withFile(twice.toString()));
-        assertEquals("cannot read " + twice + ": '" + MTU + "' stands there twice, with '1504' and with '1408'; " +
+        assertEquals("cannot read " + twice + ": '" + MTU + "' is set twice, to '1504' and to '1408'; " +
             "remove one", ex.getMessage());
     }
 

@@ -235,7 +235,7 @@ class BelayTest
         assertRefusal(ExitCodes.USAGE,
             "cannot read the property file " + folder + ": the path is a directory", "node", folder.toString());
         final Path file = Files.writeString(folder.resolve("alpha.properties"), "belay.dir=/a\nbelay.dir=/b\n");
-        assertRefusal(ExitCodes.USAGE, "'belay.dir' stands there twice, with '/a' and with '/b'; remove one",
+        assertRefusal(ExitCodes.USAGE, "'belay.dir' is set twice, to '/a' and to '/b'; remove one",
             "node", file.toString());
     }
 

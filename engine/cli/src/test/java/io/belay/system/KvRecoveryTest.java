@@ -73,7 +73,8 @@ class KvRecoveryTest
 
         for (final String node : List.of(ALPHA, BETA))
         {
-            expect(6, "market 'BTC-USD' holds other frames", Site.belay("kv", "serve", "--config", kv.cluster.file(node)));
+            expect(6, "market 'BTC-USD' contains frames that are not store commands", Site.belay("kv", "serve", "--config",
+                kv.cluster.file(node)));
         }
 
         assertEquals(txid + 1, kv.site.append(ALPHA, 1, 100));
@@ -95,7 +96,7 @@ class KvRecoveryTest
         try (Child unloadable = Child.start(java); Child second = kv.serveInChild(ALPHA))
         {
             assertEquals(6, unloadable.awaitExit(), unloadable::output);
-            assertTrue(unloadable.output().contains("Name a folder that allows it"), unloadable::output);
+            assertTrue(unloadable.output().contains("Specify a directory that allows it"), unloadable::output);
             assertEquals(6, second.awaitExit(), second::output);
             assertTrue(second.output().contains("another 'belay kv serve' uses"), second::output);
         }
@@ -121,10 +122,11 @@ class KvRecoveryTest
             () -> kv.connect(kv.context(STORE).connectTimeoutNs(BRIEF_NS / 5)));
         kv.serve(BETA);
         final BelayStore hasty = kv.connect(kv.context(STORE).timeoutNs(BRIEF_NS));
-        awaitFailure(Result.NO_STORE, "the copy at node 'beta' waits for its node", () -> hasty.put("a", "0"));
+        awaitFailure(Result.NO_STORE, "the replica at node 'beta' is waiting for its node", () -> hasty.put("a", "0"));
 
         kv.site.startNodes();
-        Await.until("it has its node", () -> String.valueOf(hasty.status()).contains("waits for the first frame"), hasty::status);
+        Await.until("it has its node", () -> String.valueOf(hasty.status()).contains("is waiting for the first frame"),
+            hasty::status);
         kv.serve(ALPHA);
         final BelayStore store = kv.connect(STORE);
         store.put("a", "1");
@@ -134,7 +136,7 @@ class KvRecoveryTest
         kv.site.alpha.close();
         kv.stopServing(ALPHA);
         awaitFailure(Result.NO_OWNER, "market 'limits'", () -> hasty.get("a"));
-        awaitFailure(Result.NO_OWNER, "no node has taken appends to market 'limits'", () -> hasty.put("a", "2"));
+        awaitFailure(Result.NO_OWNER, "no node has accepted appends to market 'limits'", () -> hasty.put("a", "2"));
         assertEquals("1", store.applied().get("a").text());
 
         kv.cluster.start(ALPHA);
@@ -193,12 +195,12 @@ class KvRecoveryTest
             assertEquals("second", store.get("sent").text());
         }
 
-        assertTrue(process.output().contains("waits for its media driver"), process::output);
+        assertTrue(process.output().contains("is waiting for its media driver"), process::output);
         assertEquals(143, process.terminate(), process::output);
         final BelayStore store = kv.connect(STORE);
         assertEquals(timestamp, store.resend(command).timestamp());
         store.compact(Long.MAX_VALUE);
-        assertFails(Result.UNKNOWN, "compaction has removed its answer", () -> store.resend(command));
+        assertFails(Result.UNKNOWN, "compaction has removed its result", () -> store.resend(command));
         assertEquals("second", store.get("sent").text());
     }
 
@@ -224,7 +226,8 @@ class KvRecoveryTest
 
         for (final String wrong : List.of("", "other" + content.substring(STORE.length()), content.substring(0, 60)))
         {
-            expect(2, "no command of", belayKv("resend", Files.writeString(directory.resolve("wrong"), wrong, ISO_8859_1)));
+            expect(2, "does not contain a command for", belayKv("resend", Files.writeString(directory.resolve("wrong"), wrong,
+                ISO_8859_1)));
         }
 
         final String first = expect(0, "timestamp=", belayKv("resend", file, "--timeout", "60s")).out();
@@ -253,8 +256,8 @@ class KvRecoveryTest
         kv.serve(BETA);
 
         awaitEqual(store);
-        kv.awaitSaid("beta: store limits: comes too late");
-        kv.awaitSaid("beta: store limits: begins with the snapshot");
+        kv.awaitSaid("beta: store limits: has fallen too far behind");
+        kv.awaitSaid("beta: store limits: restored the snapshot");
         assertEquals("early", kv.connect(kv.context(STORE).copy(BETA)).at(early).get("a").text());
 
         kv.stopServing(ALPHA);
@@ -263,7 +266,7 @@ class KvRecoveryTest
         store.put("b", "new");
 
         assertEquals(2, awaitEqual(store).keys());
-        kv.awaitSaid("alpha: store limits: begins with the snapshot");
+        kv.awaitSaid("alpha: store limits: restored the snapshot");
     }
 
     /** Each page that holds the mark. */
@@ -357,7 +360,7 @@ class KvRecoveryTest
 
         for (final String store : stores)
         {
-            assertTrue(said.indexOf(kv.folderOf(BETA, store) + " is damaged") >= 0, said::toString);
+            assertTrue(said.indexOf(kv.folderOf(BETA, store) + " is corrupt") >= 0, said::toString);
             assertTrue(Files.exists(kv.folderOf(BETA, store + ".aside").resolve("data.mdb")), store);
         }
     }

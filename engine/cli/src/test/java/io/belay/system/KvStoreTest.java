@@ -145,13 +145,13 @@ class KvStoreTest
         assertRefused(wrong, "cannot be empty", () -> store.get(""));
         assertRefused(wrong, "501 bytes is too long: the limit is 500", () -> store.delete("x".repeat(501)));
         assertRefused(wrong, "502 bytes is too long: the limit is 500", () -> store.exists(new byte[502]));
-        assertRefused(wrong, "the limit is 1048576, which belay.frame.length.max sets",
+        assertRefused(wrong, "the limit is 1048576, set by belay.frame.length.max",
             () -> store.put(bytes("long"), new byte[Cluster.FRAME_LENGTH_MAX]));
         assertRefused(wrong, "1 ms to 100 years", () -> store.put(bytes("brief"), new byte[1], Duration.ZERO));
-        assertRefused(wrong, "are no command", () -> store.resend(bytes("put a 1")));
-        assertRefused(wrong, "are no command", () -> store.resend(new byte[0]));
-        assertRefused(wrong, "is no timestamp", () -> store.at(-1));
-        assertRefused(wrong, "give an Instant", () -> store.at(System.currentTimeMillis()));
+        assertRefused(wrong, "are not a valid store command", () -> store.resend(bytes("put a 1")));
+        assertRefused(wrong, "are not a valid store command", () -> store.resend(new byte[0]));
+        assertRefused(wrong, "is not a valid timestamp", () -> store.at(-1));
+        assertRefused(wrong, "pass an Instant", () -> store.at(System.currentTimeMillis()));
 
         assertEquals(0, store.inFlight());
         assertNull(store.get("long"));
@@ -170,7 +170,7 @@ class KvStoreTest
             kv.context(STORE).aeronDirectoryName(directory.resolve("nowhere").toString()).connectTimeoutNs(briefNs)));
         awaitFailure(Result.NO_STORE, "with belay.kv.limit.markets in its configuration; stores here: brief, limits, small",
             () -> kv.connect(kv.context("limit").connectTimeoutNs(5 * briefNs)));
-        awaitFailure(Result.NO_STORE, "no process serves store 'limits' at node 'gamma'",
+        awaitFailure(Result.NO_STORE, "no usable replica of store 'limits' at node 'gamma'",
             () -> kv.connect(kv.context(STORE).copy(GAMMA).timeoutNs(briefNs)).get("a"));
     }
 
@@ -270,7 +270,7 @@ class KvStoreTest
     void shouldDeleteAPrefixInPiecesWhereOneCommandMayNot()
     {
         IntStream.range(0, 6).forEach((i) -> fill("pieces/" + i + "/", 8, 100_000));
-        assertFails(Result.TOO_LARGE, "split it", () -> store.commit(new Batch().deletePrefix(bytes("pieces/"), null)));
+        assertFails(Result.TOO_LARGE, "Split the command", () -> store.commit(new Batch().deletePrefix(bytes("pieces/"), null)));
 
         assertEquals(40, store.deletePrefix(bytes("pieces/"), bytes("pieces/4/")));
 
@@ -420,8 +420,9 @@ class KvStoreTest
         final View pinned = store.at(old);
         final Instant time = Timestamps.instant(now);
 
-        assertFails(Result.FUTURE, "since its clock is at", () -> store.at(Timestamps.of(time.plusSeconds(3600))).get("time"));
-        assertFails(Result.FUTURE, "since its clock is at", () -> store.at(Long.MAX_VALUE).get("time"));
+        assertFails(Result.FUTURE, "in the future: its clock is at", () ->
+            store.at(Timestamps.of(time.plusSeconds(3600))).get("time"));
+        assertFails(Result.FUTURE, "in the future: its clock is at", () -> store.at(Long.MAX_VALUE).get("time"));
         final long soon = Timestamps.of(Instant.now().plusMillis(300));
         assertEquals("new", store.at(soon).get("time").text());
         assertTrue(store.put("time", "later") > soon);
@@ -589,7 +590,7 @@ class KvStoreTest
         assertFalse(store.exists("funds/taken"));
         store.transaction(withdraw);
         assertEquals("by attempt 3", store.get("funds/taken").text());
-        assertRefused(IllegalStateException.class, "is over", () -> attempts.get(2).put("funds/late", ""));
+        assertRefused(IllegalStateException.class, "has ended", () -> attempts.get(2).put("funds/late", ""));
     }
 
     @Test
@@ -615,9 +616,9 @@ class KvStoreTest
             () -> IntStream.range(0, 40).forEach((i) -> small.put(bytes("key" + i), value)));
         final long keys = awaitEqual(small).keys();
         assertTrue(keys >= 30, () -> keys + " keys");
-        kv.awaitSaid("% full. It refuses puts");
+        kv.awaitSaid("% full. It rejects puts");
         Await.until("people are shown it", () -> String.valueOf(small.status()).contains("% full"), small::status);
-        assertFails(Result.FULL, "takes only deletes", () -> small.transaction((writes) -> writes.put(bytes("more"), value)));
+        assertFails(Result.FULL, "accepts only deletes", () -> small.transaction((writes) -> writes.put(bytes("more"), value)));
 
         assertTrue(small.delete("key0"));
         assertEquals(keys - 1, small.deletePrefix(new byte[0], null));
@@ -635,9 +636,9 @@ class KvStoreTest
 
         final CopyStatus status = awaitEqual(store);
         assertEquals(List.of(1L, order.txid()), List.of(status.foreignCount(), status.foreignTxid()));
-        kv.awaitSaid("beta: store limits: passes over frames that are no commands, 1 by now");
+        kv.awaitSaid("beta: store limits: skipping frames that are not store commands, 1 so far");
         Await.until("people are shown it", () -> Site.belay("kv", "status", "--store", STORE, "--config", kv.cluster.file(ALPHA))
-            .out().contains("frames that were no commands: 1, the last at txid " + order.txid()));
+            .out().contains("skipped frames that are not store commands: 1, the last at txid " + order.txid()));
     }
 
     /** With the modules that the client needs, and those jars of others. */

@@ -65,7 +65,7 @@ class SettingsTest
         {
             final Path file = Files.writeString(folder.resolve("twice.properties"), text);
             final String message = refusal(() -> Settings.load(List.of(file), Map.of(), new Properties()));
-            assertTrue(message.startsWith("cannot read the property file " + file + ": 'belay.a' stands there twice, "),
+            assertTrue(message.startsWith("cannot read the property file " + file + ": 'belay.a' is set twice, "),
                 message);
         }
 
@@ -274,9 +274,9 @@ class SettingsTest
     {
         assertEquals("'belay.a=${HOST}:9001' (properties) contains a variable reference, which is not expanded; write the " +
             "value itself", refusal(() -> of("belay.a", "${HOST}:9001").text("belay.a", null)));
-        assertEquals("'belay.dir=~/belay' (properties) begins with ~, which only a shell replaces; write the whole path",
+        assertEquals("'belay.dir=~/belay' (properties) begins with ~, which only a shell expands; write the full path",
             refusal(() -> of("belay.dir", "~/belay").path("belay.dir")));
-        assertEquals("'aeron.dir=~/shm' (properties) begins with ~, which only a shell replaces; write the whole path",
+        assertEquals("'aeron.dir=~/shm' (properties) begins with ~, which only a shell expands; write the full path",
             refusal(() -> of("aeron.dir", "~/shm").refuseUnknown()));
     }
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
  */
 abstract class KvAction implements Callable<Integer>
 {
-    static final String EXIT_CODES = "2 wrong command line, 4 no store or no owner there,";
+    static final String EXIT_CODES = "2 invalid command line, 4 no replica or no owner is reachable,";
     /** The TIME argument that means the present. */
     static final String NOW = "now";
 
@@ -52,32 +52,33 @@ abstract class KvAction implements Callable<Integer>
     CommandSpec spec;
     Line line;
 
-    @Option(names = "--store", paramLabel = "NAME", order = 50, description = "Default: the only one.")
+    @Option(names = "--store", paramLabel = "NAME", order = 50, description = "Name of the store (default: the only store).")
     private String store;
 
-    @Option(names = "--hex", order = 51, description = "Values are hexadecimal, given and printed.")
+    @Option(names = "--hex", order = 51, description = "Reads and prints values as hexadecimal.")
     private boolean isHex;
 
-    @Option(names = "--hex-keys", order = 52, description = "So are keys.")
+    @Option(names = "--hex-keys", order = 52, description = "Reads and prints keys as hexadecimal.")
     private boolean isHexKeys;
 
-    @Option(names = "--json", order = 53, description = "Prints a JSON object a line.")
+    @Option(names = "--json", order = 53, description = "Prints one JSON object per line.")
     private boolean isJson;
 
     @Option(names = "--copy", paramLabel = "NODE", order = 54,
-        description = "Uses the copy beside that node (default: the owner's, else any).")
+        description = "Uses only the store replica on this node (default: the owner's replica, or any other if that is " +
+            "unavailable).")
     private String copy;
 
     @Option(names = "--from", paramLabel = "HOST:PORT", split = ",", order = 55,
-        description = "A 'belay kv serve' on another machine (default: each belay.node.NAME.kv).")
+        description = "Address of a 'belay kv serve' on another machine (default: every belay.node.NAME.kv).")
     private List<String> addresses;
 
     @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "10s", order = 56,
-        description = "For a store and an owner (default: ${DEFAULT-VALUE}).")
+        description = "Maximum time to wait for a store replica and the market's owner (default: ${DEFAULT-VALUE}).")
     private String timeout;
 
     @Option(names = SavedDefaults.DRIVER_OPTION, paramLabel = "DIR", order = 57,
-        description = "Directory of the media driver (default: as the configuration says).")
+        description = "Directory of the media driver (default: from the configuration).")
     private String aeronDirectory;
 
     @Mixin
@@ -138,7 +139,7 @@ abstract class KvAction implements Callable<Integer>
         try
         {
             final Path kept = KvResend.keep(store, command);
-            warn("To settle it, and apply it once at the most: belay kv resend --store " + store + " " + kept);
+            warn("To resolve the outcome, applying the write at most once, run: belay kv resend --store " + store + " " + kept);
             if (isJson)
             {
                 line.text("resend", kept.toString());
@@ -147,7 +148,8 @@ abstract class KvAction implements Callable<Integer>
         }
         catch (final IOException ex)
         {
-            warn("It cannot be kept for 'belay kv resend' (" + ex.getMessage() + "): read its keys to find out");
+            warn("The command could not be saved for 'belay kv resend' (" + ex.getMessage() + "): read its keys to find out " +
+                "whether it was applied");
         }
     }
 
@@ -160,7 +162,7 @@ abstract class KvAction implements Callable<Integer>
         final boolean isPatient = SavedDefaults.isGiven(spec, "--timeout");
         if (null == store && null != addresses && settings.names().isEmpty())
         {
-            throw new ConfigException("--from needs the name of the store: say --store NAME");
+            throw new ConfigException("--from needs the name of the store: specify --store NAME");
         }
 
         store = null != store ? store : OnlyStore.of(settings.names(), directory, isPatient ? timeoutNs : 0);
@@ -211,13 +213,13 @@ abstract class KvAction implements Callable<Integer>
         final String digits = text.startsWith("0x") ? text.substring(2) : text;
         if (isHex && (0 != digits.length() % 2 || !digits.chars().allMatch(HexFormat::isHexDigit)))
         {
-            throw new IllegalArgumentException("'" + text + "' is not hexadecimal: two of 0-9 and a-f for each byte");
+            throw new IllegalArgumentException("'" + text + "' is not hexadecimal: expected two digits (0-9, a-f) per byte");
         }
 
         if (text.indexOf('\uFFFD') >= 0) // The JVM substitutes this for each byte of an argument that is invalid in the locale.
         {
-            throw new IllegalArgumentException("a key or value is no text in this locale, and would be changed: set " +
-                "LC_ALL=C.UTF-8, or give its bytes by --hex, --hex-keys or --file");
+            throw new IllegalArgumentException("a key or value is not valid text in this locale and would be altered: set " +
+                "LC_ALL=C.UTF-8, or pass its bytes with --hex, --hex-keys or --file");
         }
 
         return isHex ? HexFormat.of().parseHex(digits) : text.getBytes(UTF_8);
@@ -247,8 +249,8 @@ abstract class KvAction implements Callable<Integer>
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalArgumentException("'" + text + "' is no time: say -5m, a time with its zone as in " +
-                "2026-11-21T09:30:00Z, or a timestamp as it is printed, such as 2026-11-21T09:30:00.125Z+7", ex);
+            throw new IllegalArgumentException("'" + text + "' is not a valid time: use a relative time such as -5m, an ISO " +
+                "time with a zone such as 2026-11-21T09:30:00Z, or a printed timestamp such as 2026-11-21T09:30:00.125Z+7", ex);
         }
     }
 

@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 /** The {@code belay kv} command: the store server and the client subcommands. */
 @Command(
     name = "kv",
-    header = "Serves a key-value store, and reads and writes it.",
+    header = "Serves, reads and writes a replicated key-value store.",
     description = {
-        "A store is a market whose frames are commands: belay.kv.NAME.markets. 'belay kv serve' runs beside each node, with " +
-            "the node's configuration, and keeps a copy. A write that has ended with 0 is durable, as an append. Old versions " +
-            "can be read for belay.kv.NAME.history."},
+        "A store is replicated through the log of its own market, set by belay.kv.NAME.markets. 'belay kv serve' runs on each " +
+            "node's machine, with the node's configuration, and maintains a replica of the store. A write that exits with " +
+            "status 0 is as durable as an append. Old versions stay readable for the duration belay.kv.NAME.history."},
     subcommands = {
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
         KvTransaction.class, KvResend.class, KvWrites.Compact.class, KvStatus.class},
@@ -43,16 +43,17 @@ public final class KvCommand implements Callable<Integer>
     public Integer call()
     {
         throw new ParameterException(spec.commandLine(),
-            "say what to do: serve, get, put, del, scan, txn, resend, compact, or status");
+            "missing subcommand: serve, get, put, del, scan, txn, resend, compact, or status");
     }
 
     /** Runs the replicas of all configured stores. */
     @Command(
         name = "serve",
-        description = "Serves all stores of the configuration, until it is told to stop. It waits for its node, which never " +
-            "waits for it.",
-        footer = {"Exit codes: 2 wrong command line or configuration, 6 the folder is in use, has",
-            "no room, or the market holds other frames, 70 a defect, 143 terminated."},
+        description = "Runs a replica of every configured store until it is stopped. The process waits for its node if " +
+            "necessary; the node never waits for it.",
+        footer = {"Exit status: 2 invalid command line or configuration, 6 the directory is in use,",
+            "the disk is full, or the market contains other frames, 70 internal error,",
+            "143 terminated."},
         mixinStandardHelpOptions = true)
     static final class Serve implements Callable<Integer>
     {

@@ -22,10 +22,11 @@ import picocli.CommandLine.Parameters;
 abstract class KvReads extends KvAction
 {
     @Option(names = "--at", paramLabel = "TIME", order = 10,
-        description = "As the store was then: -5m, an ISO time, or a timestamp (default: now, proved through the log).")
+        description = "Reads the store as of this time: -5m, an ISO time, or a timestamp (default: now, a linearizable read).")
     private String at;
 
-    @Option(names = "--applied", order = 11, description = "As far as the copy has applied it, which needs no owner.")
+    @Option(names = "--applied", order = 11,
+        description = "Reads whatever the replica has applied. Possibly stale, but works while the market has no owner.")
     private boolean isApplied;
 
     final Function<BelayStore, View> view()
@@ -37,7 +38,7 @@ abstract class KvReads extends KvAction
 
         if (isApplied)
         {
-            throw new ParameterException(spec.commandLine(), "--at and --applied each say when: give one of them");
+            throw new ParameterException(spec.commandLine(), "--at and --applied are mutually exclusive: give one of them");
         }
 
         final long timestamp = parseTime(at);
@@ -48,17 +49,18 @@ abstract class KvReads extends KvAction
     /** Prints the value of one key. */
     @Command(
         name = "get",
-        description = "Prints the value of a key: as text, or as 0x and hexadecimal where it is none.",
-        footer = {"Exit codes: 0 found, 1 the key has no value,", EXIT_CODES, "6 that time is compacted, or yet to come."},
+        description = "Prints the value of a key. A value that is not UTF-8 text is printed as 0x and hexadecimal digits.",
+        footer = {"Exit status: 0 found, 1 the key has no value,", EXIT_CODES,
+            "6 the requested time is compacted or in the future."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Get extends KvReads
     {
-        @Parameters(paramLabel = "KEY", description = "1 to 500 bytes.")
+        @Parameters(paramLabel = "KEY", description = "The key, 1 to 500 bytes.")
         private String name;
 
         @Option(names = "--out", paramLabel = "FILE", order = 1,
-            description = "Writes the bytes of the value there, unchanged; - for standard output.")
+            description = "Writes the raw bytes of the value to this file; - for standard output.")
         private Path out;
 
         @Override
@@ -99,28 +101,29 @@ abstract class KvReads extends KvAction
     /** Prints the keys and values of a range. */
     @Command(
         name = "scan",
-        description = "Prints keys and values in the order of the keys, all as of one timestamp: a line each, a tab between.",
-        footer = {"Exit codes: 0 printed,", EXIT_CODES, "6 that time is compacted, or yet to come."},
+        description = "Prints keys and values in key order, all as of one timestamp. Each line has a key, a tab and the value.",
+        footer = {"Exit status: 0 printed,", EXIT_CODES, "6 the requested time is compacted or in the future."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Scan extends KvReads
     {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Of the keys (default: all).")
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Scans the keys with this prefix (default: all keys).")
         private String prefix;
 
-        @Option(names = "--start", paramLabel = "KEY", order = 1, description = "In place of a prefix: the first key.")
+        @Option(names = "--start", paramLabel = "KEY", order = 1,
+            description = "Start of the range, inclusive. Use instead of PREFIX.")
         private String start = "";
 
-        @Option(names = "--end", paramLabel = "KEY", order = 2, description = "The first key that is left out.")
+        @Option(names = "--end", paramLabel = "KEY", order = 2, description = "End of the range, exclusive.")
         private String end = "";
 
-        @Option(names = "--limit", paramLabel = "N", order = 3, description = "So many keys at the most.")
+        @Option(names = "--limit", paramLabel = "N", order = 3, description = "Maximum number of keys to print.")
         private long limit = Long.MAX_VALUE;
 
-        @Option(names = "--reverse", order = 4, description = "From the last key down.")
+        @Option(names = "--reverse", order = 4, description = "Scans in descending key order.")
         private boolean isReverse;
 
-        @Option(names = "--keys-only", order = 5, description = "Without the values.")
+        @Option(names = "--keys-only", order = 5, description = "Omits the values.")
         private boolean isKeysOnly;
 
         @Override

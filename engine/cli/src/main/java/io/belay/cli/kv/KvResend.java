@@ -19,9 +19,10 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "resend",
-    description = "Settles a write that has ended with 5, by the file that it has named. If the write was applied, this prints " +
-        "its timestamp; else it is applied now. Never twice, however often this runs, until compaction passes it.",
-    footer = {"Exit codes: 0 durable, 1 not applied, since what it has read has changed,", KvAction.EXIT_CODES,
+    description = "Retries a write whose outcome is unknown (exit status 5). If the write was already applied, prints its " +
+        "timestamp; otherwise applies it now. The write is applied at most once, however often this runs. The outcome can be " +
+        "resolved only until compaction passes the time of the write.",
+    footer = {"Exit status: 0 durable, 1 not applied because data that it read has changed,", KvAction.EXIT_CODES,
         KvWrites.EXIT_CODES},
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -30,7 +31,8 @@ final class KvResend extends KvAction
     /** Enough for a command of the maximum length and the name of the store. */
     private static final int FILE_BYTES_MAX = KvWrites.BYTES_MAX + 1024;
 
-    @Parameters(paramLabel = "FILE", converter = InputPath.class, description = "It stays: delete it afterwards.")
+    @Parameters(paramLabel = "FILE", converter = InputPath.class,
+        description = "The path printed by the failed command. The file is not deleted; remove it afterwards.")
     private Path file;
 
     /** Saves a command in a temporary file that only the current user can read, and returns its path. */
@@ -49,14 +51,15 @@ final class KvResend extends KvAction
         {
             if (!content.startsWith(storeName() + '\n'))
             {
-                throw new IllegalArgumentException(file + " holds no command of store '" + storeName() + "': name the file and " +
-                    "the store as the write has named them. Nothing was done");
+                throw new IllegalArgumentException(file + " does not contain a command for store '" + storeName() +
+                    "': use the file and the store that the failed write printed. Nothing was done");
             }
 
             final Answer answer = store.resend(content.substring(storeName().length() + 1).getBytes(ISO_8859_1));
             if (!answer.isDone())
             {
-                warn("it is not applied, and never will be, since key '" + shownKey(answer.key()) + "' has changed: run it anew");
+                warn("the write was not applied and never will be, because key '" + shownKey(answer.key()) + "' has changed: " +
+                    "run the original command again");
                 return ExitCodes.NEGATIVE;
             }
 

@@ -21,9 +21,11 @@ import picocli.CommandLine.Command;
 /** Prints the status of each replica of a store. */
 @Command(
     name = "status",
-    description = "Shows each copy that can be reached, and what it waits for. Copies with the same txid have the same digest.",
-    footer = {"Exit codes: 0 all are well, 1 one is silent, waits or is nearly full,",
-        "2 wrong command line, 3 two differ, 4 no store there."},
+    description = "Shows the status of each reachable replica (column 'copy') and any condition that it is waiting for. " +
+        "Replicas at the same txid must have the same digest.",
+    footer = {"Exit status: 0 all replicas are healthy, 1 a replica is unresponsive, waiting or",
+        "nearly full, 2 invalid command line, 3 two replicas have diverged,",
+        "4 no replica is reachable."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvStatus extends KvAction
@@ -52,8 +54,9 @@ final class KvStatus extends KvAction
         if (copies.stream().anyMatch((one) ->
             copies.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest())))
         {
-            warn("two copies differ at the same frame. Restart one 'belay kv serve' after the other: a damaged copy is made " +
-                "anew then. If they still differ it is a defect: keep both folders, and report it");
+            warn("two replicas have different digests at the same frame. Restart each 'belay kv serve', one at a time: a " +
+                "corrupt replica is rebuilt at startup. If they still differ, this is a bug: keep both directories " +
+                "and report it");
             return ExitCodes.CORRUPTION;
         }
 
@@ -93,7 +96,8 @@ final class KvStatus extends KvAction
 
         if (copy.foreignCount() > 0)
         {
-            println("frames that were no commands: " + copy.foreignCount() + ", the last at txid " + copy.foreignTxid());
+            println("skipped frames that are not store commands: " + copy.foreignCount() + ", the last at txid " +
+                copy.foreignTxid());
         }
     }
 

@@ -35,17 +35,18 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "txn",
     description = {
-        "Runs statements as one transaction: all of it takes effect at one timestamp, or nothing. It runs again by itself when " +
-            "others change what it has read.",
-        "  if KEY = VALUE     goes on only if the key has that value",
-        "  if KEY absent      the same, if it has none",
-        "  get KEY            prints key and value, if it has one",
-        "  put KEY VALUE",
-        "  add KEY NUMBER     to a decimal value, or to 0; keeps a TTL; prints key and sum",
-        "  del KEY",
-        "A word with blanks stands in \"quotes\", within which \\\" \\\\ \\n \\t are known.",
-        "A line that begins with # is left out."},
-    footer = {"Exit codes: 0 durable, 1 an 'if' does not hold, or there is no number,", KvAction.EXIT_CODES,
+        "Runs statements as one transaction: all of them take effect at one timestamp, or none does. The transaction is " +
+            "retried automatically if another client changes data that it has read.",
+        "  if KEY = VALUE     aborts unless the key has this value",
+        "  if KEY absent      aborts if the key has a value",
+        "  get KEY            prints the key and its value, if it has one",
+        "  put KEY VALUE      sets the value of the key",
+        "  add KEY NUMBER     adds to a decimal value (0 if absent), keeps the TTL,",
+        "                     and prints the key and the sum",
+        "  del KEY            deletes the key",
+        "Enclose a word with spaces in \"quotes\", which allow the escapes \\\" \\\\ \\n \\t.",
+        "Lines that begin with # are ignored."},
+    footer = {"Exit status: 0 durable, 1 an 'if' is false or 'add' found a non-numeric value,", KvAction.EXIT_CODES,
         KvWrites.EXIT_CODES},
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -54,11 +55,11 @@ final class KvTransaction extends KvAction
     private static final Pattern WORD =
         Pattern.compile("\\G\\s*+(?:\"((?:[^\"\\\\]++|\\\\[\"\\\\nt])*+)\"|([^\\s\"]\\S*+))(?!\\S)");
 
-    @Parameters(paramLabel = "STATEMENT", description = "As in 'if a = 1' 'put a 2'.")
+    @Parameters(paramLabel = "STATEMENT", description = "One statement per argument, as in 'if a = 1' 'put a 2'.")
     private List<String> given;
 
     @Option(names = "--file", paramLabel = "FILE", converter = InputPath.class, order = 1,
-        description = "In place of those: a statement a line; - for standard input.")
+        description = "Reads the statements from this file instead, one per line; - for standard input.")
     private Path file;
 
     private final List<Item> shown = new ArrayList<>();
@@ -87,7 +88,7 @@ final class KvTransaction extends KvAction
     {
         if ((null == given) == (null == file))
         {
-            throw new ParameterException(spec.commandLine(), "give the statements in one way: as arguments, or by --file");
+            throw new ParameterException(spec.commandLine(), "give the statements either as arguments or with --file");
         }
 
         final List<String> lines = null != given ? given : PropertyFile.decode(KvWrites.contentOf(file)).lines().toList();
@@ -116,7 +117,7 @@ final class KvTransaction extends KvAction
     {
         if (null != file && text.indexOf('\uFFFD') >= 0)
         {
-            throw new IllegalArgumentException("it is neither UTF-8 nor UTF-16: save it as one of these");
+            throw new IllegalArgumentException("the file is neither UTF-8 nor UTF-16: save it in one of these encodings");
         }
 
         final List<String> words = new ArrayList<>();
@@ -125,7 +126,8 @@ final class KvTransaction extends KvAction
         {
             if (!word.find())
             {
-                throw new IllegalArgumentException("a quote does not end with its word, or has a backslash that means nothing");
+                throw new IllegalArgumentException("a quoted word is not closed, is not followed by a space, or contains an " +
+                    "unknown escape");
             }
 
             words.add(null == word.group(1) ? word.group(2) : word.group(1).translateEscapes());
@@ -140,8 +142,8 @@ final class KvTransaction extends KvAction
         final String form = verb + ' ' + words.size() + ("if".equals(verb) && words.size() > 2 ? words.get(2) : "");
         if (!Set.of("if 4=", "if 3absent", "get 2", "put 3", "add 3", "del 2").contains(form))
         {
-            throw new IllegalArgumentException("it is none of 'if KEY = VALUE', 'if KEY absent', 'get KEY', 'put KEY VALUE', " +
-                "'add KEY NUMBER' and 'del KEY'; a word with blanks stands in \"quotes\"");
+            throw new IllegalArgumentException("invalid statement: expected 'if KEY = VALUE', 'if KEY absent', 'get KEY', 'put " +
+                "KEY VALUE', 'add KEY NUMBER' or 'del KEY'; enclose a word with spaces in \"quotes\"");
         }
 
         final byte[] key = key(words.get(1));
@@ -151,7 +153,7 @@ final class KvTransaction extends KvAction
             final BigDecimal addend = number(last);
             if (null == addend)
             {
-                throw new IllegalArgumentException("'" + last + "' is no number such as 5 or -0.25");
+                throw new IllegalArgumentException("'" + last + "' is not a decimal number such as 5 or -0.25");
             }
 
             return (transaction) -> add(transaction, key, addend, where);
@@ -192,7 +194,7 @@ final class KvTransaction extends KvAction
         if (!Arrays.equals(null == found ? null : found.value(), wanted))
         {
             throw new Unmet(where + " does not hold: key '" + shownKey(key) + "' has " +
-                (null == found ? "no value" : null == wanted ? "a value" : "another value"));
+                (null == found ? "no value" : null == wanted ? "a value" : "a different value"));
         }
     }
 
@@ -202,7 +204,7 @@ final class KvTransaction extends KvAction
         final BigDecimal number = null == found ? BigDecimal.ZERO : number(found.text());
         if (null == number)
         {
-            throw new Unmet(where + " cannot add: the value of key '" + shownKey(key) + "' is no number");
+            throw new Unmet(where + " cannot add: the value of key '" + shownKey(key) + "' is not a number");
         }
 
         final long expiry = expiries.computeIfAbsent(ByteBuffer.wrap(key), (absent) -> null == found ? 0 : found.expiry());

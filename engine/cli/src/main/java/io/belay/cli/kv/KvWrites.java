@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** The commands that write to a store, except for transactions. */
 final class KvWrites
 {
-    static final String EXIT_CODES = "5 not known whether it is applied, 6 the store is full.";
+    static final String EXIT_CODES = "5 outcome unknown (the write may have been applied), 6 the store is full.";
 
     /** The maximum length of a frame, and therefore of a command. */
     static final int BYTES_MAX = 1 << 20;
@@ -40,7 +40,7 @@ final class KvWrites
     {
         if (Files.isDirectory(file))
         {
-            throw new IllegalArgumentException(file + " is a folder: name a file");
+            throw new IllegalArgumentException(file + " is a directory: specify a file");
         }
 
         try (InputStream in = Files.newInputStream(file))
@@ -48,7 +48,7 @@ final class KvWrites
             final byte[] bytes = in.readNBytes(bytesMax + 1);
             if (bytes.length > bytesMax)
             {
-                throw new IllegalArgumentException(file + " is too long: the limit of a command is " + BYTES_MAX + " bytes");
+                throw new IllegalArgumentException(file + " is too long: the limit for a command is " + BYTES_MAX + " bytes");
             }
 
             return bytes;
@@ -58,23 +58,25 @@ final class KvWrites
     /** Sets the value of a key. */
     @Command(
         name = "put",
-        description = "Gives a key a value, and prints its timestamp. Put -- before a key or value that begins with a minus.",
-        footer = {"Exit codes: 0 durable,", KvAction.EXIT_CODES, KvWrites.EXIT_CODES},
+        description = "Sets the value of a key and prints the commit timestamp. Put -- before a key or value that begins with " +
+            "a minus sign.",
+        footer = {"Exit status: 0 durable,", KvAction.EXIT_CODES, KvWrites.EXIT_CODES},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Put extends KvAction
     {
-        @Parameters(index = "0", paramLabel = "KEY", description = "1 to 500 bytes.")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key, 1 to 500 bytes.")
         private String name;
 
-        @Parameters(index = "1", paramLabel = "VALUE", arity = "0..1", description = "Up to nearly 1 MiB.")
+        @Parameters(index = "1", paramLabel = "VALUE", arity = "0..1", description = "The value, up to just under 1 MiB.")
         private String text;
 
         @Option(names = "--file", paramLabel = "FILE", converter = InputPath.class, order = 1,
-            description = "In place of VALUE: its bytes, unchanged; - for standard input.")
+            description = "Uses the raw bytes of this file instead of VALUE; - for standard input.")
         private Path file;
 
-        @Option(names = "--ttl", paramLabel = "DURATION", order = 2, description = "After which the key has no value, as in 90s.")
+        @Option(names = "--ttl", paramLabel = "DURATION", order = 2,
+            description = "Time to live, such as 90s, after which the key expires.")
         private String ttl;
 
         @Override
@@ -88,7 +90,7 @@ final class KvWrites
         {
             if ((null == text) == (null == file))
             {
-                throw new ParameterException(spec.commandLine(), "give the value in one way: behind the key, or by --file");
+                throw new ParameterException(spec.commandLine(), "give the value either after the key or with --file");
             }
 
             final byte[] key = key(name);
@@ -120,24 +122,25 @@ final class KvWrites
     /** Deletes one key or all keys with a prefix. */
     @Command(
         name = "del",
-        description = "Deletes a key, or all with a prefix, and prints how many had a value. They can still be read --at an " +
-            "earlier time.",
-        footer = {"Exit codes: 0 durable,", KvAction.EXIT_CODES, "5 not known whether it is applied."},
+        description = "Deletes a key, or all keys with a prefix, and prints how many keys were deleted. Their old values can " +
+            "still be read with --at.",
+        footer = {"Exit status: 0 durable,", KvAction.EXIT_CODES, "5 outcome unknown (the delete may have been applied)."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Delete extends KvAction
     {
-        @Parameters(paramLabel = "KEY", arity = "0..1", description = "That is deleted.")
+        @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key to delete.")
         private String name;
 
-        @Option(names = "--prefix", paramLabel = "PREFIX", order = 1, description = "In place of KEY: all keys that begin so.")
+        @Option(names = "--prefix", paramLabel = "PREFIX", order = 1,
+            description = "Deletes all keys with this prefix instead of KEY.")
         private String prefix;
 
-        @Option(names = "--all", order = 2, description = "In place of KEY: all keys.")
+        @Option(names = "--all", order = 2, description = "Deletes all keys instead of KEY.")
         private boolean isAll;
 
         @Option(names = "--except", paramLabel = "PREFIX", order = 3,
-            description = "Of those, keys that begin so stay. It begins with the prefix.")
+            description = "With --prefix or --all, keeps the keys with this prefix. It must begin with the value of --prefix.")
         private String except;
 
         /** A prefix delete may be split into several commands, so only the delete of one key is a single write. */
@@ -152,12 +155,13 @@ final class KvWrites
         {
             if (1 != (null == name ? 0 : 1) + (null == prefix ? 0 : 1) + (isAll ? 1 : 0) || (null != name && null != except))
             {
-                throw new ParameterException(spec.commandLine(), "say what goes: a key, or --prefix or --all with any --except");
+                throw new ParameterException(spec.commandLine(), "specify what to delete: a key, --prefix or --all; --except " +
+                    "requires --prefix or --all");
             }
 
             if ("".equals(prefix))
             {
-                throw new ParameterException(spec.commandLine(), "--prefix is empty: say --all if all keys are to go");
+                throw new ParameterException(spec.commandLine(), "--prefix is empty: use --all to delete all keys");
             }
 
             final byte[] key = null == name ? bound(isAll ? "" : prefix) : key(name);
@@ -176,10 +180,10 @@ final class KvWrites
     /** Compacts the store on demand. */
     @Command(
         name = "compact",
-        description = "Removes old versions now, at all copies, and prints the new limit: no time before it can be read any " +
-            "more, and no earlier write be settled by 'belay kv resend'. A store does this by itself behind " +
-            "belay.kv.NAME.history.",
-        footer = {"Exit codes: 0 done,", KvAction.EXIT_CODES, "5 not known how far it has come."},
+        description = "Removes old versions from all replicas and prints the new compaction limit. Earlier times can no longer " +
+            "be read, and earlier writes can no longer be resolved with 'belay kv resend'. A store automatically compacts " +
+            "versions that are older than belay.kv.NAME.history.",
+        footer = {"Exit status: 0 done,", KvAction.EXIT_CODES, "5 outcome unknown (the compaction may be incomplete)."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Compact extends KvAction
@@ -188,7 +192,7 @@ final class KvWrites
         private static final long AHEAD_S_MAX = 5;
 
         @Option(names = "--at", paramLabel = "TIME", required = true, order = 1,
-            description = "The new limit: now, -5m, an ISO time, or a timestamp.")
+            description = "The new compaction limit: now, -5m, an ISO time, or a timestamp.")
         private String at;
 
         @Override
@@ -197,8 +201,8 @@ final class KvWrites
             final long limit = NOW.equals(at) ? Long.MAX_VALUE : parseTime(at);
             if (!NOW.equals(at) && limit > Timestamps.of(Instant.now().plusSeconds(AHEAD_S_MAX)))
             {
-                throw new IllegalArgumentException(Timestamps.instant(limit) + " is yet to come, and would end all history: " +
-                    "say --at now if you want that. Nothing was done");
+                throw new IllegalArgumentException(Timestamps.instant(limit) + " is in the future and would discard all " +
+                    "history: use --at now if that is intended. Nothing was done");
             }
 
             return (store) ->

@@ -42,12 +42,13 @@ final class OnlyStore
         if (names.isEmpty())
         {
             throw new UnreachableException("no store is configured, and none is served at the media driver in " + driver +
-                ". Start 'belay kv serve' beside the node, or name its file by --config, or the store by --store");
+                ". Start 'belay kv serve' on the node's machine, or specify the node's configuration with --config or the " +
+                "store with --store");
         }
 
         if (names.size() > 1)
         {
-            throw new ConfigException("there are several stores: say --store " + String.join(" or ", names));
+            throw new ConfigException("there are several stores: specify --store " + String.join(" or ", names));
         }
 
         return names.get(0);

@@ -178,7 +178,7 @@ class ReplayCommandTest
         assertTrue(run.err().startsWith("replay: failed frames=1 "), run.err());
         assertEquals(-1, run.err().indexOf("to resume"), "what of it was written is not known");
         assertTrue(run.err().endsWith(
-            "replay: cannot write to standard output: No space left on device. What stands there is not whole\n"), run.err());
+            "replay: cannot write to standard output: No space left on device. The output is incomplete\n"), run.err());
     }
 
     @Test

@@ -86,14 +86,14 @@ class KvCommandTest
     {
         final Path large = Files.write(directory.resolve("large"), new byte[Cluster.FRAME_LENGTH_MAX]);
 
-        expect(2, "say what to do", Site.belay("kv"));
+        expect(2, "missing subcommand", Site.belay("kv"));
         expect(2, "a key cannot be empty", kv("get", ""));
         expect(2, "the limit is 500", kv("put", "x".repeat(501), "1"));
-        expect(2, "give the value in one way", kv("put", "a"));
-        expect(2, "give the value in one way", kv("put", "a", "1", "--file", large));
+        expect(2, "give the value either after the key or with --file", kv("put", "a"));
+        expect(2, "give the value either after the key or with --file", kv("put", "a", "1", "--file", large));
         expect(2, "belay.frame.length.max", kv("put", "a", "--file", large));
         expect(2, "is too long", kv("put", "a", "--file", Files.write(large, new byte[Cluster.FRAME_LENGTH_MAX + 1])));
-        expect(2, "is a folder", kv("put", "a", "--file", directory));
+        expect(2, "is a directory: specify a file", kv("put", "a", "--file", directory));
         expect(6, "no such file or directory", kv("put", "a", "--file", directory.resolve("none")));
         expect(2, "LC_ALL=C.UTF-8", kv("put", "a", "Z\uFFFD\uFFFDrich"));
         expect(2, "LC_ALL=C.UTF-8", kv("txn", "del Z\uFFFD\uFFFDrich"));
@@ -101,20 +101,20 @@ class KvCommandTest
         expect(2, "is not a number with a unit", kv("put", "a", "1", "--ttl", "soon"));
         expect(2, "is not a number with a unit", kv("put", "a", "1", "--ttl", "90"));
         expect(2, "1 ms to 100 years", kv("put", "a", "1", "--ttl", "0s"));
-        expect(2, "is no time", kv("get", "a", "--at", "yesterday"));
-        expect(2, "is no time", kv("get", "a", "--at", "-5"));
-        expect(2, "is no time", kv("get", "a", "--at", "99999999999999999999"));
+        expect(2, "is not a valid time", kv("get", "a", "--at", "yesterday"));
+        expect(2, "is not a valid time", kv("get", "a", "--at", "-5"));
+        expect(2, "is not a valid time", kv("get", "a", "--at", "99999999999999999999"));
         expect(2, "give one of them", kv("get", "a", "--at", "-5m", "--applied"));
         expect(2, "not both", kv("scan", "a", "--start", "b"));
-        expect(2, "cannot be", kv("scan", "--limit", "-1"));
-        expect(2, "say what goes", kv("del"));
-        expect(2, "say --all", kv("del", "--prefix", ""));
+        expect(2, "must not be negative", kv("scan", "--limit", "-1"));
+        expect(2, "specify what to delete", kv("del"));
+        expect(2, "use --all", kv("del", "--prefix", ""));
         expect(2, "it must begin with the prefix", kv("del", "--prefix", "p/", "--except", "keep/"));
         expect(2, "--at", kv("compact"));
-        expect(2, "is yet to come", kv("compact", "--at", Instant.now().plusSeconds(3600)));
-        expect(2, "no store can be called", kv("get", "a", "--store", "a b"));
-        expect(2, "name its host and port", kv("get", "a", "--from", "there"));
-        expect(2, "say --store limits or other", kv("get", "a", "-Dbelay.kv.other.markets=" + BTC));
+        expect(2, "is in the future", kv("compact", "--at", Instant.now().plusSeconds(3600)));
+        expect(2, "invalid store name", kv("get", "a", "--store", "a b"));
+        expect(2, "specify its host and port", kv("get", "a", "--from", "there"));
+        expect(2, "specify --store limits or other", kv("get", "a", "-Dbelay.kv.other.markets=" + BTC));
         expect(1, "has no value", kv("get", "a"));
     }
 
@@ -206,10 +206,10 @@ class KvCommandTest
     @Test
     void shouldRunATransactionWholeOrNotAtAll()
     {
-        expect(2, "in one way", kv("txn"));
-        expect(2, "statement 2: it is none of", kv("txn", "put t/a 1", "put t/b two words"));
-        expect(2, "a quote does not end", kv("txn", "put t/a \"open"));
-        expect(2, "'1,5' is no number", kv("txn", "add t/a 1,5"));
+        expect(2, "either as arguments or with --file", kv("txn"));
+        expect(2, "statement 2: invalid statement", kv("txn", "put t/a 1", "put t/b two words"));
+        expect(2, "a quoted word is not closed", kv("txn", "put t/a \"open"));
+        expect(2, "'1,5' is not a decimal number", kv("txn", "add t/a 1,5"));
         expect(1, "statement 2 does not hold: key 't/b' has no value", kv("txn", "put t/a 1", "if t/b = 1"));
         expect(1, "statement 2 cannot add", kv("txn", "put t/a one", "add t/a 1"));
         assertEquals("", out("scan", "t/"));
@@ -235,7 +235,7 @@ class KvCommandTest
             text.getBytes(UTF_8), text.strip().replace('\n', '\r').getBytes(UTF_8),
             ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_8), ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE));
 
-        expect(2, "line 2: it is neither UTF-8", kv("txn", "--file", Files.write(file, text.getBytes(ISO_8859_1))));
+        expect(2, "line 2: the file is neither UTF-8", kv("txn", "--file", Files.write(file, text.getBytes(ISO_8859_1))));
         for (final byte[] form : forms)
         {
             out("txn", "--file", Files.write(file, form));

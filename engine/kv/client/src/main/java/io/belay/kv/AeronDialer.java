@@ -51,7 +51,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         {
             CloseHelper.quietClose(own);
             throw new StoreException(Result.NO_DRIVER, ex.getMessage() + (ex instanceof TransportException ?
-                "; start one with 'belay driver', or name the directory of the one that the node uses" : ""), null, ex);
+                "; start one with 'belay driver', or specify the directory of the driver that the node uses" : ""), null, ex);
         }
 
         driver = own;
@@ -101,10 +101,10 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         others.remove(context.store);
 
         return " at the media driver in " + directory + (context.addresses.isEmpty() ? "" : " or at " +
-            String.join(", ", context.addresses)) + trouble + ". Start 'belay kv serve' beside the node, with belay.kv." +
+            String.join(", ", context.addresses)) + trouble + ". Start 'belay kv serve' on the node's machine, with belay.kv." +
             context.store + ".markets in its configuration" + (others.isEmpty() ? "" : "; stores here: " +
-            String.join(", ", others)) + (context.addresses.isEmpty() ? "" : "; for other machines also belay.node.NAME.kv, " +
-            "and the same secret where links are sealed");
+            String.join(", ", others)) + (context.addresses.isEmpty() ? "" : "; remote clients also need belay.node.NAME.kv to " +
+            "be set, and the same secret if links are encrypted");
     }
 
     /** Returns a context for the client that appends commands, which shares this connection to the media driver. */
@@ -130,7 +130,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         }
         else
         {
-            throw new TransportException("it has ended, or has given this client up", aeron.loss());
+            throw new TransportException("the driver has exited or has timed out this client", aeron.loss());
         }
     }
 

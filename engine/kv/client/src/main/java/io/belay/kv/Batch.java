@@ -200,7 +200,7 @@ public final class Batch
     {
         if (null != life && (life.compareTo(LIFE_MAX) > 0 || life.isNegative() || 0 == life.toMillis()))
         {
-            throw new IllegalArgumentException("a key can live for 1 ms to 100 years only");
+            throw new IllegalArgumentException("a TTL must be from 1 ms to 100 years");
         }
 
         return null == life ? 0 : life.toMillis();

@@ -162,7 +162,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     {
         if (timestamp < TIMESTAMP_MIN)
         {
-            throw new IllegalArgumentException(timestamp + " is no timestamp: for a time of the clock give an Instant");
+            throw new IllegalArgumentException(timestamp + " is not a valid timestamp: for a wall-clock time, pass an Instant");
         }
 
         return new View(connection, ReadMode.AT, timestamp);
@@ -389,7 +389,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      * that up to 64 can share a frame, and that call sends them and delivers their responses to the
      * {@linkplain Context#answerHandler answer handler}.
      * <p>
-     * Each batch is a separate command. Commands are applied in the order of submission, except that one which has to be sent
+     * Each batch is a separate command. Commands are applied in the order of submission, but a command that has to be sent
      * again, for example after a failover, may be overtaken. If order matters, wait for each response.
      * <p>
      * This method blocks only while another thread uses the store, to connect to the market's owner, or to get a recent timestamp
@@ -621,7 +621,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         {
             if (!StoreStreams.isName(store))
             {
-                throw new IllegalArgumentException("no store can be called '" + store + "': " + StoreStreams.NAME_IN_WORDS);
+                throw new IllegalArgumentException("invalid store name '" + store + "': " + StoreStreams.NAME_IN_WORDS);
             }
 
             this.store = store;
@@ -695,7 +695,7 @@ public final class BelayStore extends Reads implements AutoCloseable
             if (!HostAddress.isEndpoint(address))
             {
                 throw new IllegalArgumentException(
-                    "a store cannot be at '" + address + "': name its host and port, as in 10.0.0.7:20130");
+                    "invalid store address '" + address + "': specify its host and port, as in 10.0.0.7:20130");
             }
 
             addresses.add(address);

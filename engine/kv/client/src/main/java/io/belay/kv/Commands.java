@@ -118,7 +118,7 @@ final class Commands implements ShardLog.Listener
         if (Defect.NONE != MessageGuard.check(bytes, 0, command.length) ||
             KvCommandDecoder.TEMPLATE_ID != Entry.templateId(bytes, 0))
         {
-            throw new IllegalArgumentException("these " + command.length + " bytes are no command of a store");
+            throw new IllegalArgumentException("these " + command.length + " bytes are not a valid store command");
         }
 
         encoder.wrapAndApplyHeader(bytes, 0, header).session(session).ticket(next);
@@ -150,7 +150,7 @@ final class Commands implements ShardLog.Listener
         {
             slot.bytes = new ExpandableArrayBuffer(0);
             throw new IllegalArgumentException("a command of " + length + " bytes is too long: the limit is " + lengthMax +
-                ", which belay.frame.length.max sets, up to 1m. Split it, or store less under one key");
+                ", set by belay.frame.length.max (at most 1m). Split the command, or store a smaller value");
         }
 
         slot.length = length;
@@ -355,7 +355,7 @@ final class Commands implements ShardLog.Listener
     private void end(final Slot slot)
     {
         assert slot.isOpen && slot.ticket >= oldest && slot.ticket < next :
-            "ticket " + slot.ticket + " ends twice, or is outside the window " + oldest + " to " + (next - 1);
+            "ticket " + slot.ticket + " completes twice, or is outside the window " + oldest + " to " + (next - 1);
 
         if (Result.UNKNOWN == answer.result() && 0 != slot.start)
         {

@@ -143,7 +143,7 @@ final class Connection implements AutoCloseable
     {
         if (null != end || isPolling)
         {
-            throw isPolling ? new IllegalStateException("a handler of answers must not call its store") :
+            throw isPolling ? new IllegalStateException("an answer handler must not call its store") :
                 end.isEmpty() ? new IllegalStateException(CLOSED) : new StoreException(Result.NO_DRIVER, end);
         }
 
@@ -420,8 +420,8 @@ final class Connection implements AutoCloseable
 
     private String noOwner()
     {
-        return "no node has taken appends to market '" + cycle.lastStatus().market() + "'" + within() +
-            (log.trouble().isEmpty() ? ": look at 'belay status'" : ": " + log.trouble());
+        return "no node has accepted appends to market '" + cycle.lastStatus().market() + "'" + within() +
+            (log.trouble().isEmpty() ? ": check 'belay status'" : ": " + log.trouble());
     }
 
     private StoreException notRead()
@@ -429,10 +429,11 @@ final class Connection implements AutoCloseable
         final CopyLine line = copies.chosen();
 
         return null == line ? new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime())) :
-            new StoreException(Result.NO_OWNER, "the copy at node '" + line.status().node() + "' could not prove" + within() +
-                " that it is up to date, since no frame came through market '" + line.status().market() + "'" +
+            new StoreException(Result.NO_OWNER, "the replica at node '" + line.status().node() + "' could not confirm" +
+                within() + " that it is up to date, because no read barrier was committed in market '" +
+                line.status().market() + "'" +
                 (line.status().trouble().isEmpty() ? "" : ": it " + line.status().trouble()) +
-                ". Look at 'belay status'; what this copy has applied can still be read");
+                ". Check 'belay status'; possibly stale reads (applied) are still available");
     }
 
     /** Creates the exception for a response whose result is not DONE. */
@@ -446,7 +447,8 @@ final class Connection implements AutoCloseable
         final boolean isUnknown = Result.UNKNOWN == answer.result();
         if ((isUnknown || Result.NO_OWNER == answer.result()) && (isClosing || Interrupts.isPending()))
         {
-            return new StoreException(answer.result(), (isUnknown ? "it is not known whether the command is applied: " : "") +
+            return new StoreException(answer.result(),
+                (isUnknown ? "outcome unknown, the command may or may not have been applied: " : "") +
                 (isClosing ? CLOSED : "the thread was interrupted"), answer.command(), null);
         }
 
@@ -467,15 +469,16 @@ final class Connection implements AutoCloseable
 
         return switch (answer.result())
         {
-            case CONFLICT -> "others have changed what the transaction reads" + within() + ", last the key '" + key + "'";
-            case COMPACTED -> "the command began below the limit of compaction, and has changed nothing: make it anew";
-            case FULL -> "store '" + context.store + "' is full, and takes only deletes. Old and deleted values keep their " +
-                "room as history: end all that by 'belay kv compact --at now', or raise belay.kv." + context.store +
-                ".size at all nodes and restart its copies";
-            case TOO_LARGE -> "the command has changed nothing, since at key '" + key + "' its ranges hold too many keys, " +
-                "or it replaces too many bytes: split it";
-            case UNKNOWN -> "it is not known whether the command is applied: " + (0 != answer.timestamp() ?
-                "compaction has removed its answer. Read its keys to find out" : null != end ? end :
+            case CONFLICT -> "the transaction could not commit" + within() + " because other clients changed data that it " +
+                "read, most recently key '" + key + "'";
+            case COMPACTED -> "the command started before the compaction limit and has changed nothing: run it again";
+            case FULL -> "store '" + context.store + "' is full and accepts only deletes. Old and deleted values use space " +
+                "until they are compacted: discard all history with 'belay kv compact --at now', or raise belay.kv." +
+                context.store + ".size on all nodes and restart the replicas";
+            case TOO_LARGE -> "the command is too large and has changed nothing: at key '" + key + "' its ranges contain too " +
+                "many keys, or it replaces too many bytes. Split the command";
+            case UNKNOWN -> "outcome unknown, the command may or may not have been applied: " + (0 != answer.timestamp() ?
+                "compaction has removed its result. Read its keys to find out" : null != end ? end :
                 null == copies.chosen() ? copies.whyNone(System.nanoTime()) : noOwner());
             case NO_DRIVER -> end;
             default -> noOwner();
@@ -487,7 +490,7 @@ final class Connection implements AutoCloseable
     {
         if (turn.isHeldByCurrentThread() && isPolling)
         {
-            throw new IllegalStateException("a handler of answers must not close its store");
+            throw new IllegalStateException("an answer handler must not close its store");
         }
 
         isClosing = true;

@@ -247,12 +247,12 @@ final class Copies implements AutoCloseable
     String whyNone(final long timeNs)
     {
         final String waiting = lines.stream().filter((line) -> line.isAlive(timeNs)).map(CopyLine::status)
-            .map((status) -> "the copy at node '" + status.node() + "' " + (status.isReady() ? "serves" : status.trouble()))
+            .map((status) -> "the replica at node '" + status.node() + "' " + (status.isReady() ? "is ready" : status.trouble()))
             .collect(Collectors.joining("; "));
         final String wanted = "store '" + store + "'" + (null == pinned ? "" : " at node '" + pinned + "'");
 
-        return waiting.isEmpty() ? "no process of " + wanted + " answers" + dialer.inWords() :
-            "no process serves " + wanted + ": " + waiting;
+        return waiting.isEmpty() ? "no replica of " + wanted + " responds" + dialer.inWords() :
+            "no usable replica of " + wanted + ": " + waiting;
     }
 
     @Override

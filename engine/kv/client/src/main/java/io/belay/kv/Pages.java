@@ -76,8 +76,8 @@ final class Pages
         if (KvCode.DONE != page.code())
         {
             throw new StoreException(Result.of(page.code()), "the store cannot be read at " + Timestamps.text(timestamp) +
-                (KvCode.FUTURE == page.code() ? ", since its clock is at " + Timestamps.text(page.timestamp()) :
-                ": all before " + Timestamps.text(page.timestamp()) + " is compacted. Read at a later time, or keep more by " +
+                (KvCode.FUTURE == page.code() ? ", which is in the future: its clock is at " + Timestamps.text(page.timestamp()) :
+                ": history before " + Timestamps.text(page.timestamp()) + " is compacted. Read at a later time, or increase " +
                 "belay.kv.NAME.history"));
         }
 

@@ -30,8 +30,8 @@ public final class Range
     {
         if (Math.max(from.length, to.length) > Keys.BOUND_LENGTH_MAX)
         {
-            throw new IllegalArgumentException("an end of a range has " + Math.max(from.length, to.length) +
-                " bytes, and no key has more than " + Keys.LENGTH_MAX);
+            throw new IllegalArgumentException("a range bound has " + Math.max(from.length, to.length) +
+                " bytes, but the limit for a key is " + Keys.LENGTH_MAX);
         }
 
         this.from = from;
@@ -123,7 +123,7 @@ public final class Range
     {
         if (count < 0)
         {
-            throw new IllegalArgumentException("a limit of " + count + " keys cannot be");
+            throw new IllegalArgumentException("a limit of " + count + " keys is invalid: it must not be negative");
         }
 
         return new Range(from, to, count, isKeysOnly);

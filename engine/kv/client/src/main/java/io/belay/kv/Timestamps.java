@@ -28,7 +28,7 @@ public final class Timestamps
     {
         if (time.isBefore(Instant.EPOCH) || time.isAfter(instant(Long.MAX_VALUE)))
         {
-            throw new IllegalArgumentException(time + " is no time that a store can have");
+            throw new IllegalArgumentException(time + " is outside the range of store timestamps");
         }
 
         return time.toEpochMilli() << COUNTER_BITS;

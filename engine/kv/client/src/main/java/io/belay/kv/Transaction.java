@@ -160,7 +160,7 @@ public final class Transaction extends Reads
     {
         if (isOver)
         {
-            throw new IllegalStateException("this transaction is over: use it within its body only");
+            throw new IllegalStateException("this transaction has ended: use it only within its body");
         }
     }
 

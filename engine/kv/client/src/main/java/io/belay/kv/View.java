@@ -114,7 +114,8 @@ public final class View extends Reads
             connection.fetch(ReadMode.AT, timestamp, key, NONE);
             if (!pages.next() || length != pages.valueLength())
             {
-                throw new StoreException(Result.COMPACTED, "the store has begun anew while a value was read: read it again");
+                throw new StoreException(Result.COMPACTED,
+                    "the store's history changed while a value was being read: read it again");
             }
         }
     }

@@ -157,12 +157,12 @@ class CopiesTest implements Copies.Dialer, Copies.Listener
         alpha.isStopped = true;
         beta.isStopped = true;
         assertNull(probed());
-        assertEquals("no process of store 'stock' answers here", copies.whyNone(nowNs));
+        assertEquals("no replica of store 'stock' responds here", copies.whyNone(nowNs));
 
         beta.isStopped = false;
         beta.isReady = false;
         assertNull(probed());
-        assertEquals("no process serves store 'stock': the copy at node 'beta' catches up", copies.whyNone(nowNs));
+        assertEquals("no usable replica of store 'stock': the replica at node 'beta' catches up", copies.whyNone(nowNs));
         assertFalse(copies.isFresh(nowNs));
     }
 

@@ -72,8 +72,8 @@ public final class NativeLibraries
             IoUtil.delete(folder.toFile(), true);
         }
 
-        throw new IOException(library + " is native code, and none can be written and run in " +
-            places.stream().map(Path::toString).collect(Collectors.joining(" or ")) + " (mounted noexec?). Name a folder that " +
-            "allows it: JAVA_OPTS=-D" + USER_PROPERTY + "=FOLDER");
+        throw new IOException(library + " needs to extract native code, which cannot be written and executed in " +
+            places.stream().map(Path::toString).collect(Collectors.joining(" or ")) + " (mounted noexec?). Specify a directory " +
+            "that allows it: JAVA_OPTS=-D" + USER_PROPERTY + "=DIR");
     }
 }

@@ -34,7 +34,7 @@ public final class ServiceManager
         }
         catch (final IOException ex)
         {
-            err.println("belay: WARNING cannot tell the service manager that this process is ready: " + ex.getMessage());
+            err.println("belay: WARNING cannot notify the service manager that this process is ready: " + ex.getMessage());
             err.flush();
         }
     }

@@ -57,7 +57,7 @@ public final class StandardOutput extends OutputStream
     /** Returns the error message for a failed write. */
     public static String words(final IOException failure)
     {
-        return "cannot write to standard output: " + failure.getMessage() + ". What stands there is not whole";
+        return "cannot write to standard output: " + failure.getMessage() + ". The output is incomplete";
     }
 
     @Override

@@ -47,24 +47,23 @@ public final class PlainText
         {
             if (SHELL_HOME.matcher(text).matches())
             {
-                throw new IllegalArgumentException("begins with ~, which only a shell replaces; write the whole path");
+                throw new IllegalArgumentException("begins with ~, which only a shell expands; write the full path");
             }
 
             if (SHELL_VARIABLE.matcher(text).find())
             {
-                throw new IllegalArgumentException("names a variable, and nothing is put in its place here; " +
-                    "write the whole path");
+                throw new IllegalArgumentException("contains a variable, which is not expanded here; write the full path");
             }
 
             if (text.startsWith("\"") || text.startsWith("'"))
             {
-                throw new IllegalArgumentException("begins with a quote that does not end; write it without");
+                throw new IllegalArgumentException("begins with an unmatched quote; remove the quote");
             }
 
             if (text.chars().anyMatch(Character::isISOControl))
             {
-                throw new IllegalArgumentException("holds a tab or another character that no path has; " +
-                    "write \\\\ for a backslash, or /");
+                throw new IllegalArgumentException("contains a tab or another control character; write \\\\ for a backslash, " +
+                    "or /");
             }
         }
 

@@ -18,7 +18,7 @@ public final class StrictProperties extends Properties
         if (containsKey(key))
         {
             throw new IllegalArgumentException(
-                "'" + key + "' stands there twice, with '" + get(key) + "' and with '" + value + "'; remove one");
+                "'" + key + "' is set twice, to '" + get(key) + "' and to '" + value + "'; remove one");
         }
 
         return super.put(key, value);

@@ -90,7 +90,7 @@ public final class ClientLog implements ShardLog, AutoCloseable
 
     private void onOutcome(final Outcome outcome)
     {
-        trouble = outcome.isDurable() ? "" : "an append has ended " + outcome;
+        trouble = outcome.isDurable() ? "" : "an append failed with " + outcome;
         listener.onOutcome(outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : outcome.isRefused() ? REFUSED : 0);
     }
 

@@ -15,7 +15,7 @@ import io.belay.transport.Channels;
 public final class StoreStreams
 {
     /** Describes the rule of {@link #isName}, for error messages. */
-    public static final String NAME_IN_WORDS = "a store's name is 1 to 32 letters, digits or _-";
+    public static final String NAME_IN_WORDS = "a store name must be 1 to 32 letters, digits, underscores or hyphens";
     /** The maximum bytes of keys and values in a page. A longer value is sent in parts. */
     public static final int PAGE_BYTES = 48 << 10;
 

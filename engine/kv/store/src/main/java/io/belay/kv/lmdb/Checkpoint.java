@@ -41,7 +41,7 @@ final class Checkpoint
         {
             if (data.read(bytes, (transactionId & 1) * pageBytes + bytes.position()) < 0)
             {
-                throw new DamagedStoreException("its file was cut short");
+                throw new DamagedStoreException("the data file is truncated");
             }
         }
 
@@ -81,12 +81,12 @@ final class Checkpoint
         final ByteBuffer bytes = ByteBuffer.wrap(checkpoint);
         if (pageBytes <= 0 || bytes.getInt(pageBytes + Long.BYTES) != crcOf(checkpoint))
         {
-            throw new DamagedStoreException("its checkpoint is not what was written");
+            throw new DamagedStoreException("the checkpoint file does not match its checksum");
         }
 
         if (dataFile.toFile().length() < bytes.getLong(pageBytes))
         {
-            throw new DamagedStoreException(dataFile.getFileName() + " is missing, or was cut short");
+            throw new DamagedStoreException(dataFile.getFileName() + " is missing or truncated");
         }
 
         try (RandomAccessFile data = new RandomAccessFile(dataFile.toFile(), "rw"))

@@ -175,8 +175,9 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         final long free = folder.toFile().getUsableSpace();
         if (bytes > 0 && free - bytes < kept)
         {
-            throw new IOException("the disk of " + folder + " has " + (free >> 20) + " MiB free, and " + (bytes >> 20) +
-                " are needed beside " + (kept >> 20) + " that stay free: make room, or change belay.kv.dir or the store's size");
+            throw new IOException("the disk of " + folder + " has " + (free >> 20) + " MiB free, but " + (bytes >> 20) +
+                " MiB are needed in addition to a reserve of " + (kept >> 20) + " MiB: free disk space, or change belay.kv.dir " +
+                "or the store's size");
         }
     }
 
@@ -371,10 +372,10 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
         catch (final CompletionException ex)
         {
-            final String what = Files.exists(folder) ? "the disk of " + folder + " has refused a sync" : folder + " was deleted";
+            final String what = Files.exists(folder) ? "fsync failed in " + folder : folder + " was deleted";
 
             throw new UncheckedIOException(new IOException(what + ": " + ex.getCause().getMessage() +
-                "; start this process again, and the log fills the copy", ex.getCause()));
+                "; restart this process, and the replica will recover from the log", ex.getCause()));
         }
 
         if (null != nextPin)

@@ -65,8 +65,9 @@ public final class NativeCode
         }
         catch (final LinkageError ex)
         {
-            throw new IOException("LMDB cannot be loaded: " + Objects.requireNonNullElse(ex.getCause(), ex) + ". It comes for " +
-                "x86-64 and arm64 with glibc; JAVA_OPTS=-Dlmdbjava.native.lib=FILE names another build", ex);
+            throw new IOException("LMDB cannot be loaded: " + Objects.requireNonNullElse(ex.getCause(), ex) + ". The bundled " +
+                "library supports x86-64 and arm64 with glibc; select another build with JAVA_OPTS=-Dlmdbjava.native.lib=FILE",
+                ex);
         }
     }
 

@@ -7,6 +7,6 @@ public final class StoreFullException extends RuntimeException
 
     StoreFullException(final Throwable cause)
     {
-        super("its file has no room left", cause);
+        super("the LMDB data file is full", cause);
     }
 }

@@ -80,7 +80,7 @@ final class CopyFolder
         }
         catch (final DamagedStoreException ex)
         {
-            setAside("is damaged: " + ex.getMessage());
+            setAside("is corrupt: " + ex.getMessage());
             store = openVerified();
         }
 
@@ -100,7 +100,7 @@ final class CopyFolder
         final Path attempts = Files.createDirectories(folder).resolve(ATTEMPTS_FILE);
         if (attempts.toFile().length() >= ATTEMPTS_MAX)
         {
-            throw new DamagedStoreException("the last " + ATTEMPTS_MAX + " processes have ended while they read it");
+            throw new DamagedStoreException("the last " + ATTEMPTS_MAX + " processes exited while verifying the data file");
         }
 
         NativeCode.load(folder);
@@ -156,14 +156,15 @@ final class CopyFolder
         {
             snapshots.verify(snapshot);
             final LmdbStore store = load(java.nio.channels.Channels.newInputStream(channel.position(snapshot.headLength())));
-            words.accept("begins with the snapshot as of txid " + snapshot.txid());
+            words.accept("restored the snapshot as of txid " + snapshot.txid());
 
             return store;
         }
         catch (final SnapshotException | DamagedStoreException | NoSuchFileException ex)
         {
             unusable = snapshot;
-            words.accept("cannot use the snapshot as of txid " + snapshot.txid() + ", and tries the log: " + ex.getMessage());
+            words.accept("cannot use the snapshot as of txid " + snapshot.txid() + ", replaying the log instead: " +
+                ex.getMessage());
 
             return LmdbStore.open(folder, config.sizeBytes(), executor);
         }
@@ -196,7 +197,7 @@ final class CopyFolder
     IOException tooSmall()
     {
         return new IOException("store '" + config.name() + "' does not fit into its file of " + (config.sizeBytes() >> 20) +
-            " MiB: raise belay.kv." + config.name() + ".size, to the same value at all nodes. Nothing is lost");
+            " MiB: raise belay.kv." + config.name() + ".size, to the same value on all nodes. No data is lost");
     }
 
     /** Serialises frozen tables to {@link #streamFile} and closes them. May be called from any thread. */
@@ -242,7 +243,7 @@ final class CopyFolder
         final Path aside = folder.resolveSibling(config.name() + ".aside");
         IoUtil.delete(aside.toFile(), true);
         Files.move(folder, aside);
-        words.accept("the copy in " + folder + " " + why + ". It is made anew from the newest snapshot and the log. The old " +
-            "one is in " + aside + ": delete that once 'belay kv status' shows this copy as owner or follower");
+        words.accept("the replica in " + folder + " " + why + ". Rebuilding it from the newest snapshot and the log. The old " +
+            "files are in " + aside + ": delete them once 'belay kv status' shows this replica as 'owner' or 'follows'");
     }
 }

@@ -247,8 +247,8 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         if (store.state().foreignCount() > 2 * foreignCount) // Log at exponentially growing intervals.
         {
             foreignCount = store.state().foreignCount();
-            host.log("passes over frames that are no commands, " + foreignCount + " by now: somebody else appends to market '" +
-                config.market() + "'");
+            host.log("skipping frames that are not store commands, " + foreignCount + " so far: another program is appending " +
+                "to market '" + config.market() + "'");
         }
 
         final boolean wasFull = isSaidFull;
@@ -311,7 +311,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
 
         if (null != reader && reader.nodeName().isEmpty())
         {
-            return "waits for its node";
+            return "is waiting for its node";
         }
 
         if (!upkeep.trouble().isEmpty())
@@ -321,13 +321,13 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
 
         if (!isReady())
         {
-            return !hasCaughtUp ? "catches up with the log" : "waits for the first frame of market '" + config.market() +
-                "', which 'belay kv serve' appends beside its owner: start it there, and look at 'belay status'";
+            return !hasCaughtUp ? "is catching up with the log" : "is waiting for the first frame of market '" + config.market() +
+                "', which 'belay kv serve' appends on the owner's machine: start it there, and check 'belay status'";
         }
 
         if (store.state().capacity() > config.capacity())
         {
-            return "has a smaller file than the owner's copy: raise belay.kv." + config.name() + ".size";
+            return "has a smaller file than the owner's replica: raise belay.kv." + config.name() + ".size";
         }
 
         final String ofSnapshots = host.snapshotTrouble();
@@ -342,8 +342,8 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
 
     private String fullInWords()
     {
-        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. It refuses puts that do not fit, " +
-            "and from 112 % on its oldest history goes early: raise belay.kv." + config.name() +
+        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. It rejects puts that do not fit, and " +
+            "above 112 % it compacts its oldest history early: raise belay.kv." + config.name() +
             ".size, shorten its history, or compact it";
     }
 

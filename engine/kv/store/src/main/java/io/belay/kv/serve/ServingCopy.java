@@ -89,7 +89,7 @@ final class ServingCopy implements ReplicaCycle.Host, AutoCloseable
 
         return streams.outboundSoon(
             isLocal ? channel : remoteRequests.replyChannel(channel), isLocal ? streamId : StoreStreams.answerStreamId(streamId),
-            (error) -> shard.say("cannot answer a client: " + error.getMessage()));
+            (error) -> shard.say("cannot respond to a client: " + error.getMessage()));
     }
 
     /**
@@ -103,7 +103,7 @@ final class ServingCopy implements ReplicaCycle.Host, AutoCloseable
             StoreStreams.file(Path.of(process.driverDirectory()), config.name(), process.node()), CONNECT_NS);
         if (null == sign)
         {
-            throw new IOException("another process serves store '" + config.name() + "' beside node '" + process.node() + "'");
+            throw new IOException("another process serves store '" + config.name() + "' for node '" + process.node() + "'");
         }
 
         localRequests =

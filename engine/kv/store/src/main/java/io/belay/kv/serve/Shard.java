@@ -128,7 +128,7 @@ final class Shard
                 throw ex;
             }
 
-            remake(true, "is damaged: " + ex.getMessage());
+            remake(true, "is corrupt: " + ex.getMessage());
         }
     }
 
@@ -159,7 +159,7 @@ final class Shard
             }
 
             begun.complete(null);
-            onTrouble("waits for its media driver: " + ex.getMessage());
+            onTrouble("is waiting for its media driver: " + ex.getMessage());
             LockSupport.parkNanos(PAUSE_NS);
         }
         finally
@@ -182,7 +182,7 @@ final class Shard
             throw folder.tooSmall();
         }
 
-        say("finds no room in its file, and packs it anew");
+        say("no free pages in the data file; defragmenting it");
         final LmdbStore full = file;
         file = null;
         use(folder.repack(full, store.state().used()));
@@ -220,30 +220,30 @@ final class Shard
         if (failure instanceof UnfitLogException unfit && unfit.isForeign())
         {
             folder.discard(); // The replica is empty, but its file is preallocated.
-            throw new IOException("market '" + config.market() + "' holds other frames than commands of a store, and nothing " +
-                "was appended to it. Give store '" + config.name() + "' a market of its own: a new name in belay.markets and " +
-                "belay.kv." + config.name() + ".markets, at all nodes");
+            throw new IOException("market '" + config.market() + "' contains frames that are not store commands; nothing was " +
+                "appended to it. Give store '" + config.name() + "' a market of its own: a new name in belay.markets and " +
+                "belay.kv." + config.name() + ".markets, on all nodes");
         }
 
         if (ReaderException.Code.ANOTHER_HISTORY == code)
         {
-            throw new Outdated(true, "is of a history that its node does not have (" + failure.getMessage() + ")");
+            throw new Outdated(true, "has diverged from its node's log (" + failure.getMessage() + ")");
         }
 
         if (null != code && ReaderException.Code.RETIRED != code)
         {
-            return onTrouble("waits for its node: " + failure.getMessage());
+            return onTrouble("is waiting for its node: " + failure.getMessage());
         }
 
         final StoredSnapshot newest = folder.newestSnapshot();
         if (null != newest && newest.txid() > txid)
         {
-            throw new Outdated(false, "comes too late: retention has deleted the frames behind txid " + txid);
+            throw new Outdated(false, "has fallen too far behind: retention has deleted the frames after txid " + txid);
         }
 
-        return onTrouble("waits for a snapshot of market '" + config.market() + "', since retention has deleted the frames " +
-            "behind txid " + txid + ". The copy beside the owner stores one at each belay.kv." + config.name() +
-            ".snapshot.interval: hand the market over to a node whose copy follows");
+        return onTrouble("is waiting for a snapshot of market '" + config.market() + "', because retention has deleted the " +
+            "frames after txid " + txid + ". The owner's replica stores a snapshot every belay.kv." + config.name() +
+            ".snapshot.interval: hand the market over to a node whose replica is up to date");
     }
 
     /** Logs a problem unless it repeats the previous one, and returns it. */
@@ -263,7 +263,7 @@ final class Shard
     {
         if (!trouble.isEmpty())
         {
-            say("goes on");
+            say("resumed");
         }
 
         trouble = "";

@@ -119,7 +119,7 @@ final class Snapshots
             throw new DamagedStoreException(failure.getMessage());
         }
 
-        final String text = "cannot store a snapshot, so retention waits: " + failure.getMessage();
+        final String text = "cannot store a snapshot, which blocks retention: " + failure.getMessage();
         if (!text.equals(trouble))
         {
             words.accept(text);

@@ -36,7 +36,8 @@ public final class StoreProcess implements AutoCloseable
         lock = Shard.LOCKS.tryHold(Files.createDirectories(config.folder()).resolve("kv.lock"));
         if (null == lock)
         {
-            throw new IOException("another 'belay kv serve' uses " + config.folder() + ": end that one, or set belay.kv.dir");
+            throw new IOException("another 'belay kv serve' uses " + config.folder() + ": stop that process, or set " +
+                "belay.kv.dir");
         }
 
         try

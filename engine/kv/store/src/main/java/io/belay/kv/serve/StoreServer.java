@@ -63,7 +63,7 @@ public final class StoreServer implements AutoCloseable
     private final KvHelloDecoder hello = new KvHelloDecoder();
     private final KvReadDecoder read = new KvReadDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final KvAnswerEncoder answer = new KvAnswerEncoder();
+    private final KvAnswerEncoder answerEncoder = new KvAnswerEncoder();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
     private final UnsafeBuffer state = new UnsafeBuffer(new byte[ShardState.LENGTH]);
     private long nowNs;
@@ -213,10 +213,10 @@ public final class StoreServer implements AutoCloseable
         final ClientSession session = sessions.find(verdict.session());
         if (null != session && session.follows)
         {
-            answer.wrapAndApplyHeader(out, 0, headerEncoder).ticket(verdict.ticket()).start(verdict.start())
+            answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(verdict.ticket()).start(verdict.start())
                 .timestamp(verdict.timestamp()).count(verdict.count()).code(verdict.code())
                 .putKey(verdict.key(), 0, verdict.key().capacity());
-            send(session, answer.limit());
+            send(session, answerEncoder.limit());
         }
     }
 

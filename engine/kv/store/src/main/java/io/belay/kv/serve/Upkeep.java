@@ -96,7 +96,8 @@ public final class Upkeep
     public void doWork(final boolean isOwner, final long nowNs, final long nowMs)
     {
         log.poll(DEAF);
-        assert applied <= sent && wanted <= sent + 1 : "ticks: " + applied + " applied, " + sent + " sent, " + wanted + " wanted";
+        assert applied <= sent && wanted <= sent + 1 : "read barriers: " + applied + " applied, " + sent + " sent, " + wanted +
+            " requested";
         if (nowNs - lookedNs >= LOOK_NS)
         {
             lookedNs = nowNs;

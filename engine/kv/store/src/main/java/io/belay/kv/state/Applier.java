@@ -70,12 +70,13 @@ public final class Applier
     {
         if (txid != state.txid + 1)
         {
-            throw new UnfitLogException(false, "it has applied txid " + state.txid + ", and the next one at its node is " + txid);
+            throw new UnfitLogException(false, "the replica has applied txid " + state.txid + ", but the next txid at its node " +
+                "is " + txid);
         }
 
         if (0 == state.txid && 0 == ownTemplate(buffer, offset, length, hlc))
         {
-            throw new UnfitLogException(true, "its first frame is no command of a store");
+            throw new UnfitLogException(true, "the first frame of the market is not a store command");
         }
 
         state.epoch = epoch;

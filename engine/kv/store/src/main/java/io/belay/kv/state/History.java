@@ -59,7 +59,7 @@ final class History
         final DirectBuffer version = Version.checked(store.tables().get(Table.HISTORY, place.timed(timestamp, key)));
         if (null != version && Math.max(start(version), Version.timestamp(version)) >= timestamp)
         {
-            throw new DamagedStoreException("a version is not older than the one that has replaced it");
+            throw new DamagedStoreException("a version is not older than its successor");
         }
 
         return version;

@@ -58,7 +58,8 @@ public final class StoreStream
         if (null == state || marketId != state.marketId)
         {
             throw new DamagedStoreException(
-                null == state ? "its state is damaged, or of another version" : "it was made from another market");
+                null == state ? "the state entry is corrupt or has another format version" :
+                "the data belongs to another market");
         }
 
         return state;
@@ -138,7 +139,7 @@ public final class StoreStream
     {
         if (state.digest != sum.digest || state.used != sum.used)
         {
-            throw new DamagedStoreException("its entries are not those that were written");
+            throw new DamagedStoreException("the entries do not match the stored digest");
         }
     }
 
@@ -163,7 +164,7 @@ public final class StoreStream
         final DataInputStream in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         if (!Arrays.equals(MAGIC, in.readNBytes(MAGIC.length)))
         {
-            throw new DamagedStoreException("it is no snapshot of a store, or one of another version");
+            throw new DamagedStoreException("the file is not a store snapshot, or has another format version");
         }
 
         try
@@ -172,7 +173,7 @@ public final class StoreStream
         }
         catch (final EOFException ex)
         {
-            throw new DamagedStoreException("it ends too early");
+            throw new DamagedStoreException("the snapshot is truncated");
         }
     }
 
@@ -194,7 +195,7 @@ public final class StoreStream
             requireLengths(keyLength, valueLength);
             if (number >= IN_ORDER.size() || (null == state) != (0 == number) || valueLength > valueRoom.room.capacity())
             {
-                throw new DamagedStoreException("an entry of table " + number + " stands where it cannot");
+                throw new DamagedStoreException("an entry of table " + number + " is invalid at this position");
             }
 
             in.readFully(bytes, 0, keyLength + valueLength);
@@ -210,7 +211,7 @@ public final class StoreStream
             final DirectBuffer place = placeRoom.copy(1, keyRoom.first(keyLength));
             if (Keys.compare(place, last) <= 0)
             {
-                throw new DamagedStoreException("an entry of table " + number + " is out of its order");
+                throw new DamagedStoreException("an entry of table " + number + " is out of order");
             }
 
             last = lastRoom.copy(0, place);

@@ -266,7 +266,7 @@ public final class VersionedStore
         final DirectBuffer version = Version.checked(tables.get(Table.CURRENT, part));
         if (null == version)
         {
-            throw new DamagedStoreException("a version is missing that is noted to expire");
+            throw new DamagedStoreException("the expiry index refers to a missing version");
         }
 
         state.keys -= Version.isTombstone(version) ? 0 : 1;

@@ -145,7 +145,7 @@ class LmdbStoreTest
     {
         final IOException ex = assertThrows(IOException.class, () -> LmdbStore.open(image, 1L << 60, Runnable::run));
 
-        assertTrue(ex.getMessage().contains("make room"), ex::getMessage);
+        assertTrue(ex.getMessage().contains("free disk space"), ex::getMessage);
     }
 
     @Test

@@ -90,7 +90,7 @@ class CopyFolderTest
             data.write('T');
         }
 
-        assertSetAside("not those that were written");
+        assertSetAside("do not match the stored digest");
     }
 
     @Test
@@ -103,7 +103,7 @@ class CopyFolderTest
 
         file.close();
         Files.write(directory.resolve("stock").resolve("opening"), new byte[2]);
-        assertSetAside("have ended while they read it");
+        assertSetAside("exited while verifying the data file");
     }
 
     private TestShard.Told apply(final byte[] frame) throws IOException
