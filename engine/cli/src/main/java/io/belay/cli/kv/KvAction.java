@@ -64,7 +64,7 @@ abstract class KvAction implements Callable<Integer>
     @Option(names = "--json", order = 53, description = "Prints one JSON object per line.")
     private boolean isJson;
 
-    @Option(names = "--copy", paramLabel = "NODE", order = 54,
+    @Option(names = {"--replica", "--copy"}, paramLabel = "NODE", order = 54,
         description = "Uses only the store replica on this node (default: the owner's replica, or any other if that is " +
             "unavailable).")
     private String copy;
