@@ -9,7 +9,7 @@ import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.CycleWriter;
-import io.belay.journal.chronicle.JournalOpening;
+import io.belay.journal.chronicle.JournalOpener;
 import io.belay.journal.chronicle.Retention;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
@@ -18,12 +18,12 @@ import io.belay.journal.cycle.DurableCycles;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.MarkFile;
+import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.ReadAhead;
 import io.belay.journal.disk.Disk;
+import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.MachineClock;
-import io.belay.journal.disk.Pace;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.CloseHelper;
@@ -64,14 +64,14 @@ public final class ChronicleJournal implements Journal
     private final JournalListener listener;
     private final Disk disk;
     private final int entryBytesMax;
-    private final int halfBytes;
+    private final int halfCycleBytes;
     private final JournalLock lock;
     private final CycleCatalog catalog;
     private final Markets markets;
     private final CyclePreparer preparer;
     private final CycleWriter writer;
     private final Retention retention;
-    private final EntryHolder programs;
+    private final EntryHolder sharedHolder;
     private final JournalHousekeeping housekeeping;
     private final int directBytes;
     private final long journalId;
@@ -94,31 +94,31 @@ public final class ChronicleJournal implements Journal
         final MachineClock clock,
         final JournalListener listener,
         final Disk disk,
-        final JournalOpening opening)
+        final JournalOpener opener)
     {
-        this.paths = opening.paths();
+        this.paths = opener.paths();
         this.clock = clock.wall();
         this.listener = listener;
         this.disk = disk;
         this.entryBytesMax = config.entryBytesMax();
-        this.halfBytes = config.cycleBytes() / 2;
-        this.lock = opening.lock();
-        this.catalog = opening.catalog();
-        this.markets = opening.markets();
-        this.preparer = opening.preparer();
-        this.writer = opening.writer();
+        this.halfCycleBytes = config.cycleBytes() / 2;
+        this.lock = opener.lock();
+        this.catalog = opener.catalog();
+        this.markets = opener.markets();
+        this.preparer = opener.preparer();
+        this.writer = opener.writer();
         this.directBytes = preparer.directBytes();
-        this.journalId = opening.journalId();
-        this.appendedSequence = opening.lastSequence();
+        this.journalId = opener.journalId();
+        this.appendedSequence = opener.lastSequence();
         this.durableSequence = appendedSequence;
         this.fileFirstSequence = appendedSequence + 1;
         retention = new Retention(catalog, paths, journalId, config, clock, disk);
-        programs = retention.newHolder("program");
+        sharedHolder = retention.newHolder("program");
         housekeeping = new JournalHousekeeping(
             preparer,
-            new CycleSealer(catalog, clock.wall(), directBytes, opening.cache(), new ClientsFileSchedule(config), disk, listener),
+            new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener),
             retention,
-            new Pace(() -> isRolling ? 0 : durableBytes),
+            new HousekeepingThrottle(() -> isRolling ? 0 : durableBytes),
             this::durableSequence,
             listener,
             clock.wall(),
@@ -176,8 +176,8 @@ public final class ChronicleJournal implements Journal
         final Disk disk,
         final LongUnaryOperator newId)
     {
-        return JournalOpening.open(
-            config, clock, listener, disk, newId, (opening) -> new ChronicleJournal(config, clock, listener, disk, opening));
+        return JournalOpener.open(
+            config, clock, listener, disk, newId, (opener) -> new ChronicleJournal(config, clock, listener, disk, opener));
     }
 
     /**
@@ -203,7 +203,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public long append(final DirectBuffer buffer, final int offset, final int length)
     {
-        refuseIfFailed();
+        checkWritable();
         if (length < Entry.HEADER_LENGTH || length > entryBytesMax)
         {
             throw new IllegalArgumentException("entry length must be " + Entry.HEADER_LENGTH + " to " + entryBytesMax +
@@ -264,7 +264,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public void appendBatch(final FrameBatch batch)
     {
-        refuseIfFailed();
+        checkWritable();
         if (batch.length() > entryBytesMax)
         {
             Journal.super.appendBatch(batch);
@@ -351,7 +351,7 @@ public final class ChronicleJournal implements Journal
             if (!writer.roll(formatVersion, CycleName.next(writer.cycle(), nowMs), appendedSequence + 1, durableSequence, nowMs))
             {
                 isRolling = false;
-                throw new JournalFullException(inWords(preparer.refusal()));
+                throw new JournalFullException(diskWaitMessage(preparer.ioRetry()));
             }
 
             catalog.add(new Cycle(writer.path(), writer.cycle(), appendedSequence + 1, null));
@@ -384,7 +384,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public void sync()
     {
-        refuseIfFailed();
+        checkWritable();
         assert durableSequence <= appendedSequence :
             "durable sequence " + durableSequence + " is above the last one appended, " + appendedSequence;
         if (durableSequence == appendedSequence)
@@ -395,7 +395,7 @@ public final class ChronicleJournal implements Journal
         final long startNs = System.nanoTime();
         try
         {
-            writer.force();
+            writer.fsync();
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -408,7 +408,7 @@ public final class ChronicleJournal implements Journal
         listener.onSync(appendedSequence, System.nanoTime() - startNs);
     }
 
-    private void refuseIfFailed()
+    private void checkWritable()
     {
         final JournalFailedException first = failure;
         if (null != first)
@@ -423,10 +423,10 @@ public final class ChronicleJournal implements Journal
         }
     }
 
-    private JournalFailedException fail(final String what, final Throwable cause)
+    private JournalFailedException fail(final String operation, final Throwable cause)
     {
         final JournalFailedException failed = new JournalFailedException("journal " + paths.directory() +
-            " failed at " + what + ", sequence " + durableSequence + " is the last one known to be durable: " +
+            " failed at " + operation + ", sequence " + durableSequence + " is the last one known to be durable: " +
             cause + ". Check the disk, then restart: the journal is verified when it is opened.", cause);
         failure = failed;
         listener.onFailed(failed);
@@ -434,9 +434,10 @@ public final class ChronicleJournal implements Journal
         return failed;
     }
 
-    private String inWords(final String words)
+    private String diskWaitMessage(final String reason)
     {
-        return "journal " + paths.directory() + " waits for its disk: " + words + ". Free disk space, or reduce retention; the " +
+        return "journal " + paths.directory() + " waits for its disk: " + reason +
+            ". Free disk space, or reduce retention; the " +
             "journal resumes automatically.";
     }
 
@@ -545,7 +546,7 @@ public final class ChronicleJournal implements Journal
      */
     public void retainFrom(final long sequence)
     {
-        programs.holdFrom(sequence);
+        sharedHolder.holdFrom(sequence);
     }
 
     /**
@@ -577,7 +578,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public boolean hasRoom()
     {
-        return null == preparer.refusal() || durableBytes < halfBytes;
+        return null == preparer.ioRetry() || durableBytes < halfCycleBytes;
     }
 
     /**
@@ -600,10 +601,10 @@ public final class ChronicleJournal implements Journal
      */
     public String refusal()
     {
-        final String words = preparer.refusal();
-        final String others = null == words ? housekeeping.refusal() : words;
+        final String reason = preparer.ioRetry();
+        final String anyReason = null == reason ? housekeeping.blockedReason() : reason;
 
-        return null == others ? null : inWords(others);
+        return null == anyReason ? null : diskWaitMessage(anyReason);
     }
 
     /**
@@ -664,7 +665,7 @@ public final class ChronicleJournal implements Journal
     {
         try
         {
-            new MarkFile(journalId, appendedSequence).write(paths.cleanStop(), disk);
+            new MarkerFile(journalId, appendedSequence).write(paths.cleanStop(), disk);
         }
         catch (final IOException ignore)
         {

@@ -19,28 +19,28 @@ import java.util.function.Consumer;
  */
 final class ClientWindow
 {
-    static final int HELD_MAX = 2 * ClientWindows.WINDOW;
+    static final int CAPACITY = 2 * ClientWindows.WINDOW;
 
     private final long clientId;
     private final FrameRing frames = new FrameRing();
     private final Incarnations incarnations = new Incarnations();
-    private final boolean isWhole;
+    private final boolean isComplete;
     private long droppedSequence;
     private long droppedTxid;
     private long highestSequence;
     /** After this txid, client sequences are strictly increasing and higher than all earlier ones. */
     private long unorderedTxid;
 
-    /** Used only by {@link OldestFrames}. */
+    /** Used only by {@link OldestFrameHeap}. */
     long oldestTxidKey;
-    /** Used only by {@link OldestFrames}. */
+    /** Used only by {@link OldestFrameHeap}. */
     boolean isQueued;
 
     /** Creates an empty window, which is complete only if the client is known to have no earlier frames. */
-    ClientWindow(final long clientId, final boolean isWhole)
+    ClientWindow(final long clientId, final boolean isComplete)
     {
         this.clientId = clientId;
-        this.isWhole = isWhole;
+        this.isComplete = isComplete;
     }
 
     void add(final long sequence, final long txid, final int crc)
@@ -58,7 +58,7 @@ final class ClientWindow
 
     boolean isFull()
     {
-        return HELD_MAX == frames.size();
+        return CAPACITY == frames.size();
     }
 
     void dropOldest()
@@ -76,7 +76,7 @@ final class ClientWindow
     }
 
     /** Restores the highest dropped sequence and the last dropped txid of a window that is being decoded. */
-    void dropped(final long sequence, final long txid)
+    void restoreDropped(final long sequence, final long txid)
     {
         droppedSequence = sequence;
         droppedTxid = txid;
@@ -133,9 +133,9 @@ final class ClientWindow
     }
 
     /** Classifies a client sequence that {@link #indexOf} did not find. */
-    Remembered absent(final long sequence)
+    Remembered classifyAbsent(final long sequence)
     {
-        if (!isWhole)
+        if (!isComplete)
         {
             return Remembered.FORGOTTEN;
         }
@@ -158,7 +158,7 @@ final class ClientWindow
         return frames.crc(index);
     }
 
-    void begin(final long incarnation, final long position, final long txid)
+    void beginIncarnation(final long incarnation, final long position, final long txid)
     {
         incarnations.add(incarnation, position, txid);
     }
@@ -174,9 +174,9 @@ final class ClientWindow
     }
 
     /** Returns the incarnation of this client that appended the frame, or 0 if it is unknown. */
-    long makerOf(final long txid)
+    long incarnationOf(final long txid)
     {
-        return incarnations.makerOf(txid);
+        return incarnations.incarnationOf(txid);
     }
 
     long clientId()
@@ -184,9 +184,9 @@ final class ClientWindow
         return clientId;
     }
 
-    boolean isWhole()
+    boolean isComplete()
     {
-        return isWhole;
+        return isComplete;
     }
 
     int size()
@@ -228,14 +228,14 @@ final class ClientWindow
     }
 
     /** Returns whether the live history contains nothing from this client. */
-    boolean isBlank()
+    boolean isEmpty()
     {
         return 0 == frames.size() && 0 == droppedTxid && incarnations.isEmpty();
     }
 
     ClientWindow copy()
     {
-        final ClientWindow copy = new ClientWindow(clientId, isWhole);
+        final ClientWindow copy = new ClientWindow(clientId, isComplete);
         copy.frames.copyFrom(frames);
         copy.incarnations.copyFrom(incarnations);
         copy.droppedSequence = droppedSequence;

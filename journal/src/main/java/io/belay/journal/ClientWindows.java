@@ -41,10 +41,10 @@ public final class ClientWindows
     private final Long2ObjectHashMap<ClientWindow> clients = new Long2ObjectHashMap<>();
     private final EpochRuns epochs = new EpochRuns();
     /** Null until the market reaches {@link #FRAMES_MAX}. */
-    private OldestFrames oldestFrames;
+    private OldestFrameHeap oldestFrameHeap;
     /** The last epoch in {@link #epochs}, or {@link Epoch#NONE} if unknown. Saves two cache misses per frame. */
-    private long notedEpoch = Epoch.NONE;
-    private ClientWindow newest;
+    private long lastEpoch = Epoch.NONE;
+    private ClientWindow cachedClient;
     private int frames;
     private boolean isForgetful;
     private long forgottenIncarnation;
@@ -103,27 +103,27 @@ public final class ClientWindows
             frames++;
         }
 
-        if (epoch != notedEpoch || Epoch.NONE == epoch)
+        if (epoch != lastEpoch || Epoch.NONE == epoch)
         {
-            epochs.note(txid, epoch);
-            notedEpoch = epoch;
+            epochs.add(txid, epoch);
+            lastEpoch = epoch;
         }
 
         client.add(clientSequence, txid, payloadCrc);
-        if (null != oldestFrames)
+        if (null != oldestFrameHeap)
         {
-            oldestFrames.onFrames(client);
+            oldestFrameHeap.onFrames(client);
         }
     }
 
     private void evictOldest()
     {
-        if (null == oldestFrames)
+        if (null == oldestFrameHeap)
         {
-            oldestFrames = new OldestFrames(clients.values());
+            oldestFrameHeap = new OldestFrameHeap(clients.values());
         }
 
-        oldestFrames.oldest().evictOldest();
+        oldestFrameHeap.oldest().evictOldest();
     }
 
     /**
@@ -137,49 +137,49 @@ public final class ClientWindows
      */
     public void onSession(final long clientId, final long incarnation, final long position, final long txid)
     {
-        clientOf(clientId, true).begin(incarnation, position, txid);
+        clientOf(clientId, true).beginIncarnation(incarnation, position, txid);
     }
 
-    private ClientWindow clientOf(final long clientId, final boolean isWholeWhenNew)
+    private ClientWindow clientOf(final long clientId, final boolean isCompleteIfNew)
     {
-        if (null != newest && newest.clientId() == clientId)
+        if (null != cachedClient && cachedClient.clientId() == clientId)
         {
-            return newest;
+            return cachedClient;
         }
 
-        newest = clients.get(clientId);
-        if (null == newest)
+        cachedClient = clients.get(clientId);
+        if (null == cachedClient)
         {
             if (CLIENTS_MAX == clients.size())
             {
-                forgetIdlest();
+                evictLeastRecentClient();
             }
 
-            newest = new ClientWindow(clientId, isWholeWhenNew);
-            clients.put(clientId, newest);
+            cachedClient = new ClientWindow(clientId, isCompleteIfNew);
+            clients.put(clientId, cachedClient);
         }
 
-        return newest;
+        return cachedClient;
     }
 
-    private void forgetIdlest()
+    private void evictLeastRecentClient()
     {
-        ClientWindow idlest = null;
+        ClientWindow leastRecent = null;
         for (final ClientWindow client : clients.values())
         {
-            if (null == idlest || client.lastTxid() < idlest.lastTxid() ||
-                (client.lastTxid() == idlest.lastTxid() && client.clientId() < idlest.clientId()))
+            if (null == leastRecent || client.lastTxid() < leastRecent.lastTxid() ||
+                (client.lastTxid() == leastRecent.lastTxid() && client.clientId() < leastRecent.clientId()))
             {
-                idlest = client;
+                leastRecent = client;
             }
         }
 
-        if (null != idlest)
+        if (null != leastRecent)
         {
-            clients.remove(idlest.clientId());
-            frames -= idlest.size();
-            forgottenIncarnation = Math.max(forgottenIncarnation, idlest.incarnation());
-            oldestFrames = null;
+            clients.remove(leastRecent.clientId());
+            frames -= leastRecent.size();
+            forgottenIncarnation = Math.max(forgottenIncarnation, leastRecent.incarnation());
+            oldestFrameHeap = null;
             isForgetful = true;
         }
     }
@@ -187,8 +187,8 @@ public final class ClientWindows
     /** Adds a decoded client window, replacing any window of the same client. */
     void restore(final ClientWindow client)
     {
-        final ClientWindow former = clients.put(client.clientId(), client);
-        frames += client.size() - (null == former ? 0 : former.size());
+        final ClientWindow previous = clients.put(client.clientId(), client);
+        frames += client.size() - (null == previous ? 0 : previous.size());
     }
 
     /**
@@ -200,9 +200,9 @@ public final class ClientWindows
     public void supersedeFrom(final long position, final long txid)
     {
         frames = 0;
-        newest = null;
-        oldestFrames = null;
-        notedEpoch = Epoch.NONE;
+        cachedClient = null;
+        oldestFrameHeap = null;
+        lastEpoch = Epoch.NONE;
         epochs.truncateFrom(txid);
         for (final ClientWindow client : clients.values())
         {
@@ -210,7 +210,7 @@ public final class ClientWindows
             frames += client.size();
         }
 
-        clients.values().removeIf(ClientWindow::isBlank);
+        clients.values().removeIf(ClientWindow::isEmpty);
     }
 
     /**
@@ -226,25 +226,25 @@ public final class ClientWindows
         final ClientWindow client = client(clientId);
         if (null == client)
         {
-            return isForgetful ? Remembered.FORGOTTEN : strange(clientSequence);
+            return isForgetful ? Remembered.FORGOTTEN : classifyUnknownClient(clientSequence);
         }
 
         final int index = client.indexOf(clientSequence);
         if (index < 0)
         {
-            return client.absent(clientSequence);
+            return client.classifyAbsent(clientSequence);
         }
 
         foundTxid = client.txid(index);
         foundEpoch = epochs.epochOf(foundTxid);
-        foundIncarnation = client.makerOf(foundTxid);
+        foundIncarnation = client.incarnationOf(foundTxid);
         foundCrc = client.crc(index);
 
         return Remembered.KNOWN;
     }
 
     /** Classifies an append of a client that has never appended. Client sequences start at 1. */
-    private static Remembered strange(final long clientSequence)
+    private static Remembered classifyUnknownClient(final long clientSequence)
     {
         return clientSequence > 0 ? Remembered.NEW : Remembered.TOO_OLD;
     }
@@ -376,7 +376,7 @@ public final class ClientWindows
     /** Returns the client's window, or null if the table does not contain the client. */
     ClientWindow client(final long clientId)
     {
-        return null != newest && newest.clientId() == clientId ? newest : clients.get(clientId);
+        return null != cachedClient && cachedClient.clientId() == clientId ? cachedClient : clients.get(clientId);
     }
 
     /** Writes the {@link #clientCount()} client ids in ascending order. */
@@ -439,9 +439,9 @@ public final class ClientWindows
     void listHotObjects(final Consumer<Object> list)
     {
         list.accept(this);
-        if (null != newest)
+        if (null != cachedClient)
         {
-            newest.listHotObjects(list);
+            cachedClient.listHotObjects(list);
         }
     }
 }

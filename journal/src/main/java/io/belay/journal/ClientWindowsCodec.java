@@ -38,7 +38,7 @@ public final class ClientWindowsCodec
     private long[] clientIds = new long[0];
     private MutableDirectBuffer target;
     private DirectBuffer source;
-    private int at;
+    private int cursor;
     private int end;
 
     /**
@@ -110,7 +110,7 @@ public final class ClientWindowsCodec
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
         if (message.length < MARKET_LENGTH ||
-            !isWhole(buffer, message.length, MarketClientsDecoder.TEMPLATE_ID, MARKET_CRC_OFFSET))
+            !isValidMessage(buffer, message.length, MarketClientsDecoder.TEMPLATE_ID, MARKET_CRC_OFFSET))
         {
             return null;
         }
@@ -139,20 +139,20 @@ public final class ClientWindowsCodec
      * @param crcOffset  the offset of the checksum field.
      * @return whether the message is valid.
      */
-    public boolean isWhole(final UnsafeBuffer buffer, final int length, final int templateId, final int crcOffset)
+    public boolean isValidMessage(final UnsafeBuffer buffer, final int length, final int templateId, final int crcOffset)
     {
         if (buffer.capacity() != length)
         {
             return false;
         }
 
-        final int said = buffer.getInt(crcOffset, LITTLE_ENDIAN);
+        final int storedCrc = buffer.getInt(crcOffset, LITTLE_ENDIAN);
         buffer.putInt(crcOffset, 0);
         final int computed = crc.compute(buffer, 0, length);
-        buffer.putInt(crcOffset, said, LITTLE_ENDIAN);
+        buffer.putInt(crcOffset, storedCrc, LITTLE_ENDIAN);
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, 0);
 
-        return computed == said && templateId == header.templateId() &&
+        return computed == storedCrc && templateId == header.templateId() &&
             MarketClientsDecoder.SCHEMA_ID == header.schemaId() &&
             Defect.NONE == MessageGuard.check(buffer, 0, length);
     }
@@ -168,7 +168,7 @@ public final class ClientWindowsCodec
     int encode(final ClientWindows windows, final MutableDirectBuffer buffer, final int offset)
     {
         target = buffer;
-        at = offset;
+        cursor = offset;
         encode(windows.epochs(), windows.oldestTxid());
         final int count = windows.clientCount();
         clientIds = clientIds.length < count ? new long[2 * count] : clientIds;
@@ -179,7 +179,7 @@ public final class ClientWindowsCodec
             encode(windows.client(clientIds[i]));
         }
 
-        return at - offset;
+        return cursor - offset;
     }
 
     private void encode(final EpochRuns epochs, final long oldestTxid)
@@ -198,7 +198,7 @@ public final class ClientWindowsCodec
     private void encode(final ClientWindow client)
     {
         putLong(client.clientId());
-        target.putByte(at++, (byte)(client.isWhole() ? 1 : 0));
+        target.putByte(cursor++, (byte)(client.isComplete() ? 1 : 0));
         putLong(client.droppedSequence());
         putVarint(client.droppedTxid());
         encode(client.incarnations());
@@ -212,8 +212,8 @@ public final class ClientWindowsCodec
             final long step = sequence - previousSequence;
             putVarint((step << 1) ^ (step >> 63));
             putVarint(txid - previousTxid);
-            target.putInt(at, client.crc(i), LITTLE_ENDIAN);
-            at += Integer.BYTES;
+            target.putInt(cursor, client.crc(i), LITTLE_ENDIAN);
+            cursor += Integer.BYTES;
             previousSequence = sequence;
             previousTxid = txid;
         }
@@ -235,20 +235,20 @@ public final class ClientWindowsCodec
 
     private void putLong(final long value)
     {
-        target.putLong(at, value, LITTLE_ENDIAN);
-        at += Long.BYTES;
+        target.putLong(cursor, value, LITTLE_ENDIAN);
+        cursor += Long.BYTES;
     }
 
     private void putVarint(final long value)
     {
-        long rest = value;
-        while (0 != (rest & -VARINT_MORE))
+        long remaining = value;
+        while (0 != (remaining & -VARINT_MORE))
         {
-            target.putByte(at++, (byte)(rest | VARINT_MORE));
-            rest >>>= VARINT_BITS;
+            target.putByte(cursor++, (byte)(remaining | VARINT_MORE));
+            remaining >>>= VARINT_BITS;
         }
 
-        target.putByte(at++, (byte)rest);
+        target.putByte(cursor++, (byte)remaining);
     }
 
     /**
@@ -263,7 +263,7 @@ public final class ClientWindowsCodec
     boolean decode(final ClientWindows windows, final DirectBuffer buffer, final int offset, final int length)
     {
         source = buffer;
-        at = offset;
+        cursor = offset;
         end = offset + length;
         try
         {
@@ -274,7 +274,7 @@ public final class ClientWindowsCodec
                 windows.restore(decodeClient());
             }
 
-            return at == end && windows.frameCount() <= ClientWindows.FRAMES_MAX;
+            return cursor == end && windows.frameCount() <= ClientWindows.FRAMES_MAX;
         }
         catch (final IndexOutOfBoundsException ex)
         {
@@ -284,12 +284,12 @@ public final class ClientWindowsCodec
 
     private void decodeEpochs(final EpochRuns epochs)
     {
-        final int count = count(end - at);
+        final int count = count(end - cursor);
         long txid = 0;
         for (int i = 0; i < count; i++)
         {
             txid += varint();
-            epochs.note(txid, nextLong());
+            epochs.add(txid, nextLong());
         }
     }
 
@@ -299,17 +299,17 @@ public final class ClientWindowsCodec
         final ClientWindow client = new ClientWindow(clientId, 0 != nextByte());
         long sequence = nextLong();
         long txid = varint();
-        client.dropped(sequence, txid);
+        client.restoreDropped(sequence, txid);
         decodeIncarnations(client);
-        final int frames = count(ClientWindow.HELD_MAX);
+        final int frames = count(ClientWindow.CAPACITY);
         for (int i = 0; i < frames; i++)
         {
             final long step = varint();
             sequence += (step >>> 1) ^ -(step & 1);
             txid += varint();
-            need(Integer.BYTES);
-            client.add(sequence, txid, source.getInt(at, LITTLE_ENDIAN));
-            at += Integer.BYTES;
+            requireBytes(Integer.BYTES);
+            client.add(sequence, txid, source.getInt(cursor, LITTLE_ENDIAN));
+            cursor += Integer.BYTES;
         }
 
         return client;
@@ -319,7 +319,7 @@ public final class ClientWindowsCodec
     {
         final long droppedNumber = nextLong();
         final long droppedTxid = varint();
-        final int count = count(Incarnations.HELD_MAX);
+        final int count = count(Incarnations.CAPACITY);
         if (0 != count || 0 != droppedNumber)
         {
             client.incarnations().drop(droppedNumber, droppedTxid);
@@ -327,7 +327,7 @@ public final class ClientWindowsCodec
 
         for (int i = 0; i < count; i++)
         {
-            client.begin(nextLong(), varint(), varint());
+            client.beginIncarnation(nextLong(), varint(), varint());
         }
     }
 
@@ -344,17 +344,17 @@ public final class ClientWindowsCodec
 
     private long nextLong()
     {
-        need(Long.BYTES);
-        at += Long.BYTES;
+        requireBytes(Long.BYTES);
+        cursor += Long.BYTES;
 
-        return source.getLong(at - Long.BYTES, LITTLE_ENDIAN);
+        return source.getLong(cursor - Long.BYTES, LITTLE_ENDIAN);
     }
 
     private byte nextByte()
     {
-        need(1);
+        requireBytes(1);
 
-        return source.getByte(at++);
+        return source.getByte(cursor++);
     }
 
     private long varint()
@@ -373,9 +373,9 @@ public final class ClientWindowsCodec
         throw new IndexOutOfBoundsException("unterminated varint");
     }
 
-    private void need(final int length)
+    private void requireBytes(final int length)
     {
-        if (length > end - at)
+        if (length > end - cursor)
         {
             throw new IndexOutOfBoundsException("unexpected end of data at offset " + end);
         }

@@ -34,14 +34,14 @@ public final class CommonPoint
             i++;
         }
 
-        return i == chain.size() || chain.position(0) > 1 || EpochNumbers.isForced(chain.epoch(i)) ? 0 :
+        return i == chain.size() || chain.position(0) > 1 || EpochAllocator.isForced(chain.epoch(i)) ? 0 :
             chain.ownerJournalId(0);
     }
 
     /**
      * Returns whether two {@link #origin origins} are both known and differ, so that the histories belong to different clusters.
      */
-    public static boolean isForeign(final long origin, final long otherOrigin)
+    public static boolean isOtherCluster(final long origin, final long otherOrigin)
     {
         return 0 != origin && 0 != otherOrigin && origin != otherOrigin;
     }
@@ -99,7 +99,7 @@ public final class CommonPoint
      * @param lastTxidB the last txid of its history.
      * @return the first txid that the histories do not share.
      */
-    public static long txidBehind(final EpochChain a, final long lastTxidA, final EpochChain b, final long lastTxidB)
+    public static long firstTxidAfter(final EpochChain a, final long lastTxidA, final EpochChain b, final long lastTxidB)
     {
         final int shared = newestShared(a, b);
 
@@ -125,89 +125,91 @@ public final class CommonPoint
      * entries, and the owner fetches them from the replica. If the owner has sent only epochs newer than all of the replica's, it
      * may have the older ones too.
      *
-     * @param own    the replica's chain.
-     * @param owners the part of its chain that the owner has sent.
+     * @param localChain    the replica's chain.
+     * @param ownerChain the part of its chain that the owner has sent.
      * @return true if the logs have diverged, in which case the replica's entries must not be superseded.
      */
-    public static boolean isAnother(final EpochChain own, final EpochChain owners)
+    public static boolean hasDiverged(final EpochChain localChain, final EpochChain ownerChain)
     {
-        final int shared = newestShared(own, owners);
-        final boolean isOwnersPrefix =
-            owners.isEmpty() || (shared >= 0 && owners.epoch(owners.size() - 1) == own.epoch(shared));
+        final int shared = newestShared(localChain, ownerChain);
+        final boolean isOwnerChainPrefix =
+            ownerChain.isEmpty() || (shared >= 0 && ownerChain.epoch(ownerChain.size() - 1) == localChain.epoch(shared));
 
-        return !isOwnersPrefix && !isOlder(own, owners) &&
-            isEstablishedFrom(own, shared < 0 ? 0 : own.position(shared) + 1);
+        return !isOwnerChainPrefix && !isOlder(localChain, ownerChain) &&
+            isEstablishedFrom(localChain, shared < 0 ? 0 : localChain.position(shared) + 1);
     }
 
     /**
      * Returns the newest epoch that is known to be established in either of two histories. If the histories have diverged, the
      * higher epoch wins, because a forced promotion advances the epoch number by a large step.
      *
-     * @param own    a replica's chain.
-     * @param owners the part of its chain that an owner has sent.
+     * @param localChain    a replica's chain.
+     * @param ownerChain the part of its chain that an owner has sent.
      * @return the epoch, or {@link Epoch#NONE} if there is none.
      */
-    public static long newestEstablished(final EpochChain own, final EpochChain owners)
+    public static long newestEstablished(final EpochChain localChain, final EpochChain ownerChain)
     {
-        final int mine = own.newestEstablished();
-        final int theirs = owners.newestEstablished();
-        if (mine < 0)
+        final int localIndex = localChain.newestEstablished();
+        final int remoteIndex = ownerChain.newestEstablished();
+        if (localIndex < 0)
         {
-            return theirs < 0 ? Epoch.NONE : owners.epoch(theirs);
+            return remoteIndex < 0 ? Epoch.NONE : ownerChain.epoch(remoteIndex);
         }
 
-        final int shared = owners.indexOf(own.epoch(mine));
+        final int shared = ownerChain.indexOf(localChain.epoch(localIndex));
         if (shared >= 0)
         {
-            return owners.epoch(Math.max(shared, theirs));
+            return ownerChain.epoch(Math.max(shared, remoteIndex));
         }
 
-        return theirs >= 0 && (isOlder(own, owners) || owners.epoch(theirs) > own.epoch(mine)) ?
-            owners.epoch(theirs) : own.epoch(mine);
+        return remoteIndex >= 0 &&
+            (isOlder(localChain, ownerChain) || ownerChain.epoch(remoteIndex) > localChain.epoch(localIndex)) ?
+            ownerChain.epoch(remoteIndex) : localChain.epoch(localIndex);
     }
 
     /**
      * Detects that a market has continued without a node: the other chain has an established epoch that is newer than every epoch
      * the node knows to be established.
      *
-     * @param own    the node's chain.
-     * @param others the part of its chain that the other node has sent.
+     * @param localChain    the node's chain.
+     * @param otherChain the part of its chain that the other node has sent.
      * @return that epoch, or {@link Epoch#NONE} if there is none.
      */
-    public static long successor(final EpochChain own, final EpochChain others)
+    public static long successor(final EpochChain localChain, final EpochChain otherChain)
     {
-        final int theirs = others.newestEstablished();
-        if (theirs < 0)
+        final int remoteIndex = otherChain.newestEstablished();
+        if (remoteIndex < 0)
         {
             return Epoch.NONE;
         }
 
-        final long epoch = others.epoch(theirs);
-        final int known = own.indexOf(epoch);
-        final boolean isNew = known < 0 || !own.isEstablished(known);
+        final long epoch = otherChain.epoch(remoteIndex);
+        final int known = localChain.indexOf(epoch);
+        final boolean isNew = known < 0 || !localChain.isEstablished(known);
 
-        return isNew && epoch == newestEstablished(own, others) ? epoch : Epoch.NONE;
+        return isNew && epoch == newestEstablished(localChain, otherChain) ? epoch : Epoch.NONE;
     }
 
-    private static boolean isOlder(final EpochChain own, final EpochChain owners)
+    private static boolean isOlder(final EpochChain localChain, final EpochChain ownerChain)
     {
-        return !own.isEmpty() && owners.position(0) > 1 && own.epoch(own.size() - 1) < owners.epoch(0);
+        return !localChain.isEmpty() && ownerChain.position(0) > 1 &&
+            localChain.epoch(localChain.size() - 1) < ownerChain.epoch(0);
     }
 
     /**
      * Returns the first epoch that a replica includes when it sends its chain to an owner. This is normally the newest shared
      * epoch, so that the owner receives all epochs that it may lack.
      *
-     * @param own    the replica's chain.
-     * @param owners the part of its chain that the owner has sent.
+     * @param localChain    the replica's chain.
+     * @param ownerChain the part of its chain that the owner has sent.
      * @return an index into the replica's chain.
      */
-    public static int statedFrom(final EpochChain own, final EpochChain owners)
+    public static int firstIndexToSend(final EpochChain localChain, final EpochChain ownerChain)
     {
-        final int shared = newestShared(own, owners);
-        if (shared < 0 && !owners.isEmpty() && isOlder(own, owners))
+        final int shared = newestShared(localChain, ownerChain);
+        if (shared < 0 && !ownerChain.isEmpty() && isOlder(localChain, ownerChain))
         {
-            return own.firstStated();
+            return localChain.firstStated();
         }
 
         return Math.max(0, shared);

@@ -15,11 +15,11 @@ public record Cycle(Path path, int cycle, long firstSequence, CycleSummary summa
     /**
      * Returns a copy of this cycle with a summary.
      *
-     * @param found the summary of this cycle.
+     * @param newSummary the summary of this cycle.
      * @return the sealed cycle.
      */
-    public Cycle sealed(final CycleSummary found)
+    public Cycle sealed(final CycleSummary newSummary)
     {
-        return new Cycle(path, cycle, firstSequence, found);
+        return new Cycle(path, cycle, firstSequence, newSummary);
     }
 }

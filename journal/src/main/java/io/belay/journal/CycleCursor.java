@@ -55,7 +55,7 @@ public final class CycleCursor
     private int nextOffset;
     private int offset;
     private int base;
-    private long presentEnd;
+    private long availableEnd;
     private long expectedSequence;
     private CycleDefect defect = CycleDefect.NONE;
 
@@ -131,7 +131,7 @@ public final class CycleCursor
     {
         if (isInBatch && (isFrameRepeated || batch.index() + 1 < batch.count()))
         {
-            return isPresent(nextOffset - offset) ? nextFrame() : stop(CycleDefect.CUT_SHORT);
+            return isAvailable(nextOffset - offset) ? nextFrame() : stop(CycleDefect.CUT_SHORT);
         }
 
         isInBatch = false;
@@ -143,7 +143,7 @@ public final class CycleCursor
                 return Step.END;
             }
 
-            if (!isPresent(WORD))
+            if (!isAvailable(WORD))
             {
                 return stop(CycleDefect.CUT_SHORT);
             }
@@ -174,7 +174,7 @@ public final class CycleCursor
 
             if (0 == (word & META_DATA))
             {
-                return isPresent(WORD + length) ? entry(length, checkBytes) : stop(CycleDefect.CUT_SHORT);
+                return isAvailable(WORD + length) ? entry(length, checkBytes) : stop(CycleDefect.CUT_SHORT);
             }
 
             nextOffset = after(length);
@@ -182,22 +182,22 @@ public final class CycleCursor
     }
 
     /** Returns whether the file still has at least this many bytes from the current offset. */
-    private boolean isPresent(final int length)
+    private boolean isAvailable(final int length)
     {
         final long end = (long)offset + length;
-        if (end > presentEnd)
+        if (end > availableEnd)
         {
-            presentEnd = bytes.reach(offset, end);
+            availableEnd = bytes.reach(offset, end);
             base = bytes.base();
         }
 
-        return end <= presentEnd;
+        return end <= availableEnd;
     }
 
     /** Discards the cached file length, so that the next step detects a truncation. Call this before resuming after a pause. */
     public void forgetLength()
     {
-        presentEnd = 0;
+        availableEnd = 0;
     }
 
     private Step entry(final int length, final boolean checkBytes)

@@ -7,7 +7,7 @@ import io.belay.journal.cycle.CycleBytes;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.MappedBytes;
-import io.belay.journal.cycle.PassingBytes;
+import io.belay.journal.cycle.StreamingBytes;
 import io.belay.journal.disk.RegularFile;
 import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.sbe.journal.MessageHeaderDecoder;
@@ -41,7 +41,7 @@ public final class CycleFile implements AutoCloseable
     /** Format version of cycle files that may contain batches; the newest that this program reads. */
     public static final int BATCH_FORMAT_VERSION = 2;
 
-    private static final int NOTHING = 0;
+    private static final int UNKNOWN_SEQUENCE = 0;
 
     private final Path path;
     private final CycleBytes bytes;
@@ -60,7 +60,7 @@ public final class CycleFile implements AutoCloseable
         this.path = path;
         this.bytes = bytes;
 
-        final CycleCursor cursor = new CycleCursor(bytes, 0, NOTHING, false);
+        final CycleCursor cursor = new CycleCursor(bytes, 0, UNKNOWN_SEQUENCE, false);
         final CycleCursor.Step step = firstEntry(cursor);
         defectOffset = cursor.offset();
         defect = switch (step)
@@ -99,7 +99,7 @@ public final class CycleFile implements AutoCloseable
     {
         RegularFile.require(path);
 
-        return new CycleFile(path, PassingBytes.open(path, directBytes, isDigested));
+        return new CycleFile(path, StreamingBytes.open(path, directBytes, isDigested));
     }
 
     /**
@@ -162,9 +162,9 @@ public final class CycleFile implements AutoCloseable
         createdMs = header.createdMs();
         walIr = new byte[header.walIrLength()];
         header.getWalIr(walIr, 0, walIr.length);
-        final int named = CycleName.parse(path, CycleName.SUFFIX);
+        final int cycleInName = CycleName.parse(path, CycleName.SUFFIX);
 
-        return firstSequence > 0 && firstSequence - 1 == cursor.sequence() && (-1 == named || named == cycle) ?
+        return firstSequence > 0 && firstSequence - 1 == cursor.sequence() && (-1 == cycleInName || cycleInName == cycle) ?
             CycleDefect.NONE : CycleDefect.CYCLE_HEADER;
     }
 
@@ -307,7 +307,7 @@ public final class CycleFile implements AutoCloseable
         final int last = Math.min(buffer.capacity() - Envelope.LENGTH, endOffset - 1);
         for (int i = (fromOffset + Envelope.ALIGNMENT - 1) & -Envelope.ALIGNMENT; i <= last; i += Envelope.ALIGNMENT)
         {
-            if (Envelope.isWhole(buffer, i, buffer.capacity(), crc))
+            if (Envelope.isIntact(buffer, i, buffer.capacity(), crc))
             {
                 return i;
             }

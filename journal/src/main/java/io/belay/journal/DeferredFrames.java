@@ -13,7 +13,7 @@ final class DeferredFrames
     private static final int CAPACITY = 16;
 
     /** For each frame: the distance of its sequence from the first one, and its checksum. */
-    private final int[] words = new int[2 * CAPACITY];
+    private final int[] packedFrames = new int[2 * CAPACITY];
     private int count;
     private long clientId;
     private long epoch;
@@ -22,20 +22,21 @@ final class DeferredFrames
 
     /** Has the effect of {@link ClientWindows#onFrame} once {@link #applyTo} has been called. */
     void add(
-        final ClientWindows table, final long client, final long sequence, final long txid, final long ofEpoch, final int crc)
+        final ClientWindows table, final long client, final long sequence, final long txid, final long frameEpoch, final int crc)
     {
         final long distance = sequence - firstSequence;
-        if (CAPACITY == count || client != clientId || ofEpoch != epoch || txid != firstTxid + count || distance != (int)distance)
+        if (CAPACITY == count || client != clientId || frameEpoch != epoch || txid != firstTxid + count ||
+            distance != (int)distance)
         {
             applyTo(table);
             clientId = client;
-            epoch = ofEpoch;
+            epoch = frameEpoch;
             firstSequence = sequence;
             firstTxid = txid;
         }
 
-        words[2 * count] = (int)(sequence - firstSequence);
-        words[2 * count + 1] = crc;
+        packedFrames[2 * count] = (int)(sequence - firstSequence);
+        packedFrames[2 * count + 1] = crc;
         count++;
     }
 
@@ -43,7 +44,7 @@ final class DeferredFrames
     {
         for (int i = 0; i < count; i++)
         {
-            table.onFrame(clientId, firstSequence + words[2 * i], firstTxid + i, epoch, words[2 * i + 1]);
+            table.onFrame(clientId, firstSequence + packedFrames[2 * i], firstTxid + i, epoch, packedFrames[2 * i + 1]);
         }
         count = 0;
     }
@@ -52,6 +53,6 @@ final class DeferredFrames
     void listHotObjects(final Consumer<Object> list)
     {
         list.accept(this);
-        list.accept(words);
+        list.accept(packedFrames);
     }
 }

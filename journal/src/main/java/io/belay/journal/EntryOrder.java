@@ -40,7 +40,7 @@ public final class EntryOrder
         };
     }
 
-    public static String defect(final MarketHistory history, final DirectBuffer buffer, final int offset)
+    public static String describeViolation(final MarketHistory history, final DirectBuffer buffer, final int offset)
     {
         return ", position " + Entry.position(buffer, offset) + ": epoch " +
             Epoch.toString(Entry.epoch(buffer, offset)) + " and txid " + Entry.txid(buffer, offset) +

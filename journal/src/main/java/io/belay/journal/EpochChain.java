@@ -31,7 +31,7 @@ public final class EpochChain
     private int[] ownerNodeIds = new int[4];
     private int[] standbyNodeIds = new int[4];
     private int[] ws = new int[4];
-    private Alone[] alones = new Alone[4];
+    private Alone[] permitHolders = new Alone[4];
     private boolean[] established = new boolean[4];
     private long basePosition;
     private long baseTxid;
@@ -63,7 +63,7 @@ public final class EpochChain
             ownerNodeIds = Arrays.copyOf(ownerNodeIds, capacity);
             standbyNodeIds = Arrays.copyOf(standbyNodeIds, capacity);
             ws = Arrays.copyOf(ws, capacity);
-            alones = Arrays.copyOf(alones, capacity);
+            permitHolders = Arrays.copyOf(permitHolders, capacity);
             established = Arrays.copyOf(established, capacity);
         }
 
@@ -75,7 +75,7 @@ public final class EpochChain
         ownerNodeIds[size] = 0;
         standbyNodeIds[size] = 0;
         ws[size] = 0;
-        alones[size] = Alone.NONE;
+        permitHolders[size] = Alone.NONE;
         established[size] = false;
         size++;
     }
@@ -93,7 +93,7 @@ public final class EpochChain
         ownerNodeIds[size - 1] = ownerNodeId;
         standbyNodeIds[size - 1] = standbyNodeId;
         ws[size - 1] = w;
-        alones[size - 1] = alone;
+        permitHolders[size - 1] = alone;
     }
 
     /**
@@ -110,7 +110,7 @@ public final class EpochChain
             other.firstTxids[index],
             other.ownerJournalIds[index],
             other.standbyJournalIds[index]);
-        keptBy(other.ownerNodeIds[index], other.standbyNodeIds[index], other.ws[index], other.alones[index]);
+        keptBy(other.ownerNodeIds[index], other.standbyNodeIds[index], other.ws[index], other.permitHolders[index]);
         established[size - 1] = other.established[index];
     }
 
@@ -250,7 +250,7 @@ public final class EpochChain
      */
     public boolean isNewestHeldBy(final long journalId)
     {
-        return size > 0 && isHeldBy(size - 1, journalId);
+        return size > 0 && isReplica(size - 1, journalId);
     }
 
     /**
@@ -264,10 +264,10 @@ public final class EpochChain
     {
         final int newest = newestEstablished();
 
-        return isNewestHeldBy(journalId) || (newest >= 0 && isHeldBy(newest, journalId));
+        return isNewestHeldBy(journalId) || (newest >= 0 && isReplica(newest, journalId));
     }
 
-    private boolean isHeldBy(final int index, final long journalId)
+    private boolean isReplica(final int index, final long journalId)
     {
         return journalId == ownerJournalIds[index] || journalId == standbyJournalIds[index];
     }
@@ -299,7 +299,7 @@ public final class EpochChain
         final int first = newestEstablished();
         for (int i = first; i >= 0 && i < size; i++)
         {
-            if (journalId != aloneJournalId(i))
+            if (journalId != permitHolderJournalId(i))
             {
                 return false;
             }
@@ -321,12 +321,12 @@ public final class EpochChain
         boolean isArbitrated = false;
         for (int i = first; i >= 0 && i < size; i++)
         {
-            final boolean isNamed = journalId == ownerJournalIds[i] || journalId == standbyJournalIds[i];
-            if (2 == ws[i] && Alone.ARBITER == alones[i] && isNamed)
+            final boolean isReplicaInEpoch = journalId == ownerJournalIds[i] || journalId == standbyJournalIds[i];
+            if (2 == ws[i] && Alone.ARBITER == permitHolders[i] && isReplicaInEpoch)
             {
                 isArbitrated = true;
             }
-            else if (journalId != aloneJournalId(i))
+            else if (journalId != permitHolderJournalId(i))
             {
                 return false;
             }
@@ -364,9 +364,9 @@ public final class EpochChain
         return mayBeLetAlone(owner) || mayBeLetAlone(standby) ? Alone.ARBITER : Alone.NONE;
     }
 
-    private long aloneJournalId(final int index)
+    private long permitHolderJournalId(final int index)
     {
-        return switch (1 == ws[index] ? Alone.OWNER : alones[index])
+        return switch (1 == ws[index] ? Alone.OWNER : permitHolders[index])
         {
             case OWNER -> ownerJournalIds[index];
             case STANDBY -> standbyJournalIds[index];
@@ -467,7 +467,7 @@ public final class EpochChain
      */
     public Alone alone(final int index)
     {
-        return alones[index];
+        return permitHolders[index];
     }
 
     /**

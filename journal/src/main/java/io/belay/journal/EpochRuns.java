@@ -14,7 +14,7 @@ final class EpochRuns
     private long[] epochs = new long[2];
     private int size;
 
-    void note(final long txid, final long epoch)
+    void add(final long txid, final long epoch)
     {
         if (size > 0 && epochs[size - 1] == epoch)
         {
@@ -79,7 +79,7 @@ final class EpochRuns
         size = 0;
         for (int i = 0; i < source.size; i++)
         {
-            note(source.firstTxids[i], source.epochs[i]);
+            add(source.firstTxids[i], source.epochs[i]);
         }
     }
 }

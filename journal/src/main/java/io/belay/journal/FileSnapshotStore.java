@@ -16,8 +16,8 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.snapshot.FileSnapshotReader;
 import io.belay.journal.snapshot.FileSnapshotReceipt;
 import io.belay.journal.snapshot.FileSnapshotWriter;
+import io.belay.journal.snapshot.SnapshotDirectory;
 import io.belay.journal.snapshot.SnapshotFile;
-import io.belay.journal.snapshot.SnapshotFolder;
 import io.belay.journal.snapshot.SnapshotName;
 import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
@@ -31,12 +31,12 @@ import org.agrona.ErrorHandler;
  */
 public final class FileSnapshotStore implements SnapshotStore
 {
-    private static final Pattern FOLDER = Pattern.compile("[0-9a-f]{16}");
+    private static final Pattern MARKET_DIRECTORY_NAME = Pattern.compile("[0-9a-f]{16}");
 
     private final SnapshotConfig config;
     private final Disk disk;
     private final ErrorHandler errorHandler;
-    private final Map<Long, SnapshotFolder> folders = new HashMap<>();
+    private final Map<Long, SnapshotDirectory> marketDirectories = new HashMap<>();
 
     FileSnapshotStore(final SnapshotConfig config, final Disk disk, final ErrorHandler errorHandler)
     {
@@ -84,19 +84,19 @@ public final class FileSnapshotStore implements SnapshotStore
             for (final Path path : paths.toList())
             {
                 final String name = path.getFileName().toString();
-                if (FOLDER.matcher(name).matches() && Files.isDirectory(path))
+                if (MARKET_DIRECTORY_NAME.matcher(name).matches() && Files.isDirectory(path))
                 {
-                    folder(HexFormat.fromHexDigitsToLong(name)).load();
+                    marketDirectory(HexFormat.fromHexDigitsToLong(name)).load();
                 }
             }
         }
     }
 
-    private SnapshotFolder folder(final long marketId)
+    private SnapshotDirectory marketDirectory(final long marketId)
     {
-        synchronized (folders)
+        synchronized (marketDirectories)
         {
-            return folders.computeIfAbsent(marketId, (id) -> new SnapshotFolder(
+            return marketDirectories.computeIfAbsent(marketId, (id) -> new SnapshotDirectory(
                 config.directory().toAbsolutePath().resolve(MarketId.toHex(id)), id, config, disk, errorHandler));
         }
     }
@@ -104,7 +104,7 @@ public final class FileSnapshotStore implements SnapshotStore
     @Override
     public List<StoredSnapshot> list(final long marketId)
     {
-        return folder(marketId).list();
+        return marketDirectory(marketId).list();
     }
 
     @Override
@@ -118,9 +118,9 @@ public final class FileSnapshotStore implements SnapshotStore
     @Override
     public SnapshotHead head(final StoredSnapshot snapshot)
     {
-        final SnapshotFolder folder = folder(snapshot.marketId());
+        final SnapshotDirectory marketDirectory = marketDirectory(snapshot.marketId());
         final ByteBuffer bytes = ByteBuffer.allocate(snapshot.headLength());
-        try (FileSnapshotReader reader = new FileSnapshotReader(folder, snapshot))
+        try (FileSnapshotReader reader = new FileSnapshotReader(marketDirectory, snapshot))
         {
             reader.read(0, bytes);
         }
@@ -138,24 +138,24 @@ public final class FileSnapshotStore implements SnapshotStore
     @Override
     public Path setAside(final StoredSnapshot snapshot)
     {
-        return folder(snapshot.marketId()).setAside(snapshot);
+        return marketDirectory(snapshot.marketId()).markSuperseded(snapshot);
     }
 
     @Override
     public SnapshotReader open(final StoredSnapshot snapshot)
     {
-        return new FileSnapshotReader(folder(snapshot.marketId()), snapshot);
+        return new FileSnapshotReader(marketDirectory(snapshot.marketId()), snapshot);
     }
 
     @Override
     public SnapshotWriter begin(final SnapshotHead head, final long bytesLength)
     {
-        final SnapshotFolder folder = folder(head.numbers().marketId());
+        final SnapshotDirectory marketDirectory = marketDirectory(head.numbers().marketId());
         final int headLength = SnapshotHeadCodec.length(head);
         final SnapshotFile file = SnapshotFile.create(
-            attempt(folder::temporary), config, disk, headLength, Math.max(0, bytesLength) + headLength);
+            resolvePath(marketDirectory::temporary), config, disk, headLength, Math.max(0, bytesLength) + headLength);
 
-        return new FileSnapshotWriter(folder, file, head, headLength, bytesLength);
+        return new FileSnapshotWriter(marketDirectory, file, head, headLength, bytesLength);
     }
 
     @Override
@@ -163,35 +163,35 @@ public final class FileSnapshotStore implements SnapshotStore
         final long marketId, final Sha256 headSha256, final int headLength, final long totalLength)
     {
         final SnapshotName.Part part = new SnapshotName.Part(headSha256, headLength, totalLength);
-        if (!part.isSound())
+        if (!part.isValid())
         {
             throw new SnapshotException(SnapshotException.Reason.DAMAGED, "invalid snapshot lengths: header of " + headLength +
                 " bytes, " + totalLength + " bytes in total");
         }
 
-        final SnapshotFolder folder = folder(marketId);
-        final Path path = attempt(() -> folder.part(part));
+        final SnapshotDirectory marketDirectory = marketDirectory(marketId);
+        final Path path = resolvePath(() -> marketDirectory.part(part));
 
         return new FileSnapshotReceipt(
-            folder, marketId, SnapshotFile.create(path, config, disk, 0, totalLength), part);
+            marketDirectory, marketId, SnapshotFile.create(path, config, disk, 0, totalLength), part);
     }
 
     @Override
     public SnapshotReceipt resume(final long marketId)
     {
-        final SnapshotFolder folder = folder(marketId);
-        final Path path = attempt(folder::lastPart);
+        final SnapshotDirectory marketDirectory = marketDirectory(marketId);
+        final Path path = resolvePath(marketDirectory::lastPart);
 
         return null == path ? null : new FileSnapshotReceipt(
-            folder, marketId, SnapshotFile.resume(path, config, disk),
+            marketDirectory, marketId, SnapshotFile.resume(path, config, disk),
             SnapshotName.part(path.getFileName().toString()));
     }
 
-    private Path attempt(final Naming naming)
+    private Path resolvePath(final PathSupplier supplier)
     {
         try
         {
-            return naming.path();
+            return supplier.path();
         }
         catch (final IOException ex)
         {
@@ -206,7 +206,7 @@ public final class FileSnapshotStore implements SnapshotStore
     }
 
     @FunctionalInterface
-    private interface Naming
+    private interface PathSupplier
     {
         Path path() throws IOException;
     }

@@ -142,14 +142,14 @@ final class FrameRing
         while (reader.count < count)
         {
             advance(reader);
-            reader.skip(Math.min(restOfRun(), count - reader.count));
+            reader.skip(Math.min(remainingInRun(), count - reader.count));
         }
 
         return reader;
     }
 
     /** Returns the number of frames after the reader that have its steps. */
-    private long restOfRun()
+    private long remainingInRun()
     {
         return reader.nextChange == tail.nextChange ? tail.count - reader.count : (char)(word(reader.nextChange) - reader.count);
     }
@@ -160,11 +160,11 @@ final class FrameRing
         for (int i = from; i < size(); i = lastReadIndex() + 1)
         {
             seek(i);
-            final long rest = restOfRun();
-            if (rest > 0 && reader.sequenceStep > 0)
+            final long remaining = remainingInRun();
+            if (remaining > 0 && reader.sequenceStep > 0)
             {
                 final long distance = (sequence - reader.sequence) / reader.sequenceStep;
-                reader.skip(distance < 0 ? rest : Math.min(rest, distance));
+                reader.skip(distance < 0 ? remaining : Math.min(remaining, distance));
             }
 
             if (reader.sequence == sequence)

@@ -16,7 +16,7 @@ public final class HousekeepingIdleStrategy implements IdleStrategy
     static final long PARK_NS_MIN = PAUSE_NS;
     static final long PARK_NS_MAX = 20_000_000;
 
-    private final LongConsumer parking;
+    private final LongConsumer parker;
     private long parkNs = PARK_NS_MIN;
 
     /** Creates the strategy. */
@@ -25,9 +25,9 @@ public final class HousekeepingIdleStrategy implements IdleStrategy
         this(LockSupport::parkNanos);
     }
 
-    HousekeepingIdleStrategy(final LongConsumer parking)
+    HousekeepingIdleStrategy(final LongConsumer parker)
     {
-        this.parking = parking;
+        this.parker = parker;
     }
 
     @Override
@@ -40,7 +40,7 @@ public final class HousekeepingIdleStrategy implements IdleStrategy
         else if (workCount > 0)
         {
             reset();
-            parking.accept(PAUSE_NS);
+            parker.accept(PAUSE_NS);
         }
         else
         {
@@ -51,7 +51,7 @@ public final class HousekeepingIdleStrategy implements IdleStrategy
     @Override
     public void idle()
     {
-        parking.accept(parkNs);
+        parker.accept(parkNs);
         parkNs = Math.min(2 * parkNs, PARK_NS_MAX);
     }
 

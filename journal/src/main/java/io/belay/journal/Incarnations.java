@@ -1,17 +1,17 @@
 package io.belay.journal;
 
 /**
- * The most recent incarnations of one client, stored so that superseded ones can be rolled back. If more than {@link #HELD_MAX}
+ * The most recent incarnations of one client, stored so that superseded ones can be rolled back. If more than {@link #CAPACITY}
  * are superseded at once, the highest of those already dropped remains in effect. That errs on the safe side: an incarnation that
  * is too high only rejects appends, whereas one that is too low would admit a fenced client.
  */
 final class Incarnations
 {
-    static final int HELD_MAX = 4;
+    static final int CAPACITY = 4;
 
-    private final long[] numbers = new long[HELD_MAX];
-    private final long[] positions = new long[HELD_MAX];
-    private final long[] txids = new long[HELD_MAX];
+    private final long[] numbers = new long[CAPACITY];
+    private final long[] positions = new long[CAPACITY];
+    private final long[] txids = new long[CAPACITY];
     private long droppedNumber;
     private long droppedTxid;
     /** Cached, because every append reads it. */
@@ -20,7 +20,7 @@ final class Incarnations
 
     void add(final long number, final long position, final long txid)
     {
-        if (HELD_MAX == size)
+        if (CAPACITY == size)
         {
             drop(Math.max(droppedNumber, numbers[0]), Math.max(droppedTxid, txids[0]));
             size--;
@@ -69,7 +69,7 @@ final class Incarnations
     }
 
     /** Returns the incarnation that appended the client's frame with this txid, or 0 if there was none or it is unknown. */
-    long makerOf(final long txid)
+    long incarnationOf(final long txid)
     {
         for (int i = size - 1; i >= 0; i--)
         {

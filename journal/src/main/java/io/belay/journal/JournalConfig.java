@@ -109,8 +109,8 @@ public record JournalConfig(
      */
     public JournalConfig withCycleBytes(final int bytes)
     {
-        final int least = 4 * (Math.max(entryBytesMax, CycleName.INDEX_BYTES) + PAGE);
-        final int block = Math.max(bytes, (least + PAGE - 1) & -PAGE);
+        final int minBlockBytes = 4 * (Math.max(entryBytesMax, CycleName.INDEX_BYTES) + PAGE);
+        final int block = Math.max(bytes, (minBlockBytes + PAGE - 1) & -PAGE);
 
         return new JournalConfig(
             directory, bytes, entryBytesMax, block, retentionBytes, retentionAgeMs, reserveBytes, checkedBytes,

@@ -13,8 +13,8 @@ import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleReader;
 import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.MarkFile;
-import io.belay.journal.cycle.Retained;
+import io.belay.journal.cycle.MarkerFile;
+import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SummaryFile;
 
 /**
@@ -62,9 +62,9 @@ import io.belay.journal.cycle.SummaryFile;
  */
 public final class JournalFiles
 {
-    private static final int BATCH = 1024;
+    private static final int POLL_LIMIT = 1024;
     private static final long WRITE_NS_MAX = 1_000_000_000L;
-    private static final long LOOK_INTERVAL_NS = 1_000_000;
+    private static final long RETRY_INTERVAL_NS = 1_000_000;
 
     private final Path directory;
     private final CycleCatalog catalog = new CycleCatalog();
@@ -166,7 +166,7 @@ public final class JournalFiles
      */
     public static AutoCloseable keepForThisProcess(final Path directory)
     {
-        return JournalLock.keep(directory);
+        return JournalLock.reserve(directory);
     }
 
     /**
@@ -177,15 +177,15 @@ public final class JournalFiles
     public void refresh() throws IOException
     {
         List<Path> listed;
-        List<Path> present = paths();
+        List<Path> current = paths();
         List<Cycle> found;
         do
         {
-            listed = present;
+            listed = current;
             found = read(listed);
-            present = paths();
+            current = paths();
         }
-        while (!present.equals(listed)); // Repeat until the listing is stable: a concurrent recovery may have moved a file.
+        while (!current.equals(listed)); // Repeat until the listing is stable: a concurrent recovery may have moved a file.
 
         catalog.replaceAll(found);
     }
@@ -236,7 +236,7 @@ public final class JournalFiles
      */
     public long journalId() throws IOException
     {
-        final MarkFile identity = MarkFile.read(new JournalPaths(directory).identity());
+        final MarkerFile identity = MarkerFile.read(new JournalPaths(directory).identity());
 
         return null == identity ? 0 : identity.first();
     }
@@ -253,7 +253,7 @@ public final class JournalFiles
     {
         final JournalPaths paths = new JournalPaths(directory);
 
-        return Retained.read(paths).lossBefore(first, paths);
+        return RetentionMarker.read(paths).lossBefore(first, paths);
     }
 
     /**
@@ -277,7 +277,7 @@ public final class JournalFiles
      */
     public boolean isSettled(final Path path)
     {
-        return new JournalPaths(directory).isSettled(path);
+        return new JournalPaths(directory).isRecovered(path);
     }
 
     /**
@@ -320,9 +320,9 @@ public final class JournalFiles
         final long startNs = System.nanoTime();
         CycleCursor.Step step = CycleCursor.Step.DEFECT;
         while (CycleCursor.Step.DEFECT == step && cursor.mayBeInFlight() && System.nanoTime() - startNs < WRITE_NS_MAX &&
-            mayBeWritten())
+            mayHaveWriter())
         {
-            LockSupport.parkNanos(LOOK_INTERVAL_NS);
+            LockSupport.parkNanos(RETRY_INTERVAL_NS);
             cursor.forgetLength();
             step = cursor.next();
         }
@@ -330,7 +330,7 @@ public final class JournalFiles
         return step;
     }
 
-    private boolean mayBeWritten()
+    private boolean mayHaveWriter()
     {
         try
         {
@@ -386,7 +386,7 @@ public final class JournalFiles
                     markets.onEntry(buffer, offset);
 
                     return true;
-                }, BATCH);
+                }, POLL_LIMIT);
             }
         }
     }

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.Retention;
-import io.belay.journal.disk.Pace;
-import io.belay.journal.disk.Refusal;
+import io.belay.journal.disk.HousekeepingThrottle;
+import io.belay.journal.disk.IoRetry;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
 
@@ -25,26 +25,26 @@ public final class JournalHousekeeping implements Agent
 {
     /** The result of {@link #doWork()} that tells the caller to continue without a pause. */
     public static final int URGENT = 2;
-    private static final int RELAXED = 1;
+    private static final int NOT_URGENT = 1;
 
     private final CyclePreparer preparer;
     private final CycleSealer sealer;
     private final Retention retention;
-    private final Pace pace;
-    private final Refusal.Step largeSeal;
-    private final Refusal.Step smallSeal;
-    private final Refusal.Step retirement = this::retire;
+    private final HousekeepingThrottle throttle;
+    private final IoRetry.Step largeSealStep;
+    private final IoRetry.Step smallSealStep;
+    private final IoRetry.Step deletionStep = this::deleteOldestFile;
     private final JournalListener listener;
     private final Consumer<JournalException> onFailure;
-    private final Refusal sealing;
-    private final Refusal retiring;
+    private final IoRetry sealingRetry;
+    private final IoRetry deletionRetry;
     private volatile boolean isStopped;
 
     JournalHousekeeping(
         final CyclePreparer preparer,
         final CycleSealer sealer,
         final Retention retention,
-        final Pace pace,
+        final HousekeepingThrottle throttle,
         final LongSupplier durableSequence,
         final JournalListener listener,
         final EpochClock clock,
@@ -53,13 +53,13 @@ public final class JournalHousekeeping implements Agent
         this.preparer = preparer;
         this.sealer = sealer;
         this.retention = retention;
-        this.pace = pace;
+        this.throttle = throttle;
         this.listener = listener;
         this.onFailure = onFailure;
-        largeSeal = () -> sealer.doWork(durableSequence.getAsLong(), Pace.LARGE_BYTES);
-        smallSeal = () -> sealer.doWork(durableSequence.getAsLong(), Pace.SMALL_BYTES);
-        sealing = new Refusal(clock);
-        retiring = new Refusal(clock);
+        largeSealStep = () -> sealer.doWork(durableSequence.getAsLong(), HousekeepingThrottle.LARGE_BYTES);
+        smallSealStep = () -> sealer.doWork(durableSequence.getAsLong(), HousekeepingThrottle.SMALL_BYTES);
+        sealingRetry = new IoRetry(clock);
+        deletionRetry = new IoRetry(clock);
     }
 
     /**
@@ -78,18 +78,18 @@ public final class JournalHousekeeping implements Agent
         try
         {
             // The next file comes first, because a roll may have to wait for it.
-            if (preparer.catchUp(pace) ||
-                ((sealer.isFollowing() || pace.isBehind(sealer.doneBytes())) && sealing.attempt(largeSeal)))
+            if (preparer.catchUp(throttle) ||
+                ((sealer.isFollowing() || throttle.isBehind(sealer.doneBytes())) && sealingRetry.attempt(largeSealStep)))
             {
 
                 return URGENT;
             }
 
             // Skip zero-filling if the writer will outrun it anyway, because it would only delay the writer's fsyncs.
-            final boolean isBusy = pace.isWriterFaster();
+            final boolean isBusy = throttle.isWriterFaster();
 
-            return (!isBusy && preparer.doWork(Pace.SMALL_BYTES)) || sealing.attempt(smallSeal) ||
-                retiring.attempt(retirement) || isBusy ? RELAXED : 0;
+            return (!isBusy && preparer.doWork(HousekeepingThrottle.SMALL_BYTES)) || sealingRetry.attempt(smallSealStep) ||
+                deletionRetry.attempt(deletionStep) || isBusy ? NOT_URGENT : 0;
         }
         catch (final JournalException ex)
         {
@@ -101,23 +101,23 @@ public final class JournalHousekeeping implements Agent
         }
     }
 
-    private boolean retire() throws IOException
+    private boolean deleteOldestFile() throws IOException
     {
-        final CycleSummary retired = retention.deleteOldest();
-        if (null != retired)
+        final CycleSummary deleted = retention.deleteOldest();
+        if (null != deleted)
         {
-            listener.onRetired(retired);
+            listener.onRetired(deleted);
         }
 
-        return null != retired;
+        return null != deleted;
     }
 
     /** Returns the reason why sealing or retention is blocked, or null if neither is. Thread-safe. */
-    String refusal()
+    String blockedReason()
     {
-        final String words = sealing.words();
+        final String reason = sealingRetry.errorMessage();
 
-        return null == words ? retiring.words() : words;
+        return null == reason ? deletionRetry.errorMessage() : reason;
     }
 
     /** Stops housekeeping, after waiting for any step in progress. */

@@ -31,7 +31,7 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
     }
 
     @Override
-    public CycleCursor.Step lookAgain(final CycleCursor cursor)
+    public CycleCursor.Step reread(final CycleCursor cursor)
     {
         return files.lookAgain(cursor);
     }
@@ -41,22 +41,22 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
     {
         final Cycle known = catalog.containing(sequence);
 
-        return null == known || Files.exists(known.path()) ? known : relisted().containing(sequence);
+        return null == known || Files.exists(known.path()) ? known : refreshedCatalog().containing(sequence);
     }
 
     @Override
     public Cycle after(final int cycle)
     {
         final Cycle known = catalog.after(cycle);
-        if (null != known ? Files.exists(known.path()) : !isThereAfter(cycle))
+        if (null != known ? Files.exists(known.path()) : !hasFileAfter(cycle))
         {
             return known;
         }
 
-        return relisted().after(cycle);
+        return refreshedCatalog().after(cycle);
     }
 
-    private boolean isThereAfter(final int cycle)
+    private boolean hasFileAfter(final int cycle)
     {
         try
         {
@@ -71,7 +71,7 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
     }
 
     /** Refreshes the listing: a roll adds files, retention deletes them, and recovery moves them to another directory. */
-    private CycleCatalog relisted()
+    private CycleCatalog refreshedCatalog()
     {
         try
         {
@@ -94,6 +94,6 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
     @Override
     public long firstSequence()
     {
-        return relisted().firstSequence();
+        return refreshedCatalog().firstSequence();
     }
 }

@@ -159,10 +159,10 @@ public final class MarketHistory
     private static int dataLength(final DirectBuffer buffer, final int offset)
     {
         final int lengthOffset = offset + Entry.HEADER_LENGTH + Entry.blockLength(buffer, offset);
-        final int present = buffer.capacity() - lengthOffset - Integer.BYTES;
-        final int length = present < 0 ? -1 : buffer.getInt(lengthOffset, ByteOrder.LITTLE_ENDIAN);
+        final int available = buffer.capacity() - lengthOffset - Integer.BYTES;
+        final int length = available < 0 ? -1 : buffer.getInt(lengthOffset, ByteOrder.LITTLE_ENDIAN);
 
-        return length > present ? -1 : length;
+        return length > available ? -1 : length;
     }
 
     private void onEpochStart(final DirectBuffer buffer, final int offset)
@@ -355,12 +355,12 @@ public final class MarketHistory
     /**
      * Replaces the deduplication table with one that was loaded from a file or a snapshot.
      *
-     * @param kept the new table, of which this history takes ownership.
+     * @param table the new table, of which this history takes ownership.
      */
-    public void clients(final ClientWindows kept)
+    public void clients(final ClientWindows table)
     {
         deferred.applyTo(clients); // Deferred frames belong to the table that is being replaced.
-        clients = kept;
+        clients = table;
     }
 
     /**

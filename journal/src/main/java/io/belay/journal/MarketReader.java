@@ -11,17 +11,17 @@ public final class MarketReader implements AutoCloseable
 {
     private final JournalReader reader;
     private final long marketId;
-    private final Judge judge;
+    private final EntryClassifier classifier;
     private final Handler handler;
     private final EntryHandler onEntry = this::onEntry;
     private long nextPosition;
 
     /** Decides whether an entry of the market is live. */
     @FunctionalInterface
-    public interface Judge
+    public interface EntryClassifier
     {
         /** The status of an entry. */
-        enum Verdict
+        enum Liveness
         {
             LIVE,
             /** The entry was superseded, or is covered by a snapshot, and is skipped. */
@@ -37,7 +37,7 @@ public final class MarketReader implements AutoCloseable
          * @param offset the offset of the entry in the buffer.
          * @return the status of the entry.
          */
-        Verdict judge(DirectBuffer buffer, int offset);
+        Liveness classify(DirectBuffer buffer, int offset);
     }
 
     /** Receives the live entries. */
@@ -76,19 +76,19 @@ public final class MarketReader implements AutoCloseable
      * @param reader       positioned at or before the first entry needed; closing this object closes it.
      * @param marketId     the market.
      * @param fromPosition the position of the first entry to read.
-     * @param judge        decides which entries are live.
+     * @param classifier        decides which entries are live.
      * @param handler      receives the live entries.
      */
     public MarketReader(
         final JournalReader reader,
         final long marketId,
         final long fromPosition,
-        final Judge judge,
+        final EntryClassifier classifier,
         final Handler handler)
     {
         this.reader = reader;
         this.marketId = marketId;
-        this.judge = judge;
+        this.classifier = classifier;
         this.handler = handler;
         nextPosition = fromPosition;
     }
@@ -99,7 +99,7 @@ public final class MarketReader implements AutoCloseable
      * @param journal      the local journal.
      * @param marketId     the market.
      * @param fromPosition the position of the first entry to read.
-     * @param judge        decides which entries are live.
+     * @param classifier        decides which entries are live.
      * @param handler      receives the live entries.
      * @return a new reader; the caller must close it.
      * @throws EntryRetiredException if retention has deleted the file in which reading would start.
@@ -108,11 +108,11 @@ public final class MarketReader implements AutoCloseable
         final Journal journal,
         final long marketId,
         final long fromPosition,
-        final Judge judge,
+        final EntryClassifier classifier,
         final Handler handler)
     {
         return new MarketReader(
-            journal.newReader(journal.sequenceNotAfter(marketId, fromPosition)), marketId, fromPosition, judge, handler);
+            journal.newReader(journal.sequenceNotAfter(marketId, fromPosition)), marketId, fromPosition, classifier, handler);
     }
 
     /**
@@ -150,15 +150,15 @@ public final class MarketReader implements AutoCloseable
             return true;
         }
 
-        return switch (judge.judge(buffer, offset))
+        return switch (classifier.classify(buffer, offset))
         {
             case DEAD -> true;
             case UNDECIDED -> false;
-            case LIVE -> take(buffer, offset, length);
+            case LIVE -> deliver(buffer, offset, length);
         };
     }
 
-    private boolean take(final DirectBuffer buffer, final int offset, final int length)
+    private boolean deliver(final DirectBuffer buffer, final int offset, final int length)
     {
         final long position = Entry.position(buffer, offset);
         if (position > nextPosition)

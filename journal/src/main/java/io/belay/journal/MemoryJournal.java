@@ -31,7 +31,7 @@ public final class MemoryJournal implements Journal
     private volatile long firstSequence = 1;
     private volatile long sealedSequence;
     private JournalFailedException failure;
-    private boolean isSyncRefused;
+    private boolean failsNextSync;
     private long sequenceMax = Long.MAX_VALUE;
     private volatile boolean hasRoom = true;
     private boolean isClosed;
@@ -67,7 +67,7 @@ public final class MemoryJournal implements Journal
     @Override
     public long append(final DirectBuffer buffer, final int offset, final int length)
     {
-        refuseIfFailed();
+        checkWritable();
         if (length < Entry.HEADER_LENGTH || length > entryLengthMax)
         {
             throw new IllegalArgumentException(
@@ -109,8 +109,8 @@ public final class MemoryJournal implements Journal
     @Override
     public void sync()
     {
-        refuseIfFailed();
-        if (isSyncRefused)
+        checkWritable();
+        if (failsNextSync)
         {
             failure = new JournalFailedException("in-memory journal failed to sync (injected fault)");
             throw failure;
@@ -119,7 +119,7 @@ public final class MemoryJournal implements Journal
         durableSequence = appendedSequence();
     }
 
-    private void refuseIfFailed()
+    private void checkWritable()
     {
         if (null != failure)
         {
@@ -163,7 +163,7 @@ public final class MemoryJournal implements Journal
         }
 
         final Reader reader = new Reader(fromSequence);
-        reader.refuseIfRetired();
+        reader.checkRetained();
 
         return reader;
     }
@@ -247,18 +247,18 @@ public final class MemoryJournal implements Journal
      */
     public MemoryJournal cutBehind(final long count)
     {
-        final MemoryJournal rest = new MemoryJournal(journalId, entryLengthMax);
+        final MemoryJournal truncated = new MemoryJournal(journalId, entryLengthMax);
         synchronized (entries)
         {
-            rest.entries.addAll(entries.subList(0, (int)count));
+            truncated.entries.addAll(entries.subList(0, (int)count));
         }
 
-        rest.entries.forEach(rest::onEntry);
-        rest.durableSequence = count;
-        rest.firstSequence = Math.min(firstSequence, count + 1);
-        rest.sealedSequence = Math.min(sealedSequence, count);
+        truncated.entries.forEach(truncated::onEntry);
+        truncated.durableSequence = count;
+        truncated.firstSequence = Math.min(firstSequence, count + 1);
+        truncated.sealedSequence = Math.min(sealedSequence, count);
 
-        return rest;
+        return truncated;
     }
 
     /**
@@ -274,14 +274,14 @@ public final class MemoryJournal implements Journal
         markets = new Markets();
         entries.forEach(this::onEntry);
         failure = null;
-        isSyncRefused = false;
+        failsNextSync = false;
         isClosed = false;
     }
 
     /** Makes the next {@link #sync()} throw {@link JournalFailedException}, which fails the journal. */
     public void refuseSync()
     {
-        isSyncRefused = true;
+        failsNextSync = true;
     }
 
     /**
@@ -365,7 +365,7 @@ public final class MemoryJournal implements Journal
             nextSequence = fromSequence;
         }
 
-        void refuseIfRetired()
+        void checkRetained()
         {
             if (nextSequence < firstSequence)
             {
@@ -381,7 +381,7 @@ public final class MemoryJournal implements Journal
             int count = 0;
             while (count < countLimit && nextSequence <= durable)
             {
-                refuseIfRetired();
+                checkRetained();
                 final byte[] bytes;
                 synchronized (entries)
                 {

@@ -31,10 +31,10 @@ public final class OutputFile
     private static final String DESCRIPTORS = "/proc/.+/fd";
     private static final int LINKS_MAX = 40;
     private static final int BUFFER_LENGTH = 64 * 1024;
-    private static final Set<PosixFilePermission> OF_OWNER = PosixFilePermissions.fromString("rw-------");
-    private static final Set<PosixFilePermission> OF_GROUP = PosixFilePermissions.fromString("---rwx---");
+    private static final Set<PosixFilePermission> OWNER_READ_WRITE = PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> GROUP_PERMISSIONS = PosixFilePermissions.fromString("---rwx---");
 
-    private final Path named;
+    private final Path requestedPath;
     private final Path file;
     private final Kind kind;
 
@@ -56,38 +56,38 @@ public final class OutputFile
     {
         private static final long serialVersionUID = 1;
 
-        private final boolean isOfStandardOutput;
+        private final boolean isForStandardOutput;
 
         private WriteException(final OutputFile file, final String reason, final IOException cause)
         {
-            super("cannot write " + file.named + ": " + reason, cause);
-            isOfStandardOutput = file.isStandardOutput();
+            super("cannot write " + file.requestedPath + ": " + reason, cause);
+            isForStandardOutput = file.isStandardOutput();
         }
 
         /**
          * Returns whether the destination is standard output, for which the process must distinguish a full disk from a closed
          * pipe.
          */
-        public boolean isOfStandardOutput()
+        public boolean isForStandardOutput()
         {
-            return isOfStandardOutput;
+            return isForStandardOutput;
         }
     }
 
-    private interface Step<T>
+    private interface IoSupplier<T>
     {
-        T take() throws IOException;
+        T get() throws IOException;
     }
 
-    private interface Change
+    private interface IoAction
     {
-        void make() throws IOException;
+        void run() throws IOException;
     }
 
     private enum Kind
     {
         /** A regular file, which is created or replaced. */
-        ORDINARY,
+        REGULAR_FILE,
         /** A device, a pipe, or an open file descriptor under /proc. */
         STREAM,
         /** The standard output of this process, whose file offset may be shared with other processes. */
@@ -95,12 +95,12 @@ public final class OutputFile
     }
 
     /** Records the first write error, which wrapping streams may swallow. */
-    private static final class Kept extends OutputStream
+    private static final class ErrorRecordingStream extends OutputStream
     {
         private final OutputStream out;
         private IOException failure;
 
-        Kept(final OutputStream out)
+        ErrorRecordingStream(final OutputStream out)
         {
             this.out = out;
         }
@@ -135,9 +135,9 @@ public final class OutputFile
         }
     }
 
-    private OutputFile(final Path named, final Path file, final Kind kind)
+    private OutputFile(final Path requestedPath, final Path file, final Kind kind)
     {
-        this.named = named;
+        this.requestedPath = requestedPath;
         this.file = file;
         this.kind = kind;
     }
@@ -145,29 +145,29 @@ public final class OutputFile
     /**
      * Resolves a destination without modifying anything.
      *
-     * @param named the path that the user gave.
+     * @param requestedPath the path that the user gave.
      * @return the destination.
      * @throws WriteException if the path is a directory or a loop of symbolic links.
      */
-    public static OutputFile of(final Path named) throws WriteException
+    public static OutputFile of(final Path requestedPath) throws WriteException
     {
-        if (STANDARD_OUTPUT.equals(named.toString()))
+        if (STANDARD_OUTPUT.equals(requestedPath.toString()))
         {
-            return new OutputFile(named, named, Kind.STANDARD_OUTPUT);
+            return new OutputFile(requestedPath, requestedPath, Kind.STANDARD_OUTPUT);
         }
 
-        Path file = named.toAbsolutePath();
+        Path file = requestedPath.toAbsolutePath();
         try
         {
             for (int links = 0; Files.isSymbolicLink(file) && links < LINKS_MAX; links++)
             {
-                final Path folder = file.getParent().toRealPath();
-                if (folder.toString().matches(DESCRIPTORS))
+                final Path directory = file.getParent().toRealPath();
+                if (directory.toString().matches(DESCRIPTORS))
                 {
-                    final boolean isOwn = folder.equals(STANDARD_OUTPUT_FILE.getParent().toRealPath()) &&
+                    final boolean isOwn = directory.equals(STANDARD_OUTPUT_FILE.getParent().toRealPath()) &&
                         file.getFileName().equals(STANDARD_OUTPUT_FILE.getFileName());
 
-                    return new OutputFile(named, file, isOwn ? Kind.STANDARD_OUTPUT : Kind.STREAM);
+                    return new OutputFile(requestedPath, file, isOwn ? Kind.STANDARD_OUTPUT : Kind.STREAM);
                 }
 
                 file = file.resolveSibling(Files.readSymbolicLink(file));
@@ -175,11 +175,11 @@ public final class OutputFile
         }
         catch (final IOException ex)
         {
-            throw new OutputFile(named, file, Kind.ORDINARY).refusal(ex);
+            throw new OutputFile(requestedPath, file, Kind.REGULAR_FILE).toWriteException(ex);
         }
 
         final OutputFile found = new OutputFile(
-            named, file, Files.exists(file) && !Files.isRegularFile(file) ? Kind.STREAM : Kind.ORDINARY);
+            requestedPath, file, Files.exists(file) && !Files.isRegularFile(file) ? Kind.STREAM : Kind.REGULAR_FILE);
         if (Files.isSymbolicLink(file) || Files.isDirectory(file))
         {
             throw new WriteException(found, Files.isDirectory(file) ? "the path is a directory; specify a file in it" :
@@ -192,14 +192,14 @@ public final class OutputFile
     /**
      * Resolves a destination like {@link #of}, and creates any missing parent directories.
      *
-     * @param named the path that the user gave.
+     * @param requestedPath the path that the user gave.
      * @return the destination.
      * @throws WriteException if the path is a directory or a loop of symbolic links, or if a directory cannot be created.
      */
-    public static OutputFile inNewFolder(final Path named) throws WriteException
+    public static OutputFile withParentDirectories(final Path requestedPath) throws WriteException
     {
-        final OutputFile file = of(named);
-        file.attempt(() -> Files.createDirectories(named.toAbsolutePath().getParent()));
+        final OutputFile file = of(requestedPath);
+        file.attempt(() -> Files.createDirectories(requestedPath.toAbsolutePath().getParent()));
 
         return file;
     }
@@ -215,9 +215,9 @@ public final class OutputFile
     /**
      * Returns whether the destination is a regular file, which is replaced atomically. Other writes cannot be undone.
      */
-    public boolean isOrdinary()
+    public boolean isRegularFile()
     {
-        return Kind.ORDINARY == kind;
+        return Kind.REGULAR_FILE == kind;
     }
 
     /**
@@ -251,87 +251,87 @@ public final class OutputFile
      */
     public void write(final Content content, final String writer) throws IOException
     {
-        if (Kind.ORDINARY == kind)
+        if (Kind.REGULAR_FILE == kind)
         {
             replace(content, file.resolveSibling("." + file.getFileName() + "." + writer + ".part"));
         }
         else if (Kind.STANDARD_OUTPUT == kind)
         {
-            fill(System.out, content);
+            writeContent(System.out, content);
         }
         else
         {
             try (OutputStream out = attempt(() -> Files.newOutputStream(file, StandardOpenOption.APPEND)))
             {
-                fill(out, content);
+                writeContent(out, content);
             }
         }
     }
 
-    private void replace(final Content content, final Path part) throws IOException
+    private void replace(final Content content, final Path temporaryFile) throws IOException
     {
-        final boolean isThere = Files.exists(file);
-        if (isThere && !Files.isWritable(file))
+        final boolean exists = Files.exists(file);
+        if (exists && !Files.isWritable(file))
         {
             throw new WriteException(this, "this user has no write permission for the file", null);
         }
 
-        try (FileChannel channel = attempt(() -> create(part, isThere)))
+        try (FileChannel channel = attempt(() -> create(temporaryFile, exists)))
         {
-            fill(Channels.newOutputStream(channel), content);
+            writeContent(Channels.newOutputStream(channel), content);
             attempt(() ->
             {
-                if (isThere)
+                if (exists)
                 {
-                    keepAccess(part);
+                    copyOwnerAndPermissions(temporaryFile);
                 }
 
                 channel.force(true);
 
-                return Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+                return Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
             });
         }
         finally
         {
-            part.toFile().delete(); // Has no effect after a successful rename.
+            temporaryFile.toFile().delete(); // Has no effect after a successful rename.
         }
 
-        DurableFiles.force(file.getParent()); // Makes the rename durable.
+        DurableFiles.fsync(file.getParent()); // Makes the rename durable.
     }
 
     /** Creates the temporary file exclusively, so that a file or link that someone else has put there is never written to. */
-    private static FileChannel create(final Path part, final boolean isPrivate) throws IOException
+    private static FileChannel create(final Path temporaryFile, final boolean isPrivate) throws IOException
     {
-        Files.deleteIfExists(part);
+        Files.deleteIfExists(temporaryFile);
         final Set<StandardOpenOption> options = EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
-        return isPrivate ? FileChannel.open(part, options, PosixFilePermissions.asFileAttribute(OF_OWNER)) :
-            FileChannel.open(part, options);
+        return isPrivate ? FileChannel.open(temporaryFile, options, PosixFilePermissions.asFileAttribute(OWNER_READ_WRITE)) :
+            FileChannel.open(temporaryFile, options);
     }
 
-    private void keepAccess(final Path part) throws IOException
+    private void copyOwnerAndPermissions(final Path temporaryFile) throws IOException
     {
         final PosixFileAttributes before = Files.readAttributes(file, PosixFileAttributes.class);
-        final PosixFileAttributeView view = Files.getFileAttributeView(part, PosixFileAttributeView.class);
+        final PosixFileAttributeView view = Files.getFileAttributeView(temporaryFile, PosixFileAttributeView.class);
         final Set<PosixFilePermission> permissions = EnumSet.copyOf(before.permissions());
-        if (!before.group().equals(view.readAttributes().group()) && !isDone(() -> view.setGroup(before.group())))
+        if (!before.group().equals(view.readAttributes().group()) && !tryRun(() -> view.setGroup(before.group())))
         {
-            permissions.removeAll(OF_GROUP); // These permissions were meant for the original group.
+            permissions.removeAll(GROUP_PERMISSIONS); // These permissions were meant for the original group.
         }
 
         if (!before.owner().equals(view.readAttributes().owner()))
         {
-            isDone(() -> view.setOwner(before.owner())); // Succeeds only for root.
+            tryRun(() -> view.setOwner(before.owner())); // Succeeds only for root.
         }
 
         view.setPermissions(permissions);
     }
 
-    private static boolean isDone(final Change change)
+    private static boolean tryRun(final IoAction action)
     {
         try
         {
-            change.make();
+            action.run();
 
             return true;
         }
@@ -341,10 +341,10 @@ public final class OutputFile
         }
     }
 
-    private void fill(final OutputStream target, final Content content) throws IOException
+    private void writeContent(final OutputStream target, final Content content) throws IOException
     {
-        final Kept kept = new Kept(target);
-        final BufferedOutputStream out = new BufferedOutputStream(kept, BUFFER_LENGTH);
+        final ErrorRecordingStream recorder = new ErrorRecordingStream(target);
+        final BufferedOutputStream out = new BufferedOutputStream(recorder, BUFFER_LENGTH);
         try
         {
             content.writeTo(out);
@@ -352,38 +352,39 @@ public final class OutputFile
         }
         catch (final IOException | RuntimeException ex)
         {
-            if (null == kept.failure)
+            if (null == recorder.failure)
             {
                 throw ex;
             }
         }
 
-        if (null != kept.failure)
+        if (null != recorder.failure)
         {
-            throw refusal(kept.failure); // Takes precedence over any exception from the content.
+            throw toWriteException(recorder.failure); // Takes precedence over any exception from the content.
         }
     }
 
-    private <T> T attempt(final Step<T> step) throws WriteException
+    private <T> T attempt(final IoSupplier<T> step) throws WriteException
     {
         try
         {
-            return step.take();
+            return step.get();
         }
         catch (final IOException ex)
         {
-            throw refusal(ex);
+            throw toWriteException(ex);
         }
     }
 
-    private WriteException refusal(final IOException ex)
+    private WriteException toWriteException(final IOException ex)
     {
-        final Path folder = file.toAbsolutePath().getParent();
+        final Path directory = file.toAbsolutePath().getParent();
         final String reason =
-            !Files.isDirectory(folder) ? "there is no directory " + folder :
+            !Files.isDirectory(directory) ? "there is no directory " + directory :
             ex instanceof AccessDeniedException ? "no permission to " +
-                (isOrdinary() ? "create a file in " + folder : "open the file") :
-            ex instanceof FileSystemException refused && null != refused.getReason() ? refused.getReason() :
+                (isRegularFile() ? "create a file in " + directory : "open the file") :
+            ex instanceof FileSystemException fileSystemError &&
+            null != fileSystemError.getReason() ? fileSystemError.getReason() :
             null == ex.getMessage() ? ex.toString() : ex.getMessage();
 
         return new WriteException(this, reason, ex);

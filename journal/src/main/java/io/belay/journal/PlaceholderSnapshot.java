@@ -26,7 +26,7 @@ public final class PlaceholderSnapshot
     /**
      * Returns whether a snapshot whose content has this digest is a placeholder.
      */
-    public static boolean is(final Sha256 sha256)
+    public static boolean isPlaceholder(final Sha256 sha256)
     {
         return SHA256.equals(sha256);
     }

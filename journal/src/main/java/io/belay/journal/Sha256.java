@@ -84,7 +84,7 @@ public record Sha256(String hex)
                 slice.limit(Math.min(bytes.limit(), slice.position() + SLICE_BYTES));
                 digest.update(slice);
                 slice.limit(bytes.limit());
-                BackgroundThread.giveWay();
+                BackgroundThread.yieldCpu();
             }
         }
 

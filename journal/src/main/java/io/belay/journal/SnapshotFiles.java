@@ -12,8 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.belay.journal.snapshot.SnapshotDirectory;
 import io.belay.journal.snapshot.SnapshotFile;
-import io.belay.journal.snapshot.SnapshotFolder;
 import io.belay.journal.snapshot.SnapshotName;
 import io.belay.wire.MarketId;
 
@@ -70,25 +70,25 @@ public final class SnapshotFiles
 
             if (Files.exists(files.get(i)))
             {
-                throw damaged(marketId, files.get(i), files.subList(i + 1, files.size()));
+                throw corruptionError(marketId, files.get(i), files.subList(i + 1, files.size()));
             }
         }
 
         return null;
     }
 
-    private static SnapshotException damaged(final long marketId, final Path file, final List<Path> older)
+    private static SnapshotException corruptionError(final long marketId, final Path file, final List<Path> older)
         throws IOException
     {
-        StoredSnapshot whole = null;
-        for (int i = 0; i < older.size() && null == whole; i++)
+        StoredSnapshot intact = null;
+        for (int i = 0; i < older.size() && null == intact; i++)
         {
-            whole = read(marketId, older.get(i));
+            intact = read(marketId, older.get(i));
         }
 
         return new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file + " is corrupt. The market's other " +
-            "node has its own copy: restore from that node's directory" + (null == whole ? "" :
-                ". Or move this file away: the previous snapshot, as of txid " + whole.txid() + ", appears to be intact"));
+            "node has its own copy: restore from that node's directory" + (null == intact ? "" :
+                ". Or move this file away: the previous snapshot, as of txid " + intact.txid() + ", appears to be intact"));
     }
 
     /** Reads a snapshot's header. Returns null if the file is corrupt or has been deleted since it was listed. */
@@ -96,7 +96,7 @@ public final class SnapshotFiles
     {
         try
         {
-            final StoredSnapshot snapshot = SnapshotFolder.read(marketId, file);
+            final StoredSnapshot snapshot = SnapshotDirectory.read(marketId, file);
 
             return null != snapshot &&
                 SnapshotName.of(file).equals(SnapshotName.stored(snapshot.txid(), snapshot.generation())) ? snapshot : null;
@@ -110,13 +110,13 @@ public final class SnapshotFiles
     /** Lists a market's snapshot files, newest first. */
     private List<Path> files(final long marketId) throws IOException
     {
-        final Path folder = directory.resolve(MarketId.toHex(marketId));
-        if (Files.notExists(folder))
+        final Path marketDirectory = directory.resolve(MarketId.toHex(marketId));
+        if (Files.notExists(marketDirectory))
         {
             return List.of();
         }
 
-        try (Stream<Path> paths = Files.list(folder))
+        try (Stream<Path> paths = Files.list(marketDirectory))
         {
             return paths.filter((path) -> path.toString().endsWith(SnapshotName.STORED_SUFFIX))
                 .filter((path) -> SnapshotName.generation(SnapshotName.of(path)) > 0)
@@ -141,7 +141,7 @@ public final class SnapshotFiles
         final List<Path> files = files(snapshot.marketId());
         final Path source = source(snapshot, files);
         final List<Path> older = files.subList(files.indexOf(source) + 1, files.size());
-        if (!file.isOrdinary())
+        if (!file.isRegularFile())
         {
             copy(snapshot, source, older, OutputStream.nullOutputStream());
         }
@@ -193,24 +193,24 @@ public final class SnapshotFiles
         throws IOException
     {
         final Sha256.Running digest = new Sha256.Running();
-        final ByteBuffer piece = ByteBuffer.allocate(COPY_BYTES);
+        final ByteBuffer chunk = ByteBuffer.allocate(COPY_BYTES);
         try (FileChannel from = FileChannel.open(source, StandardOpenOption.READ))
         {
             long offset = snapshot.headLength();
             while (offset < snapshot.totalLength())
             {
-                piece.clear().limit((int)Math.min(COPY_BYTES, snapshot.totalLength() - offset));
-                SnapshotFile.read(from, source, offset, piece);
-                piece.flip();
-                digest.update(piece);
-                target.write(piece.array(), 0, piece.limit());
-                offset += piece.limit();
+                chunk.clear().limit((int)Math.min(COPY_BYTES, snapshot.totalLength() - offset));
+                SnapshotFile.read(from, source, offset, chunk);
+                chunk.flip();
+                digest.update(chunk);
+                target.write(chunk.array(), 0, chunk.limit());
+                offset += chunk.limit();
             }
         }
 
         if (!digest.end(ByteBuffer.allocate(0)).equals(snapshot.sha256()))
         {
-            throw damaged(snapshot.marketId(), source, older);
+            throw corruptionError(snapshot.marketId(), source, older);
         }
     }
 }

@@ -175,8 +175,8 @@ public final class SnapshotHead
             Math.max(numbers.ceilingMs, target.ceilingMs()));
         target.chain().clear();
         target.chain().addFirst(chain, chain.size());
-        final ClientWindows kept = ClientWindowsCodec.decode(numbers.marketId, clients);
-        target.clients(null == kept ? ClientWindows.forgetful(Incarnation.last(target.highestEpoch())) : kept);
+        final ClientWindows table = ClientWindowsCodec.decode(numbers.marketId, clients);
+        target.clients(null == table ? ClientWindows.forgetful(Incarnation.last(target.highestEpoch())) : table);
     }
 
     /**
@@ -190,8 +190,8 @@ public final class SnapshotHead
      */
     public int encodeBase(final MutableDirectBuffer buffer, final int lengthMax)
     {
-        final byte[] whole = SnapshotHeadCodec.encode(this).array();
-        final byte[] head = whole.length <= lengthMax - Entry.FRAME_BYTES_OFFSET ? whole : SnapshotHeadCodec.encode(
+        final byte[] fullHeader = SnapshotHeadCodec.encode(this).array();
+        final byte[] head = fullHeader.length <= lengthMax - Entry.FRAME_BYTES_OFFSET ? fullHeader : SnapshotHeadCodec.encode(
             new SnapshotHead(numbers, chain, chain.size(), new byte[0], bytesLength, sha256)).array();
         final HistoryBaseEncoder encoder = new HistoryBaseEncoder()
             .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -223,7 +223,7 @@ public final class SnapshotHead
      */
     public SnapshotReader open()
     {
-        return new HeadReader(this);
+        return new SnapshotHeadReader(this);
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class Watermarks
 {
-    private static final Mirror NOBODY = new Mirror()
+    private static final Mirror NO_MIRROR = new Mirror()
     {
         @Override
         public void onNearCommit()
@@ -42,7 +42,7 @@ public final class Watermarks
     // Release stores: a fence per market would wait for each of its cache misses in turn.
     private volatile long committedPosition;
     private volatile long committedTxid;
-    private Mirror mirror = NOBODY;
+    private Mirror mirror = NO_MIRROR;
 
     /** Publishes the watermarks to other processes. */
     public interface Mirror
@@ -68,17 +68,17 @@ public final class Watermarks
     /**
      * Sets the mirror. Call this before starting the threads that update the watermarks.
      *
-     * @param shown notified of each change.
+     * @param newMirror notified of each change.
      */
-    public void mirror(final Mirror shown)
+    public void mirror(final Mirror newMirror)
     {
-        mirror = shown;
+        mirror = newMirror;
     }
 
     /**
      * Reports that a replica has fsynced all entries up to a position. Called on the owner's thread.
      */
-    public void stored(final long position)
+    public void onReplicaStored(final long position)
     {
         if (position > committedPosition)
         {

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,10 +50,10 @@ class BlockSizesTest
         }
 
         @Override
-        public void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
+        public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
         {
             writeCount++;
-            final int length = Math.max(block, ThroughFile.BLOCK_MIN);
+            final int length = Math.max(block, WriteThroughFile.BLOCK_MIN);
             assertEquals(0, offset % length, "offset");
             assertEquals(0, bytes.remaining() % length, "length");
             assertEquals(0, bytes.alignmentOffset(bytes.position(), length), "memory");
@@ -122,11 +122,11 @@ class BlockSizesTest
     @Test
     void shouldFindOutWhatThisFileSystemTakes() throws IOException
     {
-        final Path file = Files.write(directory.resolve("file"), new byte[2 * ThroughFile.BLOCK_MAX]);
-        final int block = ThroughFile.directBytes(file);
+        final Path file = Files.write(directory.resolve("file"), new byte[2 * WriteThroughFile.BLOCK_MAX]);
+        final int block = WriteThroughFile.directBytes(file);
         assumeTrue(block > 0, "it is written through its page cache only");
         final long reported = Files.getFileStore(file).getBlockSize();
-        assertEquals(Math.max(ThroughFile.BLOCK_MIN, reported), block);
+        assertEquals(Math.max(WriteThroughFile.BLOCK_MIN, reported), block);
     }
 
     @Test

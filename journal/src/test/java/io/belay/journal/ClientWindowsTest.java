@@ -80,7 +80,7 @@ class ClientWindowsTest
         assertMadeBy(7, 4);
         assertMadeBy(5, 3);
 
-        for (int i = 0; i < Incarnations.HELD_MAX; i++)
+        for (int i = 0; i < Incarnations.CAPACITY; i++)
         {
             life(10 + i);
             frame(CLIENT, 5 + i);
@@ -233,7 +233,7 @@ class ClientWindowsTest
     @Test
     void shouldKeepAnIncarnationTooHighWhenMoreAreSupersededThanAreHeld()
     {
-        for (int i = 1; i <= Incarnations.HELD_MAX + 2; i++)
+        for (int i = 1; i <= Incarnations.CAPACITY + 2; i++)
         {
             windows.onSession(CLIENT, i, i, 0);
         }
@@ -276,17 +276,17 @@ class ClientWindowsTest
     {
         frame(OTHER, 1);
         frame(OTHER, 2);
-        final int clients = ClientWindows.FRAMES_MAX / ClientWindow.HELD_MAX;
+        final int clients = ClientWindows.FRAMES_MAX / ClientWindow.CAPACITY;
         for (int client = 0; client < clients; client++)
         {
-            frames(100 + client, 1, ClientWindow.HELD_MAX);
+            frames(100 + client, 1, ClientWindow.CAPACITY);
         }
 
         assertEquals(ClientWindows.FRAMES_MAX, windows.frameCount());
         assertEquals(Remembered.TOO_OLD, windows.find(OTHER, 1));
         assertEquals(Remembered.TOO_OLD, windows.find(OTHER, 2));
         assertEquals(Remembered.NEW, windows.find(OTHER, 3));
-        assertFound(100, ClientWindow.HELD_MAX, 2 + ClientWindow.HELD_MAX);
+        assertFound(100, ClientWindow.CAPACITY, 2 + ClientWindow.CAPACITY);
 
         frame(OTHER, 3);
         assertFound(OTHER, 3, txid);

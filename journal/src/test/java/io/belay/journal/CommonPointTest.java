@@ -59,23 +59,23 @@ class CommonPointTest
     void shouldTellTwoClustersByTheJournalsInWhichTheyWereBegun()
     {
         assertEquals(101, CommonPoint.origin(begun(1, 101, true)));
-        assertTrue(CommonPoint.isForeign(101, 303));
-        assertFalse(CommonPoint.isForeign(101, 101));
-        assertFalse(CommonPoint.isForeign(101, 0));
-        assertFalse(CommonPoint.isForeign(0, 303));
+        assertTrue(CommonPoint.isOtherCluster(101, 303));
+        assertFalse(CommonPoint.isOtherCluster(101, 101));
+        assertFalse(CommonPoint.isOtherCluster(101, 0));
+        assertFalse(CommonPoint.isOtherCluster(0, 303));
     }
 
     @Test
     void shouldTellNoOriginOfAHistoryThatMayHaveBeenBegunBesideAnotherOne()
     {
-        final EpochNumbers numbers = new EpochNumbers(BETA, Epoch.NONE, 0);
-        numbers.leapFar();
+        final EpochAllocator numbers = new EpochAllocator(BETA, Epoch.NONE, 0);
+        numbers.skipFarAhead();
         numbers.next();
 
         assertEquals(0, CommonPoint.origin(new EpochChain()));
         assertEquals(0, CommonPoint.origin(begun(1, 101, false)));
         assertEquals(0, CommonPoint.origin(begun(400, 101, true)));
-        assertEquals(0, CommonPoint.origin(begun(1, numbers.present(), 101, true)));
+        assertEquals(0, CommonPoint.origin(begun(1, numbers.current(), 101, true)));
     }
 
     private static EpochChain begun(final long position, final long journalId, final boolean isEstablished)

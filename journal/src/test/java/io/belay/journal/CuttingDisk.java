@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Random;
 
 import io.belay.journal.disk.Disk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 
 /**
  * A disk whose power is cut at the n-th force. What was there when it was made counts as on the disk.
@@ -50,32 +50,32 @@ final class CuttingDisk implements Disk
     }
 
     @Override
-    public void forceRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
+    public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
         throws IOException
     {
         countDown();
-        disk.forceRange(file, map, offset, length);
+        disk.fsyncRange(file, map, offset, length);
     }
 
     @Override
-    public void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
+    public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
     {
         countDown();
         disk.writeThrough(file, bytes, offset);
     }
 
     @Override
-    public void forceFile(final Path file, final FileChannel channel) throws IOException
+    public void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
         countDown();
-        disk.forceFile(file, channel);
+        disk.fsyncFile(file, channel);
     }
 
     @Override
-    public void forceDirectory(final Path directory) throws IOException
+    public void fsyncDirectory(final Path directory) throws IOException
     {
         countDown();
-        disk.forceDirectory(directory);
+        disk.fsyncDirectory(directory);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 
 /** This machine's disk, for tests that change one thing about it. */
 class DelegatingDisk implements Disk
@@ -16,28 +16,28 @@ class DelegatingDisk implements Disk
     private final Disk kernel = new KernelDisk();
 
     @Override
-    public void forceRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
+    public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
         throws IOException
     {
-        kernel.forceRange(file, map, offset, length);
+        kernel.fsyncRange(file, map, offset, length);
     }
 
     @Override
-    public void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
+    public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
     {
         kernel.writeThrough(file, bytes, offset);
     }
 
     @Override
-    public void forceFile(final Path file, final FileChannel channel) throws IOException
+    public void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
-        kernel.forceFile(file, channel);
+        kernel.fsyncFile(file, channel);
     }
 
     @Override
-    public void forceDirectory(final Path directory) throws IOException
+    public void fsyncDirectory(final Path directory) throws IOException
     {
-        kernel.forceDirectory(directory);
+        kernel.fsyncDirectory(directory);
     }
 
     @Override

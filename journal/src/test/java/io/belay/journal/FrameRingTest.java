@@ -120,7 +120,7 @@ class FrameRingTest
         for (int i = 0; i < 300_000; i++)
         {
             ring.add(i + i / 70_000, i, i);
-            final int oldest = i - ClientWindow.HELD_MAX;
+            final int oldest = i - ClientWindow.CAPACITY;
             if (oldest >= 0)
             {
                 ring.removeOldest();

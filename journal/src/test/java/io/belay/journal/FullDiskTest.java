@@ -16,8 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.disk.Disk;
+import io.belay.journal.disk.IoRetry;
 import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.Refusal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +54,7 @@ class FullDiskTest
     /** The next attempt is due. */
     private void pass()
     {
-        nowMs += Refusal.WAIT_MS;
+        nowMs += IoRetry.WAIT_MS;
     }
 
     @Test

@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.JournalLock;
+import io.belay.journal.cycle.JournalPaths;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -155,7 +155,7 @@ class JournalLockTest
     @Test
     void shouldKeepOthersOutBetweenTwoWritersWhileItIsKept() throws Exception
     {
-        final AutoCloseable kept = JournalLock.keep(directory);
+        final AutoCloseable kept = JournalLock.reserve(directory);
         lock.close();
         assertStillHeld();
 

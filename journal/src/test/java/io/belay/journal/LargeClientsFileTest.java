@@ -37,7 +37,7 @@ class LargeClientsFileTest
             final List<Boolean> written = new ArrayList<>();
             for (int i = 0; i < 8; i++)
             {
-                written.add(ClientsFile.isThere(finishFile(journal)));
+                written.add(ClientsFile.exists(finishFile(journal)));
             }
 
             assertEquals(isEachFile ? 8 : 2, written.stream().filter((isThere) -> isThere).count(), written::toString);

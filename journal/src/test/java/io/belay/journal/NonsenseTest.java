@@ -15,7 +15,7 @@ import java.util.List;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.MarkFile;
+import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.sbe.journal.CycleHeaderEncoder;
@@ -136,7 +136,7 @@ class NonsenseTest
     @Test
     void shouldRefuseToVerifyWhatItRefusesToOpenWhenTheMarkIsOfAnotherJournal() throws Exception
     {
-        new MarkFile(77, 1).write(root.resolve(JournalPaths.IDENTITY), new KernelDisk());
+        new MarkerFile(77, 1).write(root.resolve(JournalPaths.IDENTITY), new KernelDisk());
         assertTrue(refusal().getMessage().contains("belongs to journal"));
         assertEquals(3, FuzzImage.verify(root));
     }

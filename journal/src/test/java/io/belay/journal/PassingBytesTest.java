@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Random;
 
 import io.belay.journal.cycle.CycleMap;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +22,7 @@ class PassingBytesTest
 {
     private static final int ENTRY_MAX = 1 << 20;
     private static final long SEED = 7;
-    private static final int BLOCK = ThroughFile.BLOCK_MIN;
+    private static final int BLOCK = WriteThroughFile.BLOCK_MIN;
 
     @TempDir
     private Path directory;

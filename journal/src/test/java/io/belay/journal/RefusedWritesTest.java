@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.disk.Refusal;
+import io.belay.journal.disk.IoRetry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,17 +82,17 @@ class RefusedWritesTest
         }
 
         @Override
-        public void forceFile(final Path file, final FileChannel channel) throws IOException
+        public void fsyncFile(final Path file, final FileChannel channel) throws IOException
         {
             enter(Call.FORCE, file);
-            super.forceFile(file, channel);
+            super.fsyncFile(file, channel);
         }
 
         @Override
-        public void forceDirectory(final Path forced) throws IOException
+        public void fsyncDirectory(final Path forced) throws IOException
         {
             enter(Call.FORCE_DIRECTORY, forced);
-            super.forceDirectory(forced);
+            super.fsyncDirectory(forced);
         }
     }
 
@@ -166,13 +166,13 @@ class RefusedWritesTest
             final int refusedCount = disk.refusedCount;
             keepHouse(journal);
             assertEquals(refusedCount, disk.refusedCount, "it waits before it tries again");
-            nowMs += 20 * Refusal.WAIT_MS;
+            nowMs += 20 * IoRetry.WAIT_MS;
             keepHouse(journal);
             assertTrue(disk.refusedCount > refusedCount);
             assertEquals(refusal, journal.refusal(), "the same refusal says the same");
 
             disk.refuse(null, "", "");
-            nowMs += 20 * Refusal.WAIT_MS;
+            nowMs += 20 * IoRetry.WAIT_MS;
             keepHouse(journal);
             assertNull(journal.refusal());
             assertTrue(journal.hasRoom());
@@ -201,7 +201,7 @@ class RefusedWritesTest
             disk.refuse(null, "", "");
             journal.sync();
             assertFalse(journal.hasRoom());
-            nowMs += 20 * Refusal.WAIT_MS;
+            nowMs += 20 * IoRetry.WAIT_MS;
             Journals.append(journal, frames, 1_000, 800);
             journal.sync();
             assertEquals(last + 1_000, Journals.readAll(journal.newReader(1)));

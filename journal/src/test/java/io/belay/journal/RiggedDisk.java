@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.Envelope;
+import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -83,7 +83,7 @@ public final class RiggedDisk implements Disk
     }
 
     @Override
-    public void forceRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
+    public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
         throws IOException
     {
         beforeForce.run();
@@ -93,11 +93,11 @@ public final class RiggedDisk implements Disk
         }
 
         final int left = Omission.FILE_START == omission && 0 == offset ? Math.min(length - 1, HEAD_BYTES) : 0;
-        kernel.forceRange(file, map, offset + left, length - left);
+        kernel.fsyncRange(file, map, offset + left, length - left);
     }
 
     @Override
-    public void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
+    public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
     {
         beforeForce.run();
         final int length = bytes.limit();
@@ -128,12 +128,12 @@ public final class RiggedDisk implements Disk
     }
 
     @Override
-    public void forceFile(final Path file, final FileChannel channel) throws IOException
+    public void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
         beforeForce.run();
         if (!isOmitted(file))
         {
-            kernel.forceFile(file, channel);
+            kernel.fsyncFile(file, channel);
         }
     }
 
@@ -150,12 +150,12 @@ public final class RiggedDisk implements Disk
     }
 
     @Override
-    public void forceDirectory(final Path directory) throws IOException
+    public void fsyncDirectory(final Path directory) throws IOException
     {
         beforeForce.run();
         if (Omission.EVERY_FORCE != omission && Omission.DIRECTORY != omission)
         {
-            kernel.forceDirectory(directory);
+            kernel.fsyncDirectory(directory);
         }
     }
 

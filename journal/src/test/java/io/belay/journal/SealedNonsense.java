@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.MarkFile;
+import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.sbe.journal.CycleSummaryEncoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
@@ -138,9 +138,9 @@ final class SealedNonsense
     {
         final List<String> names = List.of(JournalPaths.IDENTITY, JournalPaths.CLEAN_STOP, JournalPaths.RETAINED_FROM);
         final Path path = root.resolve(names.get(random.nextInt(names.size())));
-        final MarkFile mark = Files.exists(path) ? MarkFile.read(path) : new MarkFile(1, 1);
-        final MarkFile nonsense = random.nextBoolean() ?
-            new MarkFile(value(), mark.second()) : new MarkFile(mark.first(), value());
+        final MarkerFile mark = Files.exists(path) ? MarkerFile.read(path) : new MarkerFile(1, 1);
+        final MarkerFile nonsense = random.nextBoolean() ?
+            new MarkerFile(value(), mark.second()) : new MarkerFile(mark.first(), value());
         nonsense.write(path, new KernelDisk());
 
         return path + ": " + nonsense;

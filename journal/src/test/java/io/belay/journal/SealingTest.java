@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-import io.belay.journal.cycle.Advice;
+import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.SummaryFile;
-import io.belay.journal.disk.Refusal;
+import io.belay.journal.disk.IoRetry;
 import io.belay.wire.Entry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,7 +204,7 @@ class SealingTest
             final Path settled = directory.resolve(JournalPaths.CYCLES).resolve(file.getFileName());
             assertTrue(message.startsWith(settled + " has a wrong checksum at offset "), message);
             assertTrue(message.contains(", where sequence " + reader.nextSequence() + " should be. "), message);
-            assertTrue(message.endsWith(Advice.SAVE), message);
+            assertTrue(message.endsWith(CorruptionAdvice.RESTORE), message);
         }
     }
 
@@ -215,7 +215,7 @@ class SealingTest
 
         final String message = assertThrows(CorruptJournalException.class, () -> open(0).close()).getMessage();
         assertTrue(message.contains(" is lost: " + file + " can be read up to offset "), message);
-        assertTrue(message.endsWith(Advice.SAVE), message);
+        assertTrue(message.endsWith(CorruptionAdvice.RESTORE), message);
     }
 
     private Path damageTheFirstOfFour() throws IOException
@@ -356,7 +356,7 @@ class SealingTest
 
             Files.delete(directory.resolve(JournalPaths.RETAINED_FROM).resolve("in the way"));
             Files.delete(directory.resolve(JournalPaths.RETAINED_FROM));
-            nowMs += Refusal.WAIT_MS;
+            nowMs += IoRetry.WAIT_MS;
             keepHouse(journal);
             assertTrue(journal.firstSequence() > 1);
         }
@@ -605,7 +605,7 @@ class SealingTest
 
             Files.delete(summary.resolve("in the way"));
             Files.delete(summary);
-            nowMs += Refusal.WAIT_MS;
+            nowMs += IoRetry.WAIT_MS;
             keepHouse(journal);
             assertNull(journal.refusal());
             assertNotNull(journal.cycles().get(0).summary());

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 
 /**
  * The real disk, and beside it what a power cut would leave: only pages that were forced, only names that were in a
@@ -56,11 +56,11 @@ final class StableDisk implements Disk
     }
 
     @Override
-    public synchronized void forceRange(
+    public synchronized void fsyncRange(
         final Path file, final MappedByteBuffer map, final int offset, final int length) throws IOException
     {
         refuse();
-        kernel.forceRange(file, map, offset, length);
+        kernel.fsyncRange(file, map, offset, length);
         final Inode inode = inode(file);
         inode.length = Files.size(file);
         for (int page = offset / PAGE; page <= (offset + length - 1) / PAGE; page++)
@@ -73,7 +73,7 @@ final class StableDisk implements Disk
     }
 
     @Override
-    public synchronized void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset)
+    public synchronized void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset)
         throws IOException
     {
         final byte[] copy = new byte[bytes.remaining()];
@@ -91,10 +91,10 @@ final class StableDisk implements Disk
     }
 
     @Override
-    public synchronized void forceFile(final Path file, final FileChannel channel) throws IOException
+    public synchronized void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
         refuse();
-        kernel.forceFile(file, channel);
+        kernel.fsyncFile(file, channel);
         final Inode inode = inode(file);
         inode.pages.clear();
         readPages(file, inode);
@@ -102,10 +102,10 @@ final class StableDisk implements Disk
     }
 
     @Override
-    public synchronized void forceDirectory(final Path directory) throws IOException
+    public synchronized void fsyncDirectory(final Path directory) throws IOException
     {
         refuse();
-        kernel.forceDirectory(directory);
+        kernel.fsyncDirectory(directory);
         directories.put(directory.toAbsolutePath(), names(directory));
     }
 

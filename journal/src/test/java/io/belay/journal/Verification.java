@@ -27,7 +27,7 @@ public record Verification(int exitCode, long tailBytes)
             final Finding finding = check.run((bytes) -> {});
             if (null == finding)
             {
-                return new Verification(ExitCode.OK, check.figures().tailBytes);
+                return new Verification(ExitCode.OK, check.counts().tailBytes);
             }
 
             return new Verification(Finding.Kind.NEWER_FORMAT == finding.kind() ? ExitCode.PRECONDITION : ExitCode.CORRUPTION, 0);

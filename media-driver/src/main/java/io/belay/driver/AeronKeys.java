@@ -17,7 +17,7 @@ import io.aeron.driver.PreferredMulticastFlowControl;
 import io.aeron.driver.ext.CubicCongestionControlConfiguration;
 import io.aeron.driver.ext.DebugChannelEndpointConfiguration;
 import io.belay.support.text.Spelling;
-import io.belay.transport.PropertyLoan;
+import io.belay.transport.ScopedSystemProperties;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.nio.TransportPoller;
@@ -46,7 +46,7 @@ public final class AeronKeys
         DebugChannelEndpointConfiguration.SEND_CONTROL_LOSS_RATE_PROP_NAME,
         DebugChannelEndpointConfiguration.SEND_CONTROL_LOSS_SEED_PROP_NAME);
 
-    private static final Set<String> OF_AGRONA = Set.of(
+    private static final Set<String> AGRONA_KEYS = Set.of(
         DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME,
         "agrona.disable.array.printout",
         AtomicBuffer.STRICT_ALIGNMENT_CHECKS_PROP_NAME,
@@ -54,19 +54,19 @@ public final class AeronKeys
         TransportPoller.ITERATION_THRESHOLD_PROP_NAME);
     private static final String NAME_SUFFIX = "_PROP_NAME";
     /** Prefixes of Aeron components that do not run in the driver. The driver ignores such keys. */
-    private static final List<String> FOREIGN_PREFIXES = List.of(
+    private static final List<String> NON_DRIVER_PREFIXES = List.of(
         "aeron.archive.", "aeron.cluster.", "aeron.event.", "aeron.sample.");
 
     /** Holder class, whose lazy initialization also initializes Aeron's configuration classes. */
     private static final class Table
     {
         private static final SortedMap<String, String> DEFAULT_BY_KEY = new TreeMap<>();
-        private static final Map<String, String> ONCE = new HashMap<>();
+        private static final Map<String, String> READ_ONCE_VALUES = new HashMap<>();
 
         static
         {
             collectAll();
-            READ_ONCE.forEach((key) -> ONCE.put(key, System.getProperty(key, defaultOf(key))));
+            READ_ONCE.forEach((key) -> READ_ONCE_VALUES.put(key, System.getProperty(key, defaultOf(key))));
         }
     }
 
@@ -79,9 +79,9 @@ public final class AeronKeys
      *
      * @param settings the values that Aeron sees as system properties; no effect if it has already read those keys.
      */
-    public static void readWith(final Map<String, String> settings)
+    public static void initialize(final Map<String, String> settings)
     {
-        PropertyLoan.whileLent(settings, () -> Table.DEFAULT_BY_KEY);
+        ScopedSystemProperties.callWith(settings, () -> Table.DEFAULT_BY_KEY);
     }
 
     /**
@@ -99,9 +99,9 @@ public final class AeronKeys
     }
 
     /** Returns whether Aeron has already read a different value for the key and will not read it again. */
-    static boolean isTooLate(final String key, final String value)
+    static boolean isFixedToOtherValue(final String key, final String value)
     {
-        return READ_ONCE.contains(key) && !value.equals(Table.ONCE.get(key));
+        return READ_ONCE.contains(key) && !value.equals(Table.READ_ONCE_VALUES.get(key));
     }
 
     /**
@@ -109,8 +109,8 @@ public final class AeronKeys
      */
     public static boolean isKnown(final String key)
     {
-        return Table.DEFAULT_BY_KEY.containsKey(key) || OF_AGRONA.contains(key) ||
-            FOREIGN_PREFIXES.stream().anyMatch(key::startsWith);
+        return Table.DEFAULT_BY_KEY.containsKey(key) || AGRONA_KEYS.contains(key) ||
+            NON_DRIVER_PREFIXES.stream().anyMatch(key::startsWith);
     }
 
     /**
@@ -120,7 +120,7 @@ public final class AeronKeys
     {
         final String nearest = Spelling.nearest(key, Table.DEFAULT_BY_KEY.keySet());
 
-        return null == nearest ? Spelling.nearest(key, OF_AGRONA) : nearest;
+        return null == nearest ? Spelling.nearest(key, AGRONA_KEYS) : nearest;
     }
 
     @SuppressWarnings("deprecation") // Aeron still reads the key of a deprecated flow control strategy.

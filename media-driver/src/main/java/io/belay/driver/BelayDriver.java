@@ -9,12 +9,12 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import io.belay.support.thread.Interrupts;
-import io.belay.transport.DriverLife;
+import io.belay.transport.DriverLivenessLock;
 import io.belay.transport.DriverNodes;
-import io.belay.transport.MortalThreads;
-import io.belay.transport.PropertyLoan;
+import io.belay.transport.MonitoredThreadFactory;
+import io.belay.transport.ScopedSystemProperties;
 import io.belay.transport.SteadyEpochClock;
 import org.agrona.CloseHelper;
 
@@ -47,18 +47,18 @@ public final class BelayDriver implements AutoCloseable
     private final WokenThread wokenThread;
     private final LentDriver lent;
     private final Link link;
-    private final LifeLocks.Held lifeLock;
+    private final LivenessLocks.LockedFile livenessLock;
     private final DirectoryWatch directoryWatch;
     private volatile Throwable failure;
 
     /** How the driver is used. */
     private enum Use
     {
-        ALL,
+        STANDARD,
         /** Embedded in a program that may exit without closing the driver. */
-        FORGETFUL_PROGRAM,
+        DAEMON,
         /** Run in invoker mode by a thread of the caller. */
-        BORROWER,
+        INVOKER,
         /** Run in invoker mode as a {@link PrivateDriver}. */
         PRIVATE
     }
@@ -70,7 +70,7 @@ public final class BelayDriver implements AutoCloseable
         final WokenThread wokenThread,
         final LentDriver lent,
         final Link link,
-        final LifeLocks.Held lifeLock,
+        final LivenessLocks.LockedFile livenessLock,
         final DirectoryWatch directoryWatch)
     {
         this.config = config;
@@ -79,7 +79,7 @@ public final class BelayDriver implements AutoCloseable
         this.wokenThread = wokenThread;
         this.lent = lent;
         this.link = link;
-        this.lifeLock = lifeLock;
+        this.livenessLock = livenessLock;
         this.directoryWatch = directoryWatch;
     }
 
@@ -109,7 +109,7 @@ public final class BelayDriver implements AutoCloseable
      */
     public static BelayDriver launch(final DriverConfig config, final Machine machine, final Runnable onTermination)
     {
-        return launch(config, machine, onTermination, Use.ALL);
+        return launch(config, machine, onTermination, Use.STANDARD);
     }
 
     private static BelayDriver launch(
@@ -128,8 +128,9 @@ public final class BelayDriver implements AutoCloseable
             {
                 return LaunchLock.whileHeld(
                     directory.path(),
-                    () -> PropertyLoan.whileLent(
-                        preflight.fitted().loan(), () -> start(directory, machine, preflight, link, onTermination, use)));
+                    () -> ScopedSystemProperties.callWith(
+                        preflight.adjustedConfig().aeronProperties(),
+                        () -> start(directory, machine, preflight, link, onTermination, use)));
             }
             catch (final RuntimeException ex)
             {
@@ -149,7 +150,7 @@ public final class BelayDriver implements AutoCloseable
      */
     public static BelayDriver launchToLend(final DriverConfig config)
     {
-        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.BORROWER);
+        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.INVOKER);
     }
 
     static BelayDriver launchPrivate(final DriverConfig config)
@@ -174,17 +175,17 @@ public final class BelayDriver implements AutoCloseable
         final String directory = DriverNodes.driverDirectory(directoryName);
         if (null != directoryName || isAliveIn(directory))
         {
-            RunningLink.require(Path.of(directory), config.link());
+            RunningDriverCheck.requireEncryption(Path.of(directory), config.link());
 
             return null;
         }
 
         synchronized (LAUNCHING)
         {
-            DriverDirectory.deleteLeft();
+            DriverDirectory.deleteAbandoned();
         }
 
-        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.FORGETFUL_PROGRAM);
+        return launch(config, Machine.probe(Path.of(config.directory())), () -> {}, Use.DAEMON);
     }
 
     /**
@@ -213,10 +214,11 @@ public final class BelayDriver implements AutoCloseable
     {
         synchronized (LAUNCHING)
         {
-            AeronKeys.readWith(config.loan());
-            final DriverNeeds needs = PropertyLoan.whileLent(config.loan(), () -> needs(config));
+            AeronKeys.initialize(config.aeronProperties());
+            final DriverRequirements requirements =
+                ScopedSystemProperties.callWith(config.aeronProperties(), () -> requirements(config));
 
-            return Preflight.check(config, needs, machine);
+            return Preflight.check(config, requirements, machine);
         }
     }
 
@@ -261,7 +263,7 @@ public final class BelayDriver implements AutoCloseable
         return failure;
     }
 
-    private void end(final Throwable cause, final Runnable onTermination)
+    private void fail(final Throwable cause, final Runnable onTermination)
     {
         failure = cause;
         try
@@ -278,19 +280,19 @@ public final class BelayDriver implements AutoCloseable
     @Override
     public void close()
     {
-        if (!directoryWatch.isThere())
+        if (!directoryWatch.isIntact())
         {
             mediaDriver.context().dirDeleteOnShutdown(false); // The directory at this path may belong to a newer driver.
         }
 
-        Interrupts.runCleared(() -> CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, lifeLock));
+        Interrupts.runCleared(() -> CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, livenessLock));
     }
 
-    private static DriverNeeds needs(final DriverConfig config)
+    private static DriverRequirements requirements(final DriverConfig config)
     {
         try
         {
-            return DriverNeeds.of(config, new MediaDriver.Context());
+            return DriverRequirements.of(config, new MediaDriver.Context());
         }
         catch (final IllegalArgumentException ex)
         {
@@ -317,22 +319,23 @@ public final class BelayDriver implements AutoCloseable
         }
 
         directory.delete();
-        final boolean isForgettable = Use.FORGETFUL_PROGRAM == use;
+        final boolean isDaemon = Use.DAEMON == use;
         try
         {
-            final MortalThreads threads = new MortalThreads(() -> TimerSlack.setNs(TIMER_SLACK_NS), isForgettable);
+            final MonitoredThreadFactory threads = new MonitoredThreadFactory(() -> TimerSlack.setNs(TIMER_SLACK_NS), isDaemon);
             final MediaDriver.Context context = context(directory, machine, onTermination);
-            final DriverScheduling scheduling = new DriverScheduling(preflight.fitted());
+            final DriverScheduling scheduling = new DriverScheduling(preflight.adjustedConfig());
             scheduling.setThreadFactories(context, threads);
-            final boolean isWoken = isWoken(preflight.fitted());
-            final LentDriver lent = isPrivate || (isWoken && Use.BORROWER == use) ? new LentDriver(context, isPrivate) : null;
-            final WokenThread wokenThread = isWoken && null == lent ? WokenThread.of(context) : null;
+            final boolean usesBlockingIdleStrategy = usesBlockingIdleStrategy(preflight.adjustedConfig());
+            final LentDriver lent = isPrivate ||
+                (usesBlockingIdleStrategy && Use.INVOKER == use) ? new LentDriver(context, isPrivate) : null;
+            final WokenThread wokenThread = usesBlockingIdleStrategy && null == lent ? WokenThread.of(context) : null;
             final MediaDriver mediaDriver = DriverLaunch.of(context, link, null == lent ? wokenThread : lent, (counters) ->
             {
-                PublishedConfig.write(directory.path(), preflight.fitted());
+                PublishedConfig.write(directory.path(), preflight.adjustedConfig());
                 if (null != link)
                 {
-                    link.showBy(counters);
+                    link.registerCounters(counters);
                 }
             });
             directory.makePrivate();
@@ -351,13 +354,13 @@ public final class BelayDriver implements AutoCloseable
             warnings.addAll(scheduling.warnings(context.threadingMode()));
             scheduling.compiler().applySetting(System.err::println);
             final BelayDriver driver = new BelayDriver(
-                preflight.fitted(), List.copyOf(warnings), mediaDriver, wokenThread, lent, link,
-                DriverLife.hold(directory.path()), new DirectoryWatch(directory.path()));
-            threads.onDeath((cause) -> driver.end(cause, onTermination));
-            driver.directoryWatch.onGone(() -> driver.end(gone(directory.path()), onTermination));
-            if (isForgettable)
+                preflight.adjustedConfig(), List.copyOf(warnings), mediaDriver, wokenThread, lent, link,
+                DriverLivenessLock.acquire(directory.path()), new DirectoryWatch(directory.path()));
+            threads.onDeath((cause) -> driver.fail(cause, onTermination));
+            driver.directoryWatch.onDeleted(() -> driver.fail(directoryDeletedError(directory.path()), onTermination));
+            if (isDaemon)
             {
-                driver.directoryWatch.deleteWhenProcessEnds();
+                driver.directoryWatch.deleteOnProcessExit();
             }
 
             return driver;
@@ -368,14 +371,14 @@ public final class BelayDriver implements AutoCloseable
         }
     }
 
-    private static DriverRefusedException gone(final Path directory)
+    private static DriverRefusedException directoryDeletedError(final Path directory)
     {
         return new DriverRefusedException("the directory " + directory + " was deleted while the media driver was running, so " +
             "new clients cannot find it: restart the driver. systemd deletes a user's files in /dev/shm at logout, unless the " +
             "user is a system user or 'loginctl enable-linger' was run for that user");
     }
 
-    private static boolean isWoken(final DriverConfig config)
+    private static boolean usesBlockingIdleStrategy(final DriverConfig config)
     {
         final DriverSetting mode = config.setting(Configuration.THREADING_MODE_PROP_NAME);
         final DriverSetting idle = config.setting(Configuration.SHARED_IDLE_STRATEGY_PROP_NAME);

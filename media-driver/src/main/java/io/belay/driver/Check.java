@@ -9,15 +9,16 @@ import java.util.stream.Stream;
  *
  * @param name     the name of the check, which scripts rely on.
  * @param subject  the node that the check applies to; empty if it applies to the machine.
- * @param is       a short description of what was found.
- * @param wanted   a short description of what would pass.
+ * @param actual       a short description of what was found.
+ * @param expected   a short description of what would pass.
  * @param result   the result of the comparison.
- * @param why      the reason that the check did not pass, with the actual and the required value; empty if it passed.
- * @param mend     how an operator can fix the problem; may be empty.
+ * @param reason      the reason that the check did not pass, with the actual and the required value; empty if it passed.
+ * @param fix     how an operator can fix the problem; may be empty.
  * @param commands commands that fix the problem unattended, each as a list of arguments without shell quoting.
  */
 public record Check(
-    String name, String subject, String is, String wanted, Result result, String why, String mend, List<List<String>> commands)
+    String name, String subject, String actual, String expected, Result result, String reason, String fix,
+    List<List<String>> commands)
 {
     private static final long MIB = 1 << 20;
     private static final long GIB = 1 << 30;
@@ -42,46 +43,47 @@ public record Check(
     }
 
     /** Returns a check that has passed. */
-    public static Check of(final String name, final String is, final String wanted)
+    public static Check of(final String name, final String actual, final String expected)
     {
-        return new Check(name, "", is, wanted, Result.OK, "", "", List.of());
+        return new Check(name, "", actual, expected, Result.OK, "", "", List.of());
     }
 
     /** Returns a check whose result is unknown for the given reason. */
-    public static Check unknown(final String name, final String wanted, final String why)
+    public static Check unknown(final String name, final String expected, final String reason)
     {
-        return of(name, "-", wanted).ending(Result.UNKNOWN, why, "");
+        return of(name, "-", expected).withResult(Result.UNKNOWN, reason, "");
     }
 
     /** Returns a copy with the result {@link Result#WARNING}. */
-    public Check warning(final String why, final String mend)
+    public Check warning(final String reason, final String fix)
     {
-        return ending(Result.WARNING, why, mend);
+        return withResult(Result.WARNING, reason, fix);
     }
 
     /** Returns a copy with the result {@link Result#FAILURE}. */
-    public Check failure(final String why, final String mend)
+    public Check failure(final String reason, final String fix)
     {
-        return ending(Result.FAILURE, why, mend);
+        return withResult(Result.FAILURE, reason, fix);
     }
 
     /** Returns a copy with the given result. */
-    public Check ending(final Result result, final String why, final String mend)
+    public Check withResult(final Result result, final String reason, final String fix)
     {
-        return new Check(name, subject, is, wanted, result, why, mend, commands);
+        return new Check(name, subject, actual, expected, result, reason, fix, commands);
     }
 
     /** Returns a copy that applies to the given node. */
-    public Check about(final String subject)
+    public Check withSubject(final String subject)
     {
-        return new Check(name, subject, is, wanted, result, why, mend, commands);
+        return new Check(name, subject, actual, expected, result, reason, fix, commands);
     }
 
     /** Returns a copy with an additional command that fixes the problem. */
-    public Check mendedBy(final String... words)
+    public Check withFixCommand(final String... arguments)
     {
         return new Check(
-            name, subject, is, wanted, result, why, mend, Stream.concat(commands.stream(), Stream.of(List.of(words))).toList());
+            name, subject, actual, expected, result, reason, fix, Stream.concat(commands.stream(), Stream.of(List.of(arguments)))
+            .toList());
     }
 
     /** Returns the name and the subject for display. */
@@ -91,7 +93,7 @@ public record Check(
     }
 
     /** Returns whether the result is a warning or a failure. */
-    public boolean isTrouble()
+    public boolean isProblem()
     {
         return Result.WARNING == result || Result.FAILURE == result;
     }

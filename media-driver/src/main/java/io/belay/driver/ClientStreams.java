@@ -34,7 +34,7 @@ final class ClientStreams
         return role.compareTo(roleFor(streamId)) >= 0;
     }
 
-    static String whyRefused(final Role role, final int streamId)
+    static String refusalReason(final Role role, final int streamId)
     {
         return permits(role, streamId) ?
             "the port is a coordinator's, the session was opened with another secret, or the client has too many sessions" :

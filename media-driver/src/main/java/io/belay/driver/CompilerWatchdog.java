@@ -23,7 +23,7 @@ final class CompilerWatchdog
     private static final long BOOST_MS_MAX = 60_000;
     private static final long RETRY_MS_MIN = 250;
     private static final long RETRY_MS_MAX = 60_000;
-    private static final long SOON_MS = 2_000;
+    private static final long RECURRENCE_MS = 2_000;
 
     private final List<String> threadIds;
     private final List<ThreadProgress> threads = new ArrayList<>();
@@ -64,7 +64,7 @@ final class CompilerWatchdog
             long boostMs = BOOST_MS_MIN;
             while (true)
             {
-                boostMs = awaitStarvationMs() < SOON_MS ? Math.min(2 * boostMs, BOOST_MS_MAX) : BOOST_MS_MIN;
+                boostMs = awaitStarvationMs() < RECURRENCE_MS ? Math.min(2 * boostMs, BOOST_MS_MAX) : BOOST_MS_MIN;
                 setIdleWithRetries(false);
                 Thread.sleep(boostMs);
                 setIdleWithRetries(true);

@@ -1,6 +1,6 @@
 package io.belay.driver;
 
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Daemons;
 
@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  */
 final class DirectoryWatch implements AutoCloseable
 {
-    private static final long LOOK_INTERVAL_MS = 1_000;
+    private static final long POLL_INTERVAL_MS = 1_000;
 
-    private final ShutdownHook atEnd;
+    private final ShutdownHook shutdownHook;
     private final Path cnc;
     private final Object fileKey;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -30,22 +30,22 @@ final class DirectoryWatch implements AutoCloseable
     /** Creates a watch on the directory of a driver that has just been started. */
     DirectoryWatch(final Path directory)
     {
-        atEnd = new ShutdownHook("belay-driver-end", () -> deleteAtLast(directory));
+        shutdownHook = new ShutdownHook("belay-driver-end", () -> deleteAfterShutdownHooks(directory));
         cnc = directory.resolve("cnc.dat");
         fileKey = fileKey();
     }
 
     /** Starts a thread that calls the listener once when the directory has been deleted or replaced. */
-    void onGone(final Runnable listener)
+    void onDeleted(final Runnable listener)
     {
         Daemons.create("belay-driver-directory", () -> watch(listener)).start();
     }
 
     private void watch(final Runnable listener) throws InterruptedException
     {
-        while (!closed.await(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS))
+        while (!closed.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS))
         {
-            if (!isThere())
+            if (!isIntact())
             {
                 listener.run();
 
@@ -55,15 +55,15 @@ final class DirectoryWatch implements AutoCloseable
     }
 
     /** Arranges for the directory to be deleted at process exit, in case the program does not close the driver. */
-    void deleteWhenProcessEnds()
+    void deleteOnProcessExit()
     {
-        atEnd.tryRegister();
+        shutdownHook.tryRegister();
     }
 
     /**
      * Uses {@code deleteOnExit}, which takes effect after all shutdown hooks, because the program's hooks may need the driver.
      */
-    private static void deleteAtLast(final Path directory)
+    private static void deleteAfterShutdownHooks(final Path directory)
     {
         try (Stream<Path> files = Files.walk(directory))
         {
@@ -76,7 +76,7 @@ final class DirectoryWatch implements AutoCloseable
     }
 
     /** Returns whether the directory still belongs to this driver. Another driver may have started at the same path. */
-    boolean isThere()
+    boolean isIntact()
     {
         return Objects.equals(fileKey, fileKey());
     }
@@ -86,7 +86,7 @@ final class DirectoryWatch implements AutoCloseable
     {
         try
         {
-            return LifeLocks.fileAt(cnc);
+            return LivenessLocks.fileKey(cnc);
         }
         catch (final IOException ex)
         {
@@ -98,6 +98,6 @@ final class DirectoryWatch implements AutoCloseable
     public void close()
     {
         closed.countDown();
-        atEnd.close();
+        shutdownHook.close();
     }
 }

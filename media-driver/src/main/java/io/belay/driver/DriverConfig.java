@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.aeron.CommonContext;
-import io.belay.support.text.PlainText;
+import io.belay.support.text.InputText;
 
 /**
  * The configuration of a media driver: a profile, the settings that override it, and a directory. Immutable and thread-safe. Each
@@ -76,7 +76,7 @@ public final class DriverConfig
     public DriverConfig with(final String key, final String value, final String origin)
     {
         final SortedMap<String, DriverSetting> next = new TreeMap<>(settings);
-        final String text = LinkConfig.canonicalValue(key, PlainText.of(value));
+        final String text = LinkConfig.canonicalValue(key, InputText.of(value));
         if (text.isEmpty())
         {
             next.remove(key);
@@ -160,7 +160,7 @@ public final class DriverConfig
     {
         for (final DriverSetting setting : settings.values())
         {
-            if (LinkConfig.isMeantBy(setting.key()) && !LinkConfig.KEYS.contains(setting.key()))
+            if (LinkConfig.isLinkKey(setting.key()) && !LinkConfig.KEYS.contains(setting.key()))
             {
                 throw new DriverRefusedException("unknown key '" + setting.key() + "' (" + setting.origin() +
                     "); the encryption settings are " + String.join(", ", LinkConfig.KEYS));
@@ -217,7 +217,7 @@ public final class DriverConfig
 
         try
         {
-            return PlainText.path(setting.value()).toString();
+            return InputText.path(setting.value()).toString();
         }
         catch (final IllegalArgumentException ex)
         {
@@ -245,29 +245,29 @@ public final class DriverConfig
     /** Returns the configured keys that neither Aeron, Agrona nor Belay's driver knows. Aeron would ignore them silently. */
     public List<String> unknownKeys()
     {
-        AeronKeys.readWith(loan());
+        AeronKeys.initialize(aeronProperties());
 
         return settings.keySet().stream().filter((key) -> !AeronKeys.isKnown(key) && !isBelayKey(key)).toList();
     }
 
     /** Returns the system properties that Aeron must see while it starts. The directory is passed separately. */
-    Map<String, String> loan()
+    Map<String, String> aeronProperties()
     {
-        final Map<String, String> loan = new TreeMap<>();
+        final Map<String, String> aeronProperties = new TreeMap<>();
         for (final DriverSetting setting : settings.values())
         {
             if (!setting.key().equals(DIRECTORY_KEY) && !isBelayKey(setting.key()))
             {
-                loan.put(setting.key(), setting.value());
+                aeronProperties.put(setting.key(), setting.value());
             }
         }
 
-        return Collections.unmodifiableMap(loan);
+        return Collections.unmodifiableMap(aeronProperties);
     }
 
     private static boolean isBelayKey(final String key)
     {
-        return LinkConfig.isMeantBy(key) || DriverScheduling.isMeantBy(key);
+        return LinkConfig.isLinkKey(key) || DriverScheduling.isSchedulingKey(key);
     }
 
     DriverConfig withAll(final Properties properties, final String origin)

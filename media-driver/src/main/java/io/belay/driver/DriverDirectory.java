@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
 import io.belay.transport.CncFile;
-import io.belay.transport.DriverLife;
+import io.belay.transport.DriverLivenessLock;
 import io.belay.transport.SharedFile;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.EpochClock;
@@ -36,9 +36,9 @@ final class DriverDirectory
     static final String CHOOSE_ANOTHER = "choose another directory (aeron.dir, or --dir of 'belay driver')";
 
     /** Aeron's files, the driver's lock, and the prefix of every other file that Belay creates in the directory. */
-    private static final Pattern MADE_HERE = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|belay-.+");
+    private static final Pattern DRIVER_FILES = Pattern.compile("(cnc|loss-report)\\.dat|life\\.lock|.+\\.logbuffer|belay-.+");
     /** Files with that prefix that users download or write. A mistyped directory name must not cause their deletion. */
-    private static final Pattern KEPT_BY_USERS = Pattern.compile("belay-(?!driver\\.properties$)" +
+    private static final Pattern USER_FILES = Pattern.compile("belay-(?!driver\\.properties$)" +
         "(secret.*|.*\\.(jar|deb|tar|gz|zip|properties|service|ya?ml|json|txt|log|sh|key))");
     private static final Set<PosixFilePermission> OPEN_TO_GROUP = PosixFilePermissions.fromString("rwxrwx---");
     private static final long TIMEOUT_MS = 10_000;
@@ -84,7 +84,7 @@ final class DriverDirectory
             throw new DriverRefusedException(path + " is not a directory");
         }
 
-        requireOwn();
+        requireOwnedByCurrentUser();
         requireDriverFilesOnly();
         final long pid = livePid();
         if (pid >= 0)
@@ -102,7 +102,7 @@ final class DriverDirectory
     {
         try
         {
-            if (DriverLife.Sign.HELD == DriverLife.in(path))
+            if (DriverLivenessLock.State.HELD == DriverLivenessLock.stateIn(path))
             {
                 throw new DriverRefusedException("another process runs a media driver in " + path + "; stop it");
             }
@@ -114,14 +114,14 @@ final class DriverDirectory
     }
 
     /** Deletes the randomly named directories of embedded drivers that were killed. No later launch would reuse them. */
-    static void deleteLeft()
+    static void deleteAbandoned()
     {
-        final Path model = Path.of(CommonContext.AERON_DIR_PROP_DEFAULT);
-        final Pattern random = Pattern.compile(Pattern.quote(model.getFileName().toString()) + "-[0-9a-f-]{36}");
-        try (Stream<Path> beside = Files.list(model.getParent()))
+        final Path defaultDirectory = Path.of(CommonContext.AERON_DIR_PROP_DEFAULT);
+        final Pattern random = Pattern.compile(Pattern.quote(defaultDirectory.getFileName().toString()) + "-[0-9a-f-]{36}");
+        try (Stream<Path> siblings = Files.list(defaultDirectory.getParent()))
         {
-            beside.filter((path) -> random.matcher(path.getFileName().toString()).matches())
-                .forEach((path) -> new DriverDirectory(path).deleteIfLeft());
+            siblings.filter((path) -> random.matcher(path.getFileName().toString()).matches())
+                .forEach((path) -> new DriverDirectory(path).deleteIfAbandoned());
         }
         catch (final IOException | UncheckedIOException ignore)
         {
@@ -129,11 +129,12 @@ final class DriverDirectory
         }
     }
 
-    private void deleteIfLeft()
+    private void deleteIfAbandoned()
     {
         try
         {
-            if (DriverLife.Sign.LEFT == DriverLife.in(path)) // Or a driver is starting; requireFree checks again.
+            // Or a driver is starting; requireFree checks again.
+            if (DriverLivenessLock.State.RELEASED == DriverLivenessLock.stateIn(path))
             {
                 LaunchLock.whileHeld(path, () ->
                 {
@@ -182,7 +183,7 @@ final class DriverDirectory
     /** Returns the pid of the driver that is running here, or -1 if there is none. Blocks for up to 3 s in ambiguous cases. */
     long livePid()
     {
-        requireAdmission();
+        requireReadAccess();
         try (CncFile cnc = CncFile.open(path))
         {
             final long heartbeatMs = cnc == null ? 0 : cnc.heartbeatMs();
@@ -206,7 +207,7 @@ final class DriverDirectory
     }
 
     /** Checks read permission explicitly, because {@link Files#exists} reports an inaccessible file as absent. */
-    private void requireAdmission()
+    private void requireReadAccess()
     {
         final Path cnc = path.resolve("cnc.dat");
         try
@@ -232,18 +233,18 @@ final class DriverDirectory
      */
     private boolean isAlive(final CncFile cnc, final long heartbeatMs) throws IOException
     {
-        final boolean isSeen = ProcessHandle.of(cnc.pid()).filter(ProcessHandle::isAlive).isPresent();
+        final boolean isProcessAlive = ProcessHandle.of(cnc.pid()).filter(ProcessHandle::isAlive).isPresent();
 
-        return switch (DriverLife.in(path))
+        return switch (DriverLivenessLock.stateIn(path))
         {
             case HELD -> true;
-            case LEFT -> isSeen && hasMovingHeartbeat(cnc, heartbeatMs);
-            case NONE -> (isSeen && Math.abs(clock.time() - heartbeatMs) <= TIMEOUT_MS) ||
-                hasMovingHeartbeat(cnc, heartbeatMs);
+            case RELEASED -> isProcessAlive && isHeartbeatAdvancing(cnc, heartbeatMs);
+            case NONE -> (isProcessAlive && Math.abs(clock.time() - heartbeatMs) <= TIMEOUT_MS) ||
+                isHeartbeatAdvancing(cnc, heartbeatMs);
         };
     }
 
-    private static boolean hasMovingHeartbeat(final CncFile cnc, final long firstMs)
+    private static boolean isHeartbeatAdvancing(final CncFile cnc, final long firstMs)
     {
         final long deadlineNs = System.nanoTime() + WATCH_NS;
         while (cnc.heartbeatMs() == firstMs)
@@ -259,7 +260,7 @@ final class DriverDirectory
         return true;
     }
 
-    private void requireOwn()
+    private void requireOwnedByCurrentUser()
     {
         try
         {
@@ -276,9 +277,9 @@ final class DriverDirectory
         }
     }
 
-    private static boolean isMadeHere(final String fileName)
+    private static boolean isDriverFile(final String fileName)
     {
-        return MADE_HERE.matcher(fileName).matches() && !KEPT_BY_USERS.matcher(fileName).matches();
+        return DRIVER_FILES.matcher(fileName).matches() && !USER_FILES.matcher(fileName).matches();
     }
 
     /**
@@ -294,14 +295,14 @@ final class DriverDirectory
 
         try (Stream<Path> entries = Files.walk(path))
         {
-            final Optional<Path> stranger = entries
+            final Optional<Path> unrelatedFile = entries
                 .filter((entry) -> !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
-                .filter((entry) -> !isMadeHere(entry.getFileName().toString()))
+                .filter((entry) -> !isDriverFile(entry.getFileName().toString()))
                 .findFirst();
-            if (stranger.isPresent())
+            if (unrelatedFile.isPresent())
             {
                 throw new DriverRefusedException(path + " contains files that no media driver created, such as " +
-                    stranger.get() +
+                    unrelatedFile.get() +
                     ", and the driver would delete them: " + CHOOSE_ANOTHER);
             }
         }

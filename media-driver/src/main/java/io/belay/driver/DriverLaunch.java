@@ -8,7 +8,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NameResolverAgent;
 import io.belay.driver.seal.Datagram;
-import io.belay.transport.PatientNames;
+import io.belay.transport.CachingNameResolver;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
@@ -36,33 +36,33 @@ public final class DriverLaunch
     /**
      * Starts a driver that serves clients.
      *
-     * @param watch      notified of socket events; may be null.
+     * @param socketListener      notified of socket events; may be null.
      * @param onCounters called before the first client can connect, so that it can allocate counters.
      */
     static MediaDriver of(
         final MediaDriver.Context context,
         final Link link,
-        final WatchedSockets watch,
+        final DriverSocketListener socketListener,
         final Consumer<CounterProvider> onCounters)
     {
-        return launch(context, link, watch, true, onCounters);
+        return launch(context, link, socketListener, true, onCounters);
     }
 
     private static MediaDriver launch(
         final MediaDriver.Context context,
         final Link link,
-        final WatchedSockets watch,
+        final DriverSocketListener socketListener,
         final boolean servesClients,
         final Consumer<CounterProvider> onCounters)
     {
         if (null != link)
         {
-            requireSealable(context);
+            requireEncryptionSupported(context);
         }
 
-        Endpoints.install(context, watch, link, servesClients);
+        Endpoints.install(context, socketListener, link, servesClients);
 
-        return MediaDriver.launch(context.nameResolver(new Names((counters) ->
+        return MediaDriver.launch(context.nameResolver(new ResolverWithCounterHook((counters) ->
         {
             if (null != link)
             {
@@ -73,7 +73,7 @@ public final class DriverLaunch
         })));
     }
 
-    private static void requireSealable(final MediaDriver.Context context)
+    private static void requireEncryptionSupported(final MediaDriver.Context context)
     {
         if (null != context.resolverInterface())
         {
@@ -89,12 +89,12 @@ public final class DriverLaunch
     }
 
     /** A name resolver that doubles as a hook: it is the only way to allocate counters before a client can connect. */
-    private static final class Names implements NameResolverAgent
+    private static final class ResolverWithCounterHook implements NameResolverAgent
     {
-        private final PatientNames names = new PatientNames();
+        private final CachingNameResolver names = new CachingNameResolver();
         private final Consumer<CounterProvider> onCounters;
 
-        Names(final Consumer<CounterProvider> onCounters)
+        ResolverWithCounterHook(final Consumer<CounterProvider> onCounters)
         {
             this.onCounters = onCounters;
         }

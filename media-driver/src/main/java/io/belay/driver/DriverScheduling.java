@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.belay.transport.MortalThreads;
+import io.belay.transport.MonitoredThreadFactory;
 
 /** A driver's settings for CPU affinity and compiler priority. A thread that runs several agents uses the sender's CPU. */
 public final class DriverScheduling
@@ -34,11 +34,11 @@ public final class DriverScheduling
     public DriverScheduling(final DriverConfig config)
     {
         this.config = config;
-        config.settings().stream().filter((setting) -> isMeantBy(setting.key())).forEach(this::read);
+        config.settings().stream().filter((setting) -> isSchedulingKey(setting.key())).forEach(this::read);
     }
 
     /** Returns whether a key is a scheduling key. Also matches misspelled keys, so that they are rejected. */
-    static boolean isMeantBy(final String key)
+    static boolean isSchedulingKey(final String key)
     {
         return key.startsWith("belay.cpu.driver") || key.startsWith("belay.compiler");
     }
@@ -85,7 +85,7 @@ public final class DriverScheduling
     public CompilerPriority standaloneCompiler()
     {
         return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :
-            CompilerPriority.of(config.profile(), !DriverNeeds.spinningThreadsOf(config).isEmpty());
+            CompilerPriority.of(config.profile(), !DriverRequirements.spinningThreadsOf(config).isEmpty());
     }
 
     /**
@@ -138,14 +138,14 @@ public final class DriverScheduling
         };
     }
 
-    void setThreadFactories(final MediaDriver.Context context, final MortalThreads threads)
+    void setThreadFactories(final MediaDriver.Context context, final MonitoredThreadFactory threads)
     {
         context
-            .sharedThreadFactory(threads.madeBy(cpuOf("sender")))
-            .sharedNetworkThreadFactory(threads.madeBy(cpuOf("sender")))
-            .senderThreadFactory(threads.madeBy(cpuOf("sender")))
-            .receiverThreadFactory(threads.madeBy(cpuOf("receiver")))
-            .conductorThreadFactory(threads.madeBy(cpuOf("conductor")))
+            .sharedThreadFactory(threads.wrapping(cpuOf("sender")))
+            .sharedNetworkThreadFactory(threads.wrapping(cpuOf("sender")))
+            .senderThreadFactory(threads.wrapping(cpuOf("sender")))
+            .receiverThreadFactory(threads.wrapping(cpuOf("receiver")))
+            .conductorThreadFactory(threads.wrapping(cpuOf("conductor")))
             .asyncExecutorThreadFactory(threads); // Monitored too, because streams cannot be opened without it.
     }
 

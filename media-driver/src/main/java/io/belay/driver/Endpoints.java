@@ -15,8 +15,8 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.exceptions.AeronException;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.belay.driver.seal.Datagram;
-import io.belay.driver.seal.Opener;
-import io.belay.driver.seal.Sealer;
+import io.belay.driver.seal.DatagramDecryptor;
+import io.belay.driver.seal.DatagramEncryptor;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -27,51 +27,54 @@ import org.agrona.concurrent.status.AtomicCounter;
  * pass through the endpoints.
  * <p>
  * Aeron's sender runs the send endpoints and its receiver runs the receive endpoints, possibly on different threads. Each side
- * therefore has its own {@link Sealer} and {@link Opener}.
+ * therefore has its own {@link DatagramEncryptor} and {@link DatagramDecryptor}.
  */
 final class Endpoints
 {
     private static final int SKIPPED_MAX = 63;
 
-    private final WatchedSockets watch;
+    private final DriverSocketListener socketListener;
     private final Link link;
     private final RoleGate gate;
-    private final Sealer sendersSealer;
-    private final Opener sendersOpener;
-    private final Sealer receiversSealer;
-    private final Opener receiversOpener;
+    private final DatagramEncryptor senderEncryptor;
+    private final DatagramDecryptor senderDecryptor;
+    private final DatagramEncryptor receiverEncryptor;
+    private final DatagramDecryptor receiverDecryptor;
 
-    private Endpoints(final WatchedSockets watch, final Link link, final RequestSessions sessions)
+    private Endpoints(final DriverSocketListener socketListener, final Link link, final RequestSessions sessions)
     {
-        this.watch = null == watch ? WatchedSockets.NOBODY : watch;
+        this.socketListener = null == socketListener ? DriverSocketListener.NONE : socketListener;
         this.link = link;
         gate = null == link ? null : new RoleGate(link::keyring, sessions, link::onForbidden);
-        sendersSealer = null == link ? null : link.newSealer();
-        sendersOpener = null == link ? null : link.newOpener();
-        receiversSealer = null == link ? null : link.newSealer();
-        receiversOpener = null == link ? null : link.newOpener();
+        senderEncryptor = null == link ? null : link.newEncryptor();
+        senderDecryptor = null == link ? null : link.newDecryptor();
+        receiverEncryptor = null == link ? null : link.newEncryptor();
+        receiverDecryptor = null == link ? null : link.newDecryptor();
     }
 
     /**
      * Installs the endpoint suppliers before the driver starts. If there is neither a listener nor a link, the driver keeps
      * Aeron's default endpoints.
      *
-     * @param watch         the listener for socket events, or null if no thread sleeps.
+     * @param socketListener         the listener for socket events, or null if no thread sleeps.
      * @param link          the secrets, or null if there is no secret file.
      * @param servesClients false for the driver of a coordinator.
      */
     static void install(
-        final MediaDriver.Context context, final WatchedSockets watch, final Link link, final boolean servesClients)
+        final MediaDriver.Context context, final DriverSocketListener socketListener, final Link link,
+        final boolean servesClients)
     {
-        if (null != watch || null != link)
+        if (null != socketListener || null != link)
         {
-            final Endpoints endpoints = new Endpoints(watch, link,
+            final Endpoints endpoints = new Endpoints(socketListener, link,
                 servesClients ? new RequestSessions(SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs()) : null);
-            context.sendChannelEndpointSupplier(endpoints::sending).receiveChannelEndpointSupplier(endpoints::receiving);
+            context.sendChannelEndpointSupplier(endpoints::newSendEndpoint)
+                .receiveChannelEndpointSupplier(endpoints::newReceiveEndpoint);
         }
     }
 
-    private SendChannelEndpoint sending(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
+    private SendChannelEndpoint newSendEndpoint(final UdpChannel channel, final AtomicCounter status,
+        final MediaDriver.Context context)
     {
         if (null != link && channel.isChannelSendTimestampEnabled())
         {
@@ -80,28 +83,28 @@ final class Endpoints
                 channel.originalUriString());
         }
 
-        return new Sending(channel, status, context);
+        return new SendEndpoint(channel, status, context);
     }
 
-    private ReceiveChannelEndpoint receiving(
+    private ReceiveChannelEndpoint newReceiveEndpoint(
         final UdpChannel channel,
         final DataPacketDispatcher dispatcher,
         final AtomicCounter status,
         final MediaDriver.Context context)
     {
-        return new Receiving(channel, dispatcher, status, context);
+        return new ReceiveEndpoint(channel, dispatcher, status, context);
     }
 
     /** Sends data, setup and heartbeat frames. Receives status messages and NAKs. */
-    private final class Sending extends SendChannelEndpoint
+    private final class SendEndpoint extends SendChannelEndpoint
     {
-        private final Opener.Socket socket = null == link ? null : sendersOpener.newSocket();
+        private final DatagramDecryptor.Socket socket = null == link ? null : senderDecryptor.newSocket();
         private final RoleGate.Publications publications = null == link ? null : gate.new Publications();
         private boolean isMtuReported;
         private InetSocketAddress lastSource;
-        private long emptyInBurst = WatchedSockets.NO_BURST;
+        private long emptyInBurst = DriverSocketListener.NO_BURST;
 
-        Sending(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
+        SendEndpoint(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
         {
             super(channel, status, context);
         }
@@ -110,24 +113,24 @@ final class Endpoints
         public void openDatagramChannel(final AtomicCounter statusIndicator)
         {
             super.openDatagramChannel(statusIndicator);
-            watch.onOpened(receiveDatagramChannel());
+            socketListener.onOpened(receiveDatagramChannel());
         }
 
         /** Also called for each destination of a multi-destination publication. */
         @Override
         public int send(final ByteBuffer frame)
         {
-            return null == link ? super.send(frame) : sendSealed(frame, null);
+            return null == link ? super.send(frame) : sendEncrypted(frame, null);
         }
 
         @Override
         public int send(final ByteBuffer frame, final InetSocketAddress address)
         {
-            return null == link ? super.send(frame, address) : sendSealed(frame, address);
+            return null == link ? super.send(frame, address) : sendEncrypted(frame, address);
         }
 
         /** Encrypts and sends a frame. Returns the plaintext length on success, because Aeron retries on any other result. */
-        private int sendSealed(final ByteBuffer frame, final InetSocketAddress address)
+        private int sendEncrypted(final ByteBuffer frame, final InetSocketAddress address)
         {
             final int length = frame.remaining();
             if (length > Datagram.MTU_MAX)
@@ -137,7 +140,7 @@ final class Endpoints
                 return 0;
             }
 
-            final ByteBuffer datagram = publications.seal(frame, sendersSealer);
+            final ByteBuffer datagram = publications.encrypt(frame, senderEncryptor);
             if (null == datagram)
             {
                 return length; // Aeron treats the dropped frame as packet loss.
@@ -161,8 +164,8 @@ final class Endpoints
         @Override
         public InetSocketAddress receive(final ByteBuffer buffer)
         {
-            final long burst = watch.burst();
-            lastSource = WatchedSockets.NO_BURST != burst && emptyInBurst == burst ? null : super.receive(buffer);
+            final long burst = socketListener.burst();
+            lastSource = DriverSocketListener.NO_BURST != burst && emptyInBurst == burst ? null : super.receive(buffer);
             if (null == lastSource)
             {
                 emptyInBurst = burst;
@@ -174,9 +177,9 @@ final class Endpoints
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
-            final int frameLength = null == link ? length : socket.open(buffer, length, lastSource);
+            final int frameLength = null == link ? length : socket.decrypt(buffer, length, lastSource);
 
-            return Opener.REFUSED != frameLength &&
+            return DatagramDecryptor.REFUSED != frameLength &&
                 (null == link || publications.admitsFeedback(socket.secret(), buffer, frameLength)) &&
                 super.isValidFrame(buffer, frameLength);
         }
@@ -195,20 +198,20 @@ final class Endpoints
         public void close()
         {
             super.close();
-            watch.onClosed();
+            socketListener.onClosed();
         }
     }
 
     /** Receives data, setup and heartbeat frames. Sends status messages and NAKs. */
-    private final class Receiving extends ReceiveChannelEndpoint
+    private final class ReceiveEndpoint extends ReceiveChannelEndpoint
     {
-        private final Opener.Socket socket = null == link ? null : receiversOpener.newSocket();
+        private final DatagramDecryptor.Socket socket = null == link ? null : receiverDecryptor.newSocket();
         /** The plaintext length of the current frame. Aeron's poller keeps passing the length of the encrypted datagram. */
         private int frameLength;
         private final UnsafeBuffer received = new UnsafeBuffer(0, 0);
         private boolean isDecrypted;
 
-        Receiving(
+        ReceiveEndpoint(
             final UdpChannel channel,
             final DataPacketDispatcher dispatcher,
             final AtomicCounter status,
@@ -221,7 +224,7 @@ final class Endpoints
         public void openDatagramChannel(final AtomicCounter statusIndicator)
         {
             super.openDatagramChannel(statusIndicator);
-            watch.onOpened(receiveDatagramChannel());
+            socketListener.onOpened(receiveDatagramChannel());
         }
 
         /**
@@ -234,25 +237,26 @@ final class Endpoints
             for (int skipped = 0; null != link && null != source; skipped++)
             {
                 received.wrap(buffer);
-                frameLength = open(received, buffer.position(), source);
-                if (Opener.REFUSED != frameLength || SKIPPED_MAX == skipped)
+                frameLength = decrypt(received, buffer.position(), source);
+                if (DatagramDecryptor.REFUSED != frameLength || SKIPPED_MAX == skipped)
                 {
                     isDecrypted = true;
                     break;
                 }
 
-                watch.onRefused();
+                socketListener.onRefused();
                 source = super.receive(buffer);
             }
 
             return source;
         }
 
-        private int open(final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
+        private int decrypt(final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
         {
-            final int opened = socket.open(buffer, length, source);
+            final int plaintextLength = socket.decrypt(buffer, length, source);
 
-            return Opener.REFUSED != opened && gate.admits(socket.secret(), buffer, opened) ? opened : Opener.REFUSED;
+            return DatagramDecryptor.REFUSED != plaintextLength &&
+                gate.admits(socket.secret(), buffer, plaintextLength) ? plaintextLength : DatagramDecryptor.REFUSED;
         }
 
         /**
@@ -263,14 +267,14 @@ final class Endpoints
         {
             if (!isDecrypted)
             {
-                frameLength = null == link ? length : open(buffer, length, null);
+                frameLength = null == link ? length : decrypt(buffer, length, null);
             }
 
             isDecrypted = false;
-            final boolean isValid = Opener.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
+            final boolean isValid = DatagramDecryptor.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
             if (!isValid)
             {
-                watch.onRefused();
+                socketListener.onRefused();
             }
 
             return isValid;
@@ -286,7 +290,7 @@ final class Endpoints
         {
             if (!DataHeaderFlyweight.isHeartbeat(buffer, frameLength)) // Padding is equally short, but must wake the readers.
             {
-                watch.onData(header.sessionId(), header.streamId(), frameLength);
+                socketListener.onData(header.sessionId(), header.streamId(), frameLength);
             }
 
             return super.onDataPacket(header, buffer, frameLength, source, transportIndex);
@@ -295,7 +299,7 @@ final class Endpoints
         @Override
         protected void send(final ByteBuffer frame, final int length, final ImageConnection[] connections)
         {
-            final ByteBuffer datagram = null == link ? frame : gate.sealFeedback(frame, receiversSealer);
+            final ByteBuffer datagram = null == link ? frame : gate.encryptFeedback(frame, receiverEncryptor);
             if (null != datagram)
             {
                 super.send(datagram, datagram.remaining(), connections);
@@ -305,7 +309,7 @@ final class Endpoints
         @Override
         protected void send(final ByteBuffer frame, final int length, final int transportIndex, final InetSocketAddress address)
         {
-            final ByteBuffer datagram = null == link ? frame : gate.sealFeedback(frame, receiversSealer);
+            final ByteBuffer datagram = null == link ? frame : gate.encryptFeedback(frame, receiverEncryptor);
             if (null != datagram)
             {
                 super.send(datagram, datagram.remaining(), transportIndex, address);
@@ -316,7 +320,7 @@ final class Endpoints
         public void close()
         {
             super.close();
-            watch.onClosed();
+            socketListener.onClosed();
         }
     }
 }

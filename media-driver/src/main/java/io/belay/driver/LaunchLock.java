@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 
 /**
  * Allows only one process at a time to inspect a driver directory and launch in it. Otherwise two drivers could both find the
@@ -20,8 +20,8 @@ import io.belay.support.lock.LifeLocks;
 final class LaunchLock
 {
     private static final long WAIT_NS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final int MARK_MAX = 1 << 30;
-    private static final LifeLocks LOCKS = new LifeLocks();
+    private static final int RANDOM_LENGTH_MAX = 1 << 30;
+    private static final LivenessLocks LOCKS = new LivenessLocks();
 
     private LaunchLock()
     {
@@ -31,7 +31,7 @@ final class LaunchLock
     static <T> T whileHeld(final Path directory, final Supplier<T> task)
     {
         final Path path = directory.resolveSibling(directory.getFileName() + ".launch");
-        final LifeLocks.Held lock = acquire(directory, path);
+        final LivenessLocks.LockedFile lock = acquire(directory, path);
         try
         {
             return task.get();
@@ -42,7 +42,7 @@ final class LaunchLock
         }
     }
 
-    private static LifeLocks.Held acquire(final Path directory, final Path path)
+    private static LivenessLocks.LockedFile acquire(final Path directory, final Path path)
     {
         final long deadlineNs = System.nanoTime() + WAIT_NS_MAX;
         try
@@ -50,7 +50,7 @@ final class LaunchLock
             Files.createDirectories(path.getParent());
             while (true)
             {
-                final LifeLocks.Held lock = LOCKS.tryHold(path, deadlineNs - System.nanoTime());
+                final LivenessLocks.LockedFile lock = LOCKS.tryLock(path, deadlineNs - System.nanoTime());
                 if (null == lock)
                 {
                     throw new DriverRefusedException("another process has been starting a media driver in " + directory +
@@ -58,7 +58,7 @@ final class LaunchLock
                         DriverDirectory.CHOOSE_ANOTHER);
                 }
 
-                if (isStill(path, lock.channel()))
+                if (isSameFile(path, lock.channel()))
                 {
                     return lock;
                 }
@@ -72,7 +72,7 @@ final class LaunchLock
         }
     }
 
-    private static void release(final Path path, final LifeLocks.Held lock)
+    private static void release(final Path path, final LivenessLocks.LockedFile lock)
     {
         try (lock)
         {
@@ -88,14 +88,14 @@ final class LaunchLock
      * Returns whether the path still refers to the locked file. The previous holder deletes the file on release, and a lock on a
      * deleted file excludes nobody. The test gives the open file a random length, and compares it with the length at the path.
      */
-    private static boolean isStill(final Path path, final FileChannel channel) throws IOException
+    private static boolean isSameFile(final Path path, final FileChannel channel) throws IOException
     {
-        final int mark = ThreadLocalRandom.current().nextInt(MARK_MAX);
+        final int lastOffset = ThreadLocalRandom.current().nextInt(RANDOM_LENGTH_MAX);
         channel.truncate(0);
-        channel.write(ByteBuffer.allocate(1), mark);
+        channel.write(ByteBuffer.allocate(1), lastOffset);
         try
         {
-            return Files.size(path) == mark + 1L;
+            return Files.size(path) == lastOffset + 1L;
         }
         catch (final NoSuchFileException ex)
         {

@@ -45,7 +45,7 @@ import java.util.function.IntSupplier;
  * }
  * }</pre>
  */
-public final class LentDriver extends WatchedSockets implements AutoCloseable
+public final class LentDriver extends DriverSocketListener implements AutoCloseable
 {
     /** Longer than an idle borrower sleeps. The fallback thread takes over after one to two times this interval. */
     static final long ABSENCE_NS = 25_000_000;
@@ -59,16 +59,16 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     private final Path wakeDirectory;
     private final boolean isPrivate;
     /** Held by the thread that is running the driver. Guards the fields below. */
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
     private final List<DatagramChannel> sockets = new ArrayList<>();
-    private final ReceivedRoutes receivedByStandIn = new ReceivedRoutes();
+    private final ReceivedRoutes receivedByFallback = new ReceivedRoutes();
     private final ReceivedRoutes receivedByBorrower = new ReceivedRoutes();
-    private final AtomicLong borrowerTurns = new AtomicLong();
+    private final AtomicLong borrowerRunCount = new AtomicLong();
     private AgentInvoker driver;
-    private DriverParts parts;
-    private IntSupplier allParts;
-    private Thread standIn;
-    private Sleeper standInSleeper;
+    private DriverAgents agents;
+    private IntSupplier allAgents;
+    private Thread fallback;
+    private Sleeper fallbackSleeper;
     private Sleeper borrower;
     private int fullLength;
     private int refusedCount;
@@ -94,37 +94,37 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     {
         PolledSockets.install(launched.context());
         driver = launched.sharedAgentInvoker();
-        parts = DriverParts.of(launched);
+        agents = DriverAgents.of(launched);
         // The conductor runs first, because it schedules NAKs for the receiver to send but does not count that as work.
-        allParts = () -> parts.conductor().getAsInt() + parts.sender().getAsInt() + parts.receiver().getAsInt();
+        allAgents = () -> agents.conductor().getAsInt() + agents.sender().getAsInt() + agents.receiver().getAsInt();
 
-        standInSleeper = Sleeper.ofAgent(wakeDirectory);
-        standIn = threads.newThread(this::standIn);
-        standIn.setName("belay-driver-stand-in");
-        standIn.start();
+        fallbackSleeper = Sleeper.ofAgent(wakeDirectory);
+        fallback = threads.newThread(this::fallback);
+        fallback.setName("belay-driver-stand-in");
+        fallback.start();
     }
 
-    private void standIn()
+    private void fallback()
     {
-        final IdleStrategy parks = Backoffs.parkAtOnce();
-        long seenTurns = 0;
+        final IdleStrategy backoff = Backoffs.parkAtOnce();
+        long lastRunCount = 0;
         while (!isClosed)
         {
-            if (isLent && seenTurns != borrowerTurns.get())
+            if (isLent && lastRunCount != borrowerRunCount.get())
             {
-                seenTurns = borrowerTurns.get();
+                lastRunCount = borrowerRunCount.get();
                 LockSupport.parkNanos(ABSENCE_NS);
             }
             else
             {
-                parks.idle(invoke());
+                backoff.idle(invoke());
             }
         }
     }
 
     private int invoke()
     {
-        turn.lock();
+        lock.lock();
         try
         {
             if (isClosed)
@@ -133,13 +133,13 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
             }
 
             final int work = driver.invoke();
-            standInSleeper.ring(); // Received data is visible to readers only after the duty cycle.
+            fallbackSleeper.ring(); // Received data is visible to readers only after the duty cycle.
 
             return work;
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
@@ -152,7 +152,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
      */
     public void borrow(final Sleeper sleeper, final int mtuBytes)
     {
-        turn.lock();
+        lock.lock();
         try
         {
             borrower = sleeper;
@@ -167,7 +167,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
@@ -179,31 +179,31 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
      */
     public boolean run()
     {
-        return repeat(allParts);
+        return repeat(allAgents);
     }
 
     /** Like {@link #run()}, but runs only the receiver. Flow control, loss detection and timers still require {@link #run()}. */
     public boolean receive()
     {
-        return repeat(parts.receiver());
+        return repeat(agents.receiver());
     }
 
     /** Like {@link #run()}, but runs only the sender. */
     public boolean send()
     {
-        return repeat(parts.sender());
+        return repeat(agents.sender());
     }
 
-    private boolean repeat(final IntSupplier part)
+    private boolean repeat(final IntSupplier agent)
     {
-        turn.lock();
+        lock.lock();
         try
         {
-            borrowerTurns.lazySet(borrowerTurns.getPlain() + 1);
+            borrowerRunCount.lazySet(borrowerRunCount.getPlain() + 1);
             hasReceived = false;
             refusedCount = 0;
             int rounds = 0;
-            while (!isClosed && rounds < ROUNDS_MAX && refusedCount < REFUSED_MAX && (part.getAsInt() > 0 || awaitDatagram()))
+            while (!isClosed && rounds < ROUNDS_MAX && refusedCount < REFUSED_MAX && (agent.getAsInt() > 0 || awaitDatagram()))
             {
                 rounds++;
             }
@@ -212,7 +212,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
@@ -228,7 +228,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         while (System.nanoTime() - startNs < NEXT_DATAGRAM_NS)
         {
             YieldingIdleStrategy.INSTANCE.idle();
-            if (parts.receiver().getAsInt() > 0)
+            if (agents.receiver().getAsInt() > 0)
             {
                 return true;
             }
@@ -240,7 +240,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     /** Hands the driver back to the fallback thread. The borrower may close its sleeper afterwards. */
     public void giveBack()
     {
-        turn.lock();
+        lock.lock();
         try
         {
             borrower = null;
@@ -248,10 +248,10 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
 
-        LockSupport.unpark(standIn);
+        LockSupport.unpark(fallback);
     }
 
     @Override
@@ -283,7 +283,7 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
         sockets.removeIf((socket) -> !socket.isOpen());
         try
         {
-            if (isBorrowersTurn())
+            if (isOnBorrowerThread())
             {
                 borrower.forgetClosed();
             }
@@ -297,22 +297,22 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     @Override
     void onData(final int sessionId, final int streamId, final int length)
     {
-        if (isBorrowersTurn())
+        if (isOnBorrowerThread())
         {
-            receivedByBorrower.note(borrower, sessionId, streamId);
+            receivedByBorrower.onReceived(borrower, sessionId, streamId);
             hasReceived = true;
             isDatagramDue = length > fullLength;
         }
         else
         {
-            receivedByStandIn.note(standInSleeper, sessionId, streamId);
+            receivedByFallback.onReceived(fallbackSleeper, sessionId, streamId);
         }
     }
 
     @Override
     void onRefused()
     {
-        if (isBorrowersTurn())
+        if (isOnBorrowerThread())
         {
             refusedCount++;
             borrower.deferWakeUps();
@@ -322,12 +322,12 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     @Override
     long burst()
     {
-        return isBorrowersTurn() ? borrowerTurns.getPlain() : NO_BURST;
+        return isOnBorrowerThread() ? borrowerRunCount.getPlain() : NO_BURST;
     }
 
-    private boolean isBorrowersTurn()
+    private boolean isOnBorrowerThread()
     {
-        return null != borrower && !Thread.currentThread().equals(standIn);
+        return null != borrower && !Thread.currentThread().equals(fallback);
     }
 
     /** Stops running the driver. No thread runs it after this returns. {@link BelayDriver#close()} calls this method. */
@@ -336,6 +336,6 @@ public final class LentDriver extends WatchedSockets implements AutoCloseable
     {
         isClosed = true;
         giveBack();
-        standInSleeper.close();
+        fallbackSleeper.close();
     }
 }

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.aeron.CounterProvider;
+import io.belay.driver.seal.DatagramDecryptor;
+import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
-import io.belay.driver.seal.Opener;
 import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Role;
-import io.belay.driver.seal.Sealer;
 import io.belay.driver.seal.Secret;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.AcceptedSecrets;
@@ -40,14 +40,14 @@ import org.agrona.concurrent.status.AtomicCounter;
  */
 public final class Link implements AutoCloseable
 {
-    private static final long LOOK_INTERVAL_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
     private static final int WARM_UP_DATAGRAMS = 12_000;
     private static final int WARM_UP_BYTES = 1_024;
 
     private final SecretFile file;
     private final AtomicLongArray refused = new AtomicLongArray(Refusal.values().length);
-    private final List<Sealer> sealers = new CopyOnWriteArrayList<>();
-    private final List<Opener> openers = new CopyOnWriteArrayList<>();
+    private final List<DatagramEncryptor> encryptors = new CopyOnWriteArrayList<>();
+    private final List<DatagramDecryptor> decryptors = new CopyOnWriteArrayList<>();
     /** The first forbidden stream id of each secret. A secret is reported once per reload of the file. */
     private final Map<Secret, Integer> forbiddenStreams = new ConcurrentHashMap<>();
     private final Set<Secret> reportedSecrets = new HashSet<>();
@@ -60,21 +60,21 @@ public final class Link implements AutoCloseable
     private volatile List<String> warnings;
     private Path driverDirectory;
     private AcceptedSecrets published;
-    private Reading used;
-    private Reading last;
+    private FileContent applied;
+    private FileContent last;
 
     /** The content of the secret file, or the reason that it could not be read. */
-    private record Reading(String text, String refusal)
+    private record FileContent(String text, String refusal)
     {
     }
 
     Link(final LinkConfig config)
     {
         file = new SecretFile(config);
-        used = new Reading(file.text(), null);
-        last = used;
-        keyring = file.parse(used.text);
-        warnings = file.warnings(used.text);
+        applied = new FileContent(file.text(), null);
+        last = applied;
+        keyring = file.parse(applied.text);
+        warnings = file.warnings(applied.text);
         exercise(1); // Loading the cipher takes about 100 ms, which would otherwise stall the running driver.
     }
 
@@ -113,29 +113,29 @@ public final class Link implements AutoCloseable
     private static void exercise(final int count)
     {
         final Keyring any = new Keyring(List.of(new Secret(new byte[1], "")), true, false);
-        final Sealer sealer = new Sealer(() -> any, SystemEpochClock.INSTANCE);
-        final Opener.Socket socket =
-            new Opener(() -> any, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, (refusal) -> {}).newSocket();
+        final DatagramEncryptor datagramEncryptor = new DatagramEncryptor(() -> any, SystemEpochClock.INSTANCE);
+        final DatagramDecryptor.Socket socket =
+            new DatagramDecryptor(() -> any, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, (refusal) -> {}).newSocket();
         final ByteBuffer frame = ByteBuffer.allocate(WARM_UP_BYTES);
         final UnsafeBuffer received = new UnsafeBuffer();
         for (int i = 0; i < count; i++)
         {
-            final ByteBuffer datagram = sealer.seal(frame.limit(i % WARM_UP_BYTES));
+            final ByteBuffer datagram = datagramEncryptor.encrypt(frame.limit(i % WARM_UP_BYTES));
             received.wrap(datagram);
-            socket.open(received, datagram.remaining(), null);
+            socket.decrypt(received, datagram.remaining(), null);
         }
     }
 
     /**
      * Redirects log messages, which go to standard error by default. Both consumers are called on the polling thread.
      *
-     * @param ofChanges  receives a message when the secret file is reloaded or rejected, and when a secret exceeds its role.
-     * @param ofRefusals receives a message when datagrams are being rejected persistently, and another when that stops.
+     * @param changeLog  receives a message when the secret file is reloaded or rejected, and when a secret exceeds its role.
+     * @param refusalLog receives a message when datagrams are being rejected persistently, and another when that stops.
      */
-    public void reportTo(final Consumer<String> ofChanges, final Consumer<String> ofRefusals)
+    public void reportTo(final Consumer<String> changeLog, final Consumer<String> refusalLog)
     {
-        changes = ofChanges;
-        refusals = ofRefusals;
+        changes = changeLog;
+        refusals = refusalLog;
     }
 
     private static void print(final String text)
@@ -155,20 +155,21 @@ public final class Link implements AutoCloseable
         return warnings;
     }
 
-    Sealer newSealer()
+    DatagramEncryptor newEncryptor()
     {
-        final Sealer sealer = new Sealer(this::keyring, SystemEpochClock.INSTANCE);
-        sealers.add(sealer);
+        final DatagramEncryptor datagramEncryptor = new DatagramEncryptor(this::keyring, SystemEpochClock.INSTANCE);
+        encryptors.add(datagramEncryptor);
 
-        return sealer;
+        return datagramEncryptor;
     }
 
-    Opener newOpener()
+    DatagramDecryptor newDecryptor()
     {
-        final Opener opener = new Opener(this::keyring, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, this::count);
-        openers.add(opener);
+        final DatagramDecryptor datagramDecryptor =
+            new DatagramDecryptor(this::keyring, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, this::count);
+        decryptors.add(datagramDecryptor);
 
-        return opener;
+        return datagramDecryptor;
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is used only within this class.
@@ -194,7 +195,7 @@ public final class Link implements AutoCloseable
             if (reportedSecrets.add(secret))
             {
                 changes.accept("secret " + secret + " was refused on stream " + streamId + ": " +
-                    ClientStreams.whyRefused(secret.role(), streamId) + ". The roles are in " + file);
+                    ClientStreams.refusalReason(secret.role(), streamId) + ". The roles are in " + file);
             }
         });
     }
@@ -207,64 +208,64 @@ public final class Link implements AutoCloseable
 
     private void watch() throws InterruptedException
     {
-        final RefusalWatch watch = new RefusalWatch(true, this::refused, new RefusalWatch.Listener()
+        final RefusalMonitor watch = new RefusalMonitor(true, this::refused, new RefusalMonitor.Listener()
         {
             @Override
-            public void onTrouble(final String trouble)
+            public void onProblem(final String trouble)
             {
                 refusals.accept(trouble);
             }
 
             @Override
-            public void onEnd(final String trouble, final String text)
+            public void onResolved(final String trouble, final String text)
             {
                 refusals.accept(text);
             }
         });
-        for (long ms = LOOK_INTERVAL_MS; !closed.await(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS); ms += LOOK_INTERVAL_MS)
+        for (long ms = POLL_INTERVAL_MS; !closed.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS); ms += POLL_INTERVAL_MS)
         {
-            look();
+            poll();
             if (0 == ms % TimeUnit.SECONDS.toMillis(1))
             {
-                watch.look();
+                watch.poll();
             }
         }
     }
 
     /** Polls the file once. A change takes effect when two consecutive reads agree, so that a partial write is not applied. */
-    void look()
+    void poll()
     {
-        final Reading now = read();
-        if (now.equals(last) && !now.equals(used))
+        final FileContent now = read();
+        if (now.equals(last) && !now.equals(applied))
         {
-            used = now;
-            use(now);
+            applied = now;
+            applyContent(now);
         }
 
         last = now;
         reportForbidden();
-        show();
+        updateCounters();
         publish();
     }
 
-    private Reading read()
+    private FileContent read()
     {
         try
         {
-            return new Reading(file.text(), null);
+            return new FileContent(file.text(), null);
         }
         catch (final DriverRefusedException ex)
         {
-            return new Reading(null, ex.getMessage());
+            return new FileContent(null, ex.getMessage());
         }
     }
 
-    private void use(final Reading reading)
+    private void applyContent(final FileContent content)
     {
-        String refusal = reading.refusal;
+        String refusal = content.refusal;
         try
         {
-            keyring = null == refusal ? file.parse(reading.text) : keyring;
+            keyring = null == refusal ? file.parse(content.text) : keyring;
         }
         catch (final DriverRefusedException ex)
         {
@@ -278,7 +279,7 @@ public final class Link implements AutoCloseable
         {
             forbiddenStreams.clear();
             reportedSecrets.clear();
-            warnings = file.warnings(reading.text);
+            warnings = file.warnings(content.text);
             warnings.forEach((warning) -> changes.accept("WARNING " + warning));
         }
     }
@@ -293,11 +294,11 @@ public final class Link implements AutoCloseable
 
     private synchronized void publish()
     {
-        final Keyring present = keyring;
-        final AcceptedSecrets accepted = new AcceptedSecrets(Secret.nameOf(present.sealingId()),
+        final Keyring current = keyring;
+        final AcceptedSecrets accepted = new AcceptedSecrets(Secret.nameOf(current.sealingId()),
             Stream.concat(
-                present.secrets().stream().map((secret) -> entryOf(secret.id(), secret.role(), secret.name())),
-                Stream.of(entryOf(Secret.PLAIN, Role.NODE, "")).filter((plain) -> present.takesPlain())).toList(),
+                current.secrets().stream().map((secret) -> entryOf(secret.id(), secret.role(), secret.name())),
+                Stream.of(entryOf(Secret.PLAIN, Role.NODE, "")).filter((plain) -> current.takesPlain())).toList(),
             isFileRefused ? "the secret file was refused, see the media driver's log" : "");
         try
         {
@@ -319,17 +320,17 @@ public final class Link implements AutoCloseable
     }
 
     /** Allocates the link counters in a driver and keeps them up to date. This link must be closed before that driver. */
-    synchronized void showBy(final CounterProvider provider)
+    synchronized void registerCounters(final CounterProvider provider)
     {
         for (final LinkCounters.Kind kind : LinkCounters.Kind.values())
         {
             counters.put(kind, kind.allocate(provider));
         }
 
-        show();
+        updateCounters();
     }
 
-    private synchronized void show()
+    private synchronized void updateCounters()
     {
         if (!counters.isEmpty())
         {
@@ -337,9 +338,10 @@ public final class Link implements AutoCloseable
             counters.get(LinkCounters.Kind.SECRETS).set(keyring.secrets().size());
             counters.get(LinkCounters.Kind.TAKES_PLAIN).set(keyring.takesPlain() ? 1 : 0);
             counters.get(LinkCounters.Kind.FILE_REFUSED).set(isFileRefused ? 1 : 0);
-            counters.get(LinkCounters.Kind.SEALED).set(sealers.stream().mapToLong(Sealer::count).sum());
-            counters.get(LinkCounters.Kind.REKEYS).set(sealers.stream().mapToLong(Sealer::rekeyCount).sum());
-            counters.get(LinkCounters.Kind.FAILED_AUTHENTICATIONS).set(openers.stream().mapToLong(Opener::failureCount).sum());
+            counters.get(LinkCounters.Kind.SEALED).set(encryptors.stream().mapToLong(DatagramEncryptor::count).sum());
+            counters.get(LinkCounters.Kind.REKEYS).set(encryptors.stream().mapToLong(DatagramEncryptor::rekeyCount).sum());
+            counters.get(LinkCounters.Kind.FAILED_AUTHENTICATIONS)
+                .set(decryptors.stream().mapToLong(DatagramDecryptor::failureCount).sum());
             for (final Refusal refusal : Refusal.values())
             {
                 counters.get(LinkCounters.Kind.of(refusal)).set(refused(refusal));
@@ -353,8 +355,8 @@ public final class Link implements AutoCloseable
     {
         driverDirectory = null;
         counters.clear();
-        sealers.clear();
-        openers.clear();
+        encryptors.clear();
+        decryptors.clear();
         closed.countDown();
     }
 }

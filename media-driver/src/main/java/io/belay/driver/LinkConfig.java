@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
-import io.belay.support.text.PlainText;
+import io.belay.support.text.InputText;
 import io.belay.support.text.Spelling;
 
 /**
@@ -112,7 +112,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     {
         for (final String key : KEYS)
         {
-            if (SecretFile.holdsSecret(values.apply(key)))
+            if (SecretFile.containsSecret(values.apply(key)))
             {
                 throw new IllegalArgumentException("'" + key + "' is set to a secret: store the secret in a separate file, and " +
                     "name that file in " + FILE_KEY);
@@ -127,7 +127,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     {
         try
         {
-            return from((key) -> PlainText.of(System.getProperty(key, System.getenv().getOrDefault(variableOf(key), ""))));
+            return from((key) -> InputText.of(System.getProperty(key, System.getenv().getOrDefault(variableOf(key), ""))));
         }
         catch (final IllegalArgumentException ex)
         {
@@ -155,7 +155,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     }
 
     /** Returns whether a key is an encryption key or looks like a misspelling of one. */
-    static boolean isMeantBy(final String key)
+    static boolean isLinkKey(final String key)
     {
         return key.startsWith(MODE_KEY) || KEYS.stream().anyMatch((known) -> Spelling.isTypo(key, known));
     }
@@ -176,7 +176,7 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     {
         try
         {
-            return text.isEmpty() ? null : PlainText.path(text);
+            return text.isEmpty() ? null : InputText.path(text);
         }
         catch (final IllegalArgumentException ex)
         {

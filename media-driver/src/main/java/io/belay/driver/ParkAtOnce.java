@@ -15,24 +15,24 @@ import org.agrona.concurrent.IdleStrategy;
  */
 public final class ParkAtOnce implements IdleStrategy
 {
-    private final IdleStrategy parks = Backoffs.parkAtOnce();
+    private final IdleStrategy backoff = Backoffs.parkAtOnce();
 
     @Override
     public void idle(final int workCount)
     {
-        parks.idle(workCount);
+        backoff.idle(workCount);
     }
 
     @Override
     public void idle()
     {
-        parks.idle();
+        backoff.idle();
     }
 
     @Override
     public void reset()
     {
-        parks.reset();
+        backoff.reset();
     }
 
     @Override

@@ -20,29 +20,29 @@ public final class Preflight
     private static final long LOGS_REQUIRED = 4;
     private static final long LOGS_ADVISED = 16;
     /** One core for the node's agents and one for the trading process, which must not compete with a spinning driver. */
-    private static final int CORES_BESIDE_SPINNERS = 2;
+    private static final int NON_SPINNING_CORES = 2;
     private static final long MIB = 1 << 20;
-    private static final String KEYS = "driver settings";
-    private static final String KEYS_WANTED = "valid and effective";
+    private static final String SETTINGS_CHECK = "driver settings";
+    private static final String SETTINGS_EXPECTED = "valid and effective";
     /** The directory settings that Belay's driver always uses, regardless of the configuration. */
-    private static final Map<String, String> HELD_BY_KEY = Map.of(
+    private static final Map<String, String> FIXED_VALUES = Map.of(
         Configuration.DIR_DELETE_ON_START_PROP_NAME, "true",
         Configuration.DIR_DELETE_ON_SHUTDOWN_PROP_NAME, "true",
         Configuration.DIR_WARN_IF_EXISTS_PROP_NAME, "false");
     private static final List<String> MEMORY_FILE_SYSTEMS = List.of("tmpfs", "ramfs");
 
     private final DriverConfig config;
-    private final DriverNeeds needs;
+    private final DriverRequirements requirements;
     private final Machine machine;
     private final List<Check> checks = new ArrayList<>();
-    private DriverConfig fitted;
+    private DriverConfig adjustedConfig;
 
-    private Preflight(final DriverConfig config, final DriverNeeds needs, final Machine machine)
+    private Preflight(final DriverConfig config, final DriverRequirements requirements, final Machine machine)
     {
         this.config = config;
-        this.needs = needs;
+        this.requirements = requirements;
         this.machine = machine;
-        fitted = config;
+        adjustedConfig = config;
     }
 
     /**
@@ -55,9 +55,9 @@ public final class Preflight
         return List.copyOf(BelayDriver.preflight(config, machine).checks);
     }
 
-    static Preflight check(final DriverConfig config, final DriverNeeds needs, final Machine machine)
+    static Preflight check(final DriverConfig config, final DriverRequirements requirements, final Machine machine)
     {
-        final Preflight preflight = new Preflight(config, needs, machine);
+        final Preflight preflight = new Preflight(config, requirements, machine);
         preflight.checkThreads();
         preflight.checkCores();
         preflight.checkSpace();
@@ -65,9 +65,9 @@ public final class Preflight
         preflight.checkSockets();
         preflight.checkTerms();
         preflight.checkKeys();
-        if (preflight.checks.stream().noneMatch((check) -> KEYS.equals(check.name())))
+        if (preflight.checks.stream().noneMatch((check) -> SETTINGS_CHECK.equals(check.name())))
         {
-            preflight.checks.add(Check.of(KEYS, "valid", KEYS_WANTED));
+            preflight.checks.add(Check.of(SETTINGS_CHECK, "valid", SETTINGS_EXPECTED));
         }
 
         return preflight;
@@ -76,33 +76,34 @@ public final class Preflight
     /** Returns all warnings and failures. If the configuration is forced, failures are reported as warnings. */
     public List<Finding> findings()
     {
-        return checks.stream().filter(Check::isTrouble)
-            .map((check) -> new Finding(Check.Result.FAILURE == check.result() && !config.isForced(), check.why(), check.mend()))
+        return checks.stream().filter(Check::isProblem)
+            .map((check) ->
+            new Finding(Check.Result.FAILURE == check.result() && !config.isForced(), check.reason(), check.fix()))
             .toList();
     }
 
     /** Returns the configuration, with the values of a lenient profile reduced to the machine's limits. */
-    public DriverConfig fitted()
+    public DriverConfig adjustedConfig()
     {
-        return fitted;
+        return adjustedConfig;
     }
 
     private void checkThreads()
     {
-        final Check check = Check.of("driver threads", needs.mode().name(), "any but INVOKER");
-        checks.add(needs.mode() != ThreadingMode.INVOKER ? check : check.failure(
+        final Check check = Check.of("driver threads", requirements.mode().name(), "any but INVOKER");
+        checks.add(requirements.mode() != ThreadingMode.INVOKER ? check : check.failure(
             "aeron.threading.mode=INVOKER gives the driver no thread, so no message would be delivered",
             "choose SHARED, SHARED_NETWORK or DEDICATED"));
     }
 
     private void checkCores()
     {
-        final int spinning = needs.spinningThreads().size();
-        final int required = 0 == spinning ? 1 : spinning + CORES_BESIDE_SPINNERS;
-        final int cores = machine.cores() + new DriverScheduling(config).reservedCpuCount(needs.mode());
+        final int spinning = requirements.spinningThreads().size();
+        final int required = 0 == spinning ? 1 : spinning + NON_SPINNING_CORES;
+        final int cores = machine.cores() + new DriverScheduling(config).reservedCpuCount(requirements.mode());
         final Check check = Check.of("cores", Integer.toString(cores), required + " or more");
         checks.add(cores >= required ? check : check.failure(
-            "the driver's " + String.join(" and ", needs.spinningThreads()) + " would busy-spin and occupy " +
+            "the driver's " + String.join(" and ", requirements.spinningThreads()) + " would busy-spin and occupy " +
                 spinning + " of " + cores + " cores; the driver and its clients need " + required + ", and with fewer a round " +
                 "trip of 10 µs takes 2 ms",
             "use --profile dev, an idle strategy that yields (io.belay.driver.YieldThenPark), or --force"));
@@ -110,22 +111,22 @@ public final class Preflight
 
     private void checkSpace()
     {
-        final long requiredBytes = needs.fixedBytes() + LOGS_REQUIRED * needs.logBytes();
-        final long advisedBytes = needs.fixedBytes() + LOGS_ADVISED * needs.logBytes();
+        final long requiredBytes = requirements.fixedBytes() + LOGS_REQUIRED * requirements.logBytes();
+        final long advisedBytes = requirements.fixedBytes() + LOGS_ADVISED * requirements.logBytes();
         Check check = Check.of("shared memory", Check.size(machine.freeBytes()) + " free", Check.size(advisedBytes));
         if (machine.freeBytes() < advisedBytes)
         {
             final boolean refused = machine.freeBytes() < requiredBytes;
-            check = check.ending(
+            check = check.withResult(
                 refused ? Check.Result.FAILURE : Check.Result.WARNING,
                 mib(machine.freeBytes()) + " MiB are free on " + machine.mountPoint() + ", but " +
                     (refused ? "four streams need " + mib(requiredBytes) :
                         "sixteen streams need " + mib(advisedBytes)) +
                     " MiB; a driver that runs out of space crashes with a bus error (SIGBUS)",
-                spaceMend(advisedBytes));
+                spaceFix(advisedBytes));
             if ("tmpfs".equals(machine.fileSystem()))
             {
-                check = check.mendedBy("mount", "-o", remount(advisedBytes), machine.mountPoint().toString());
+                check = check.withFixCommand("mount", "-o", remount(advisedBytes), machine.mountPoint().toString());
             }
         }
 
@@ -137,7 +138,7 @@ public final class Preflight
         final Check check = Check.of("aeron.dir", "on " + machine.fileSystem(), "on tmpfs");
         if (!machine.isFileSystemKnown())
         {
-            checks.add(Check.unknown(check.name(), check.wanted(), "Java cannot identify the file system of " +
+            checks.add(Check.unknown(check.name(), check.expected(), "Java cannot identify the file system of " +
                 config.directory()));
         }
         else
@@ -154,7 +155,7 @@ public final class Preflight
         return "remount,size=" + mib(machine.usedBytes() + bytes) + "m";
     }
 
-    private String spaceMend(final long bytes)
+    private String spaceFix(final long bytes)
     {
         if ("tmpfs".equals(machine.fileSystem()))
         {
@@ -168,29 +169,29 @@ public final class Preflight
 
     private void checkSockets()
     {
-        final int sendBytes = fit(
-            Configuration.SOCKET_SNDBUF_LENGTH_PROP_NAME, needs.sendBytes(), machine.sendBufferMaxBytes(),
+        final int sendBytes = checkSocketBuffer(
+            Configuration.SOCKET_SNDBUF_LENGTH_PROP_NAME, requirements.sendBytes(), machine.sendBufferMaxBytes(),
             "net.core.wmem_max");
-        final int recvBytes = fit(
-            Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME, needs.recvBytes(), machine.recvBufferMaxBytes(),
+        final int recvBytes = checkSocketBuffer(
+            Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME, requirements.recvBytes(), machine.recvBufferMaxBytes(),
             "net.core.rmem_max");
 
-        checkFits(Configuration.MTU_LENGTH_PROP_NAME, needs.mtuBytes(), "aeron.socket.so_sndbuf", sendBytes);
-        if (recvBytes < needs.recvBytes() && isFromLenientProfile(Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME))
+        checkFits(Configuration.MTU_LENGTH_PROP_NAME, requirements.mtuBytes(), "aeron.socket.so_sndbuf", sendBytes);
+        if (recvBytes < requirements.recvBytes() && isFromLenientProfile(Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME))
         {
-            lower(Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME, Math.min(needs.windowBytes(), recvBytes));
+            lower(Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME, Math.min(requirements.windowBytes(), recvBytes));
         }
         else
         {
             checkFits(
                 Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME,
-                needs.windowBytes(),
+                requirements.windowBytes(),
                 "aeron.socket.so_rcvbuf",
                 recvBytes);
         }
     }
 
-    private int fit(final String key, final int wantedBytes, final int allowedBytes, final String sysctl)
+    private int checkSocketBuffer(final String key, final int wantedBytes, final int allowedBytes, final String sysctl)
     {
         final Check check = Check.of(sysctl, Check.size(allowedBytes), Check.size(wantedBytes) + " or more");
         if (wantedBytes <= allowedBytes)
@@ -200,18 +201,19 @@ public final class Preflight
             return wantedBytes;
         }
 
-        final String what = key + " requests " + wantedBytes + " bytes, but the kernel limits a socket buffer to " + allowedBytes;
-        final String mend = "sysctl -w " + sysctl + "=" + wantedBytes;
-        final Check lacking = check.mendedBy("sysctl", "-w", sysctl + "=" + wantedBytes);
+        final String problem = key + " requests " + wantedBytes + " bytes, but the kernel limits a socket buffer to " +
+            allowedBytes;
+        final String fix = "sysctl -w " + sysctl + "=" + wantedBytes;
+        final Check lacking = check.withFixCommand("sysctl", "-w", sysctl + "=" + wantedBytes);
         if (isFromLenientProfile(key))
         {
-            checks.add(lacking.warning(what + "; using that limit, which reduces throughput", mend));
+            checks.add(lacking.warning(problem + "; using that limit, which reduces throughput", fix));
             lower(key, allowedBytes);
 
             return allowedBytes;
         }
 
-        checks.add(lacking.failure(what + " and drops datagrams that do not fit", mend));
+        checks.add(lacking.failure(problem + " and drops datagrams that do not fit", fix));
 
         return wantedBytes;
     }
@@ -220,7 +222,7 @@ public final class Preflight
     {
         if (limitBytes > 0 && bytes > limitBytes)
         {
-            checks.add(ofKey(key).failure(
+            checks.add(settingCheck(key).failure(
                 key + "=" + bytes + " exceeds " + limitKey + "=" + limitBytes,
                 "reduce " + key + ", or raise the limit"));
         }
@@ -230,11 +232,11 @@ public final class Preflight
     private void checkTerms()
     {
         checkFits(
-            Configuration.MTU_LENGTH_PROP_NAME, needs.mtuBytes(),
-            "an eighth of aeron.term.buffer.length", needs.messageMaxBytes());
+            Configuration.MTU_LENGTH_PROP_NAME, requirements.mtuBytes(),
+            "an eighth of aeron.term.buffer.length", requirements.messageMaxBytes());
         checkFits(
-            Configuration.IPC_MTU_LENGTH_PROP_NAME, needs.ipcMtuBytes(),
-            "an eighth of aeron.ipc.term.buffer.length", needs.ipcMessageMaxBytes());
+            Configuration.IPC_MTU_LENGTH_PROP_NAME, requirements.ipcMtuBytes(),
+            "an eighth of aeron.ipc.term.buffer.length", requirements.ipcMessageMaxBytes());
     }
 
     private void checkKeys()
@@ -244,13 +246,13 @@ public final class Preflight
             final String nearest = AeronKeys.nearest(key);
             if (key.startsWith("aeron."))
             {
-                checks.add(ofKey(key).warning(
+                checks.add(settingCheck(key).warning(
                     config.setting(key) + " is unknown to this version of Aeron and has no effect",
                     null == nearest ? "remove it" : "did you mean " + nearest + "?"));
             }
             else if (Spelling.isTypo(key, nearest))
             {
-                checks.add(ofKey(key).failure(
+                checks.add(settingCheck(key).failure(
                     config.setting(key) + " is an unknown key", "did you mean " + nearest + "? Otherwise use --force"));
             }
         }
@@ -264,45 +266,47 @@ public final class Preflight
         final String key = setting.key();
         if (AeronKeys.isKnown(key) && setting.value().matches("(?i)yes|on"))
         {
-            checks.add(ofKey(key).warning(setting + " is read as false", "write true or false"));
+            checks.add(settingCheck(key).warning(setting + " is read as false", "write true or false"));
         }
-        else if (!setting.value().equals(HELD_BY_KEY.getOrDefault(key, setting.value())))
+        else if (!setting.value().equals(FIXED_VALUES.getOrDefault(key, setting.value())))
         {
-            checks.add(ofKey(key).warning(
+            checks.add(settingCheck(key).warning(
                 setting + " has no effect: the driver never takes over the directory of a running driver, always replaces that " +
                     "of a dead one, and deletes its own at shutdown",
                 "remove it"));
         }
         else if (key.equals(CommonContext.DRIVER_TIMEOUT_PROP_NAME) && !"10000".equals(setting.value()))
         {
-            checks.add(ofKey(key).warning(
+            checks.add(settingCheck(key).warning(
                 setting + " has no effect in a driver: it is the time that clients wait for the driver",
                 "set it in the clients; for a node, set belay.driver.timeout"));
         }
-        else if (AeronKeys.isTooLate(key, setting.value()))
+        else if (AeronKeys.isFixedToOtherValue(key, setting.value()))
         {
-            checks.add(ofKey(key).warning(
+            checks.add(settingCheck(key).warning(
                 setting + " has no effect: Aeron reads this key once per process, and has already read it",
                 "run this driver in its own process, or pass -D" + key + "=" + setting.value() + " to the JVM"));
         }
-        else if (isOfAbsentThread(setting))
+        else if (configuresAbsentThread(setting))
         {
-            checks.add(ofKey(key).warning(
-                setting + " has no effect: with aeron.threading.mode=" + needs.mode() + " there is no such thread",
-                "choose another mode, or set the idle strategy of " + String.join(", ", DriverNeeds.threads(needs.mode()))));
+            checks.add(settingCheck(key).warning(
+                setting + " has no effect: with aeron.threading.mode=" + requirements.mode() + " there is no such thread",
+                "choose another mode, or set the idle strategy of " +
+                String.join(", ", DriverRequirements.threads(requirements.mode()))));
         }
     }
 
-    private static Check ofKey(final String key)
+    private static Check settingCheck(final String key)
     {
-        return Check.of(KEYS, key, KEYS_WANTED);
+        return Check.of(SETTINGS_CHECK, key, SETTINGS_EXPECTED);
     }
 
-    private boolean isOfAbsentThread(final DriverSetting setting)
+    private boolean configuresAbsentThread(final DriverSetting setting)
     {
         return setting.key().matches("aeron\\.[a-z]+\\.idle\\.strategy") && !setting.origin().startsWith("profile ") &&
             !setting.value().equals(AeronKeys.defaultOf(setting.key())) &&
-            DriverNeeds.threads(needs.mode()).stream().noneMatch((thread) -> setting.key().contains('.' + thread + '.'));
+            DriverRequirements.threads(requirements.mode()).stream()
+            .noneMatch((thread) -> setting.key().contains('.' + thread + '.'));
     }
 
     private boolean isFromLenientProfile(final String key)
@@ -314,7 +318,7 @@ public final class Preflight
 
     private void lower(final String key, final int bytes)
     {
-        fitted = fitted.with(
+        adjustedConfig = adjustedConfig.with(
             key, Integer.toString(bytes), "profile " + config.profile() + ", lowered to fit the machine");
     }
 

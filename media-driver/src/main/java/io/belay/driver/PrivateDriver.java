@@ -39,7 +39,7 @@ public final class PrivateDriver
     public static BelayDriver launch(final Path machineDirectory, final int nodeId)
     {
         final DriverConfig machine = PublishedConfig.read(machineDirectory);
-        if (ThreadingMode.SHARED != DriverNeeds.mode(machine))
+        if (ThreadingMode.SHARED != DriverRequirements.mode(machine))
         {
             return null;
         }

@@ -14,7 +14,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.belay.support.text.PlainText;
+import io.belay.support.text.InputText;
 import io.belay.support.text.StrictProperties;
 import io.belay.support.text.TextTable;
 
@@ -38,7 +38,7 @@ public final class PropertyFile
     private static final Pattern COMMENT = Pattern.compile("\\s+#");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(u[0-9A-Fa-f]{4}|[^u])");
     private static final Pattern ASSIGNMENT = Pattern.compile("(belay|aeron|agrona)\\.[\\w./-]+\\s*[=:]");
-    private static final int SHOWN_LENGTH_MAX = 60;
+    private static final int QUOTED_LENGTH_MAX = 60;
 
     private final String[] lines;
     private final Properties properties = new StrictProperties();
@@ -141,8 +141,8 @@ public final class PropertyFile
 
     private String nextLine()
     {
-        final String line = withoutComment(PlainText.stripped(lines[index++]));
-        if (SecretFile.holdsSecret(line))
+        final String line = withoutComment(InputText.stripped(lines[index++]));
+        if (SecretFile.containsSecret(line))
         {
             throw new IllegalArgumentException("line " + index + " contains a secret: store the secret in a separate file, and " +
                 "name that file in " + LinkConfig.FILE_KEY);
@@ -155,7 +155,7 @@ public final class PropertyFile
     private static String withoutComment(final String line)
     {
         final Matcher comment = COMMENT.matcher(line);
-        if (!comment.find() || '#' == line.charAt(0) || PlainText.isThere(line.replaceFirst("^[^=:\\s]*\\s*[=:]?\\s*", "")))
+        if (!comment.find() || '#' == line.charAt(0) || InputText.fileExists(line.replaceFirst("^[^=:\\s]*\\s*[=:]?\\s*", "")))
         {
             return line;
         }
@@ -210,7 +210,7 @@ public final class PropertyFile
             throw new IllegalStateException("unexpected I/O error while reading a string", ex);
         }
 
-        one.forEach((key, value) -> properties.put(PlainText.stripped((String)key), PlainText.of((String)value)));
+        one.forEach((key, value) -> properties.put(InputText.stripped((String)key), InputText.of((String)value)));
     }
 
     /** Rejects unknown escapes. Java would silently drop the backslash, as in {@code C:\belay}. */
@@ -229,11 +229,11 @@ public final class PropertyFile
         }
     }
 
-    private IllegalArgumentException refusal(final int number, final String why)
+    private IllegalArgumentException refusal(final int number, final String reason)
     {
-        final String line = PlainText.stripped(lines[number - 1]);
+        final String line = InputText.stripped(lines[number - 1]);
 
-        return new IllegalArgumentException("line " + number + ", '" + (line.length() > SHOWN_LENGTH_MAX ?
-            line.substring(0, SHOWN_LENGTH_MAX) + "…" : line) + "', " + why);
+        return new IllegalArgumentException("line " + number + ", '" + (line.length() > QUOTED_LENGTH_MAX ?
+            line.substring(0, QUOTED_LENGTH_MAX) + "…" : line) + "', " + reason);
     }
 }

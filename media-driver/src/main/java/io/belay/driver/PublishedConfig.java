@@ -28,7 +28,7 @@ final class PublishedConfig
     static void write(final Path directory, final DriverConfig config)
     {
         final Properties values = new Properties();
-        values.putAll(config.loan());
+        values.putAll(config.aeronProperties());
         values.setProperty(NAMESPACE_KEY, networkNamespace());
         final LinkConfig link = config.link();
         values.putAll(link.values());

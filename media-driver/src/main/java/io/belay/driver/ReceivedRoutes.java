@@ -11,7 +11,7 @@ final class ReceivedRoutes
 {
     private final Long2ObjectHashMap<Sleeper.Route> routes = new Long2ObjectHashMap<>();
 
-    void note(final Sleeper sleeper, final int sessionId, final int streamId)
+    void onReceived(final Sleeper sleeper, final int sessionId, final int streamId)
     {
         final long key = Hashing.compoundKey(sessionId, streamId);
         Sleeper.Route route = routes.get(key);

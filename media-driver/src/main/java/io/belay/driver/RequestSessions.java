@@ -18,14 +18,14 @@ final class RequestSessions
     private final Long2LongCounterMap countByHolder = new Long2LongCounterMap(0);
     private final NanoClock clock;
     private final long timeoutNs;
-    private long sweptNs;
+    private long lastSweepNs;
 
     /** One publication of a client. */
     static final class Session
     {
         /** The secret of the latest datagram. A client may rotate its secret during a session. */
         private volatile Secret secret;
-        private long heardNs;
+        private long lastReceivedNs;
 
         Secret secret()
         {
@@ -38,9 +38,9 @@ final class RequestSessions
          */
         boolean belongsTo(final Secret other)
         {
-            final Secret present = secret;
+            final Secret current = secret;
 
-            return present.holder() == other.holder() || present.id() == other.id();
+            return current.holder() == other.holder() || current.id() == other.id();
         }
     }
 
@@ -53,7 +53,7 @@ final class RequestSessions
     {
         this.clock = clock;
         this.timeoutNs = timeoutNs;
-        sweptNs = clock.nanoTime();
+        lastSweepNs = clock.nanoTime();
     }
 
     /** Records a datagram. Returns false if the session belongs to another holder, or if the client has too many sessions. */
@@ -61,7 +61,7 @@ final class RequestSessions
     boolean claim(final int sessionId, final Secret secret)
     {
         final long nowNs = clock.nanoTime();
-        if (nowNs - sweptNs >= timeoutNs)
+        if (nowNs - lastSweepNs >= timeoutNs)
         {
             sweep(nowNs);
         }
@@ -82,7 +82,7 @@ final class RequestSessions
             session.secret = secret;
         }
 
-        session.heardNs = nowNs;
+        session.lastReceivedNs = nowNs;
 
         return true;
     }
@@ -96,7 +96,7 @@ final class RequestSessions
 
         final Session session = new Session();
         session.secret = secret;
-        session.heardNs = nowNs;
+        session.lastReceivedNs = nowNs;
         byId.put(sessionId, session);
         countByHolder.incrementAndGet(secret.holder());
 
@@ -105,12 +105,12 @@ final class RequestSessions
 
     private synchronized void sweep(final long nowNs)
     {
-        sweptNs = nowNs;
+        lastSweepNs = nowNs;
         countByHolder.clear();
         for (final Int2ObjectHashMap<Session>.ValueIterator all = byId.values().iterator(); all.hasNext();)
         {
             final Session session = all.next();
-            if (nowNs - session.heardNs >= timeoutNs)
+            if (nowNs - session.lastReceivedNs >= timeoutNs)
             {
                 all.remove();
             }

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.belay.driver.RequestSessions.Session;
+import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
-import io.belay.driver.seal.Sealer;
 import io.belay.driver.seal.Secret;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
@@ -76,12 +76,12 @@ final class RoleGate
     }
 
     /** Encrypts a status message or NAK of a subscription. Returns null if it must not be sent. */
-    ByteBuffer sealFeedback(final ByteBuffer frame, final Sealer sealer)
+    ByteBuffer encryptFeedback(final ByteBuffer frame, final DatagramEncryptor datagramEncryptor)
     {
         feedback.wrap(frame, frame.position(), frame.remaining());
-        final boolean answersRequests = null != sessions && ClientStreams.carriesRequests(streamId(feedback));
+        final boolean isForRequestStream = null != sessions && ClientStreams.carriesRequests(streamId(feedback));
 
-        return sealFor(answersRequests ? sessions.find(sessionId(feedback)) : null, frame, sealer);
+        return encryptFor(isForRequestStream ? sessions.find(sessionId(feedback)) : null, frame, datagramEncryptor);
     }
 
     /** The publications of one socket. */
@@ -91,11 +91,11 @@ final class RoleGate
         private final UnsafeBuffer sent = new UnsafeBuffer();
 
         /** Encrypts a frame of a publication. Returns null if it must not be sent. */
-        ByteBuffer seal(final ByteBuffer frame, final Sealer sealer)
+        ByteBuffer encrypt(final ByteBuffer frame, final DatagramEncryptor datagramEncryptor)
         {
             sent.wrap(frame, frame.position(), frame.remaining());
             final int streamId = streamId(sent);
-            final Secret own = keyring.get().sealing();
+            final Secret own = keyring.get().encryptionSecret();
             if (!isUnrestricted(own) && !ClientStreams.permits(own.role(), streamId))
             {
                 refuse(own, streamId);
@@ -104,7 +104,7 @@ final class RoleGate
             }
 
             return null != sessions && ClientStreams.carriesReplies(streamId) ?
-                sealFor(requestsOf(sent), frame, sealer) : sealer.seal(frame, own);
+                encryptFor(requestsOf(sent), frame, datagramEncryptor) : datagramEncryptor.encrypt(frame, own);
         }
 
         /**
@@ -146,18 +146,18 @@ final class RoleGate
         }
     }
 
-    private ByteBuffer sealFor(final Session requests, final ByteBuffer frame, final Sealer sealer)
+    private ByteBuffer encryptFor(final Session requests, final ByteBuffer frame, final DatagramEncryptor datagramEncryptor)
     {
-        final Keyring present = keyring.get();
-        final Secret opener = null == requests ? null : requests.secret();
-        if (isUnrestricted(opener))
+        final Keyring current = keyring.get();
+        final Secret sessionSecret = null == requests ? null : requests.secret();
+        if (isUnrestricted(sessionSecret))
         {
-            return sealer.seal(frame, present.sealing());
+            return datagramEncryptor.encrypt(frame, current.encryptionSecret());
         }
 
-        final Secret accepted = present.find(opener.id());
+        final Secret accepted = current.find(sessionSecret.id());
 
-        return null == accepted ? null : sealer.seal(frame, accepted);
+        return null == accepted ? null : datagramEncryptor.encrypt(frame, accepted);
     }
 
     private static boolean isUnrestricted(final Secret secret)
@@ -167,7 +167,7 @@ final class RoleGate
 
     private boolean isOwn(final Secret secret)
     {
-        final Secret own = keyring.get().sealing();
+        final Secret own = keyring.get().encryptionSecret();
 
         return null != own && own.holder() == secret.holder();
     }

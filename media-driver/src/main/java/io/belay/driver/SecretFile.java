@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
-import io.belay.support.text.PlainText;
+import io.belay.support.text.InputText;
 
 /**
  * Reads and validates the file with a cluster's secrets, one per line. The first line is used to encrypt, and every line is
@@ -33,12 +33,12 @@ import io.belay.support.text.PlainText;
 public final class SecretFile
 {
     /** The warning for a driver that accepts plaintext although its configuration requires encryption. */
-    public static final String PLAIN_BESIDE_SEALED = LinkConfig.ENCRYPTED_SETTING + ", but the secret file has the line " +
+    public static final String PLAINTEXT_ACCEPTED_WARNING = LinkConfig.ENCRYPTED_SETTING + ", but the secret file has the line " +
         "'plain': anyone who reaches the ports can read and write without a secret. Remove that line once all drivers encrypt";
 
     /** Makes a secret recognizable, so that it is kept out of messages if it was pasted in the wrong place. */
     private static final String PREFIX = "belay-secret-";
-    private static final Pattern MADE_HERE = Pattern.compile(PREFIX + "[0-9a-f]{64}");
+    private static final Pattern GENERATED_SECRET = Pattern.compile(PREFIX + "[0-9a-f]{64}");
     private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
     private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
     /** A name is shorter than any secret, so that a secret cannot be mistaken for a name and displayed. */
@@ -91,9 +91,9 @@ public final class SecretFile
     }
 
     /** Returns whether a text contains a secret in the format of {@link #newSecret}. */
-    public static boolean holdsSecret(final String text)
+    public static boolean containsSecret(final String text)
     {
-        return MADE_HERE.matcher(text).find();
+        return GENERATED_SECRET.matcher(text).find();
     }
 
     /**
@@ -123,7 +123,7 @@ public final class SecretFile
         final List<String> warnings = new ArrayList<>();
         if (keyring.takesPlain() && LinkConfig.Mode.SEALED == config.mode())
         {
-            warnings.add(PLAIN_BESIDE_SEALED);
+            warnings.add(PLAINTEXT_ACCEPTED_WARNING);
         }
         else if (keyring.takesPlain() && keyring.secrets().stream().anyMatch(Secret::isClient))
         {
@@ -135,7 +135,7 @@ public final class SecretFile
         for (int number = 1; number <= lines.size(); number++)
         {
             final String line = lines.get(number - 1);
-            if (!line.isEmpty() && !PLAIN.equalsIgnoreCase(line) && !holdsSecret(line))
+            if (!line.isEmpty() && !PLAIN.equalsIgnoreCase(line) && !containsSecret(line))
             {
                 warnings.add(this + " has a secret in line " + number + " that 'belay link new' did not generate. Unless it is " +
                     "random, it can be guessed from one recorded datagram: replace it");
@@ -146,11 +146,11 @@ public final class SecretFile
     }
 
     /** Returns whether the file is a regular file that is rejected because all users can read or write it. */
-    public boolean isOpenToAll()
+    public boolean isWorldAccessible()
     {
         try
         {
-            return isOpenToAll(Files.readAttributes(file, PosixFileAttributes.class));
+            return isWorldAccessible(Files.readAttributes(file, PosixFileAttributes.class));
         }
         catch (final IOException ex)
         {
@@ -158,7 +158,7 @@ public final class SecretFile
         }
     }
 
-    private static boolean isOpenToAll(final PosixFileAttributes attributes)
+    private static boolean isWorldAccessible(final PosixFileAttributes attributes)
     {
         return attributes.isRegularFile() && (attributes.permissions().contains(PosixFilePermission.OTHERS_READ) ||
             attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE));
@@ -174,7 +174,7 @@ public final class SecretFile
                 throw refusal("is not a regular file, or is too large: use a file written by 'belay link new'", null);
             }
 
-            if (isOpenToAll(attributes))
+            if (isWorldAccessible(attributes))
             {
                 throw refusal("is accessible to all users of this machine: run 'chmod o= " + file + "'", null);
             }
@@ -226,7 +226,7 @@ public final class SecretFile
 
     private static String content(final String line)
     {
-        return unquoted(PlainText.stripped(COMMENT.matcher(PlainText.stripped(line)).replaceFirst("")));
+        return unquoted(InputText.stripped(COMMENT.matcher(InputText.stripped(line)).replaceFirst("")));
     }
 
     private static String lastWord(final String line)
@@ -279,7 +279,7 @@ public final class SecretFile
             throw refusal("has a secret of less than " + SECRET_BYTES_MIN + " bytes in line " + number + ": " + REMEDY, null);
         }
 
-        if (line.contains(PREFIX) && !MADE_HERE.matcher(line).matches())
+        if (line.contains(PREFIX) && !GENERATED_SECRET.matcher(line).matches())
         {
             throw refusal("has a truncated or altered secret in line " + number + ": copy the line again, exactly as 'belay " +
                 "link new' wrote it", null);
@@ -300,26 +300,26 @@ public final class SecretFile
             throw refusal("has more than " + LINES_MAX + " secrets: remove those that are no longer in use", null);
         }
 
-        final boolean sealsFirst = Secret.PLAIN != ids.get(0);
-        if (!sealsFirst && LinkConfig.Mode.SEALED == config.mode())
+        final boolean encryptsWithFirst = Secret.PLAIN != ids.get(0);
+        if (!encryptsWithFirst && LinkConfig.Mode.SEALED == config.mode())
         {
             throw refusal("begins with '" + PLAIN + "', which disables encryption, although " + LinkConfig.ENCRYPTED_SETTING +
                 " requires it: put a secret first, or omit that setting until all drivers have a secret", null);
         }
 
-        if (sealsFirst && secrets.get(0).isClient() &&
+        if (encryptsWithFirst && secrets.get(0).isClient() &&
             secrets.stream().anyMatch((secret) -> secret.holder() != secrets.get(0).holder()))
         {
             throw refusal("begins with a client's secret and also has secrets of others: on a server put the node's secret " +
                 "first; on a client keep only its own lines, all with the same role and name", null);
         }
 
-        return new Keyring(secrets, sealsFirst, ids.contains(Secret.PLAIN));
+        return new Keyring(secrets, encryptsWithFirst, ids.contains(Secret.PLAIN));
     }
 
-    private DriverRefusedException refusal(final String why, final Throwable cause)
+    private DriverRefusedException refusal(final String reason, final Throwable cause)
     {
-        return new DriverRefusedException(this + " " + why, cause);
+        return new DriverRefusedException(this + " " + reason, cause);
     }
 
     @Override

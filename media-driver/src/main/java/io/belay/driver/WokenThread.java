@@ -17,10 +17,10 @@ import org.agrona.concurrent.IdleStrategy;
  * The class has a no-argument constructor, so it can be named in a properties file like Aeron's own strategies. In a driver with
  * several threads it behaves like {@link ParkAtOnce}.
  */
-public final class WokenThread extends WatchedSockets implements IdleStrategy, AutoCloseable
+public final class WokenThread extends DriverSocketListener implements IdleStrategy, AutoCloseable
 {
     private final Path directory;
-    private final IdleStrategy parks = Backoffs.parkAtOnce();
+    private final IdleStrategy backoff = Backoffs.parkAtOnce();
     private final ReceivedRoutes received = new ReceivedRoutes();
     private volatile Sleeper sleeper;
 
@@ -57,9 +57,9 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
     {
         if (null == sleeper)
         {
-            final Sleeper made = Sleeper.ofAgent(directory);
-            made.movesNetwork();
-            sleeper = made;
+            final Sleeper created = Sleeper.ofAgent(directory);
+            created.movesNetwork();
+            sleeper = created;
         }
 
         return sleeper;
@@ -94,7 +94,7 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
     @Override
     void onData(final int sessionId, final int streamId, final int length)
     {
-        received.note(sleeper(), sessionId, streamId);
+        received.onReceived(sleeper(), sessionId, streamId);
     }
 
     @Override
@@ -105,7 +105,7 @@ public final class WokenThread extends WatchedSockets implements IdleStrategy, A
 
     private IdleStrategy strategy()
     {
-        return null == directory ? parks : sleeper();
+        return null == directory ? backoff : sleeper();
     }
 
     @Override

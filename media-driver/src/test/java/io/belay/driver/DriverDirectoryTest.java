@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.aeron.CncFileDescriptor;
 import io.belay.support.child.Jvm;
-import io.belay.support.lock.LifeLocks;
-import io.belay.transport.DriverLife;
+import io.belay.support.lock.LivenessLocks;
+import io.belay.transport.DriverLivenessLock;
 import org.agrona.concurrent.CachedEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,13 +98,13 @@ class DriverDirectoryTest
     {
         final Path frozen = copyOfALivingOne("frozen");
         clock.update(System.currentTimeMillis() + 2 * HEARTBEAT_MAX_AGE_MS);
-        try (LifeLocks.Held lock = DriverLife.hold(frozen))
+        try (LivenessLocks.LockedFile lock = DriverLivenessLock.acquire(frozen))
         {
             System.gc(); // Java forgets a lock that nobody refers to.
             assertEquals(Integer.MAX_VALUE, new DriverDirectory(frozen, clock).livePid(), lock::toString);
         }
 
-        assertEquals(DriverLife.Sign.LEFT, DriverLife.in(frozen));
+        assertEquals(DriverLivenessLock.State.RELEASED, DriverLivenessLock.stateIn(frozen));
     }
 
     @Test
@@ -116,7 +116,7 @@ class DriverDirectoryTest
         try (BufferedReader said = process.inputReader())
         {
             assertEquals(path.toString(), said.readLine());
-            assertEquals(DriverLife.Sign.HELD, DriverLife.in(path));
+            assertEquals(DriverLivenessLock.State.HELD, DriverLivenessLock.stateIn(path));
             assertEquals(process.pid(), new DriverDirectory(path).livePid());
         }
         finally
@@ -140,7 +140,7 @@ class DriverDirectoryTest
         {
             try (BelayDriver driver = BelayDriver.launch(DriverConfig.of(DriverProfile.DEV).withDirectory(args[0])))
             {
-                assertEquals(DriverLife.Sign.HELD, DriverLife.in(Path.of(args[0])));
+                assertEquals(DriverLivenessLock.State.HELD, DriverLivenessLock.stateIn(Path.of(args[0])));
                 assertThrows(DriverRefusedException.class, () -> BelayDriver.launch(driver.config()));
                 System.out.println(driver.aeronDirectoryName());
                 System.in.read();
@@ -163,7 +163,7 @@ class DriverDirectoryTest
             killed.destroyForcibly().waitFor();
         }
 
-        assertEquals(DriverLife.Sign.LEFT, DriverLife.in(left));
+        assertEquals(DriverLivenessLock.State.RELEASED, DriverLivenessLock.stateIn(left));
         final Process next = forgetful();
         try (BufferedReader said = next.inputReader())
         {

@@ -44,7 +44,7 @@ class LinkTest
 
     private void look(final int times)
     {
-        IntStream.range(0, times).forEach((i) -> link.look());
+        IntStream.range(0, times).forEach((i) -> link.poll());
     }
 
     @Test

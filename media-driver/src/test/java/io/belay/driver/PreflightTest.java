@@ -132,7 +132,7 @@ class PreflightTest
         assertTrue(preflight.findings().stream().noneMatch(Finding::refused));
         for (final String key : List.of("socket.so_sndbuf", "socket.so_rcvbuf", "rcv.initial.window.length"))
         {
-            final DriverSetting setting = preflight.fitted().setting("aeron." + key);
+            final DriverSetting setting = preflight.adjustedConfig().setting("aeron." + key);
             assertEquals("212992", setting.value());
             assertEquals("profile dev, lowered to fit the machine", setting.origin());
         }
@@ -146,7 +146,7 @@ class PreflightTest
 
         assertTrue(only(preflight.findings()).refused());
         assertEquals("sysctl -w net.core.rmem_max=33554432", only(preflight.findings()).mend());
-        assertEquals("32m", preflight.fitted().setting("aeron.socket.so_rcvbuf").value());
+        assertEquals("32m", preflight.adjustedConfig().setting("aeron.socket.so_rcvbuf").value());
     }
 
     @Test
@@ -240,9 +240,9 @@ class PreflightTest
                 "net.core.rmem_max warning", "driver settings ok"),
             checks.stream().map((check) -> check.name() + " " + check.result()).toList());
         final Check small = checks.get(5);
-        assertEquals(List.of("208 KiB", "2 MiB or more"), List.of(small.is(), small.wanted()));
+        assertEquals(List.of("208 KiB", "2 MiB or more"), List.of(small.actual(), small.expected()));
         assertEquals(List.of(List.of("sysctl", "-w", "net.core.rmem_max=2097152")), small.commands());
-        assertEquals(new Finding(false, small.why(), small.mend()), only(check(config, machine)));
+        assertEquals(new Finding(false, small.reason(), small.fix()), only(check(config, machine)));
     }
 
     private static List<Finding> check(final DriverConfig config, final Machine machine)

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-import io.belay.support.text.PlainText;
+import io.belay.support.text.InputText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,16 +112,16 @@ class PropertyFileTest
         "a\tb,tab"})
     void shouldMakeNoFolderOfWhatAShellReplaces(final String text, final String why)
     {
-        final Exception ex = assertThrows(IllegalArgumentException.class, () -> PlainText.path(text));
+        final Exception ex = assertThrows(IllegalArgumentException.class, () -> InputText.path(text));
         assertTrue(ex.getMessage().contains(why), ex.getMessage());
     }
 
     @Test
     void shouldTakeAnOddPathThatIsThere() throws IOException
     {
-        assertEquals(Path.of("~x"), PlainText.path("~x"));
+        assertEquals(Path.of("~x"), InputText.path("~x"));
         final Path odd = Files.createDirectories(folder.resolve("${HOME}"));
-        assertEquals(odd, PlainText.path(odd.toString()));
+        assertEquals(odd, InputText.path(odd.toString()));
     }
 
     @Test

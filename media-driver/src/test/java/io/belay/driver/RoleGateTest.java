@@ -13,9 +13,9 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
-import io.belay.driver.seal.Sealer;
 import io.belay.driver.seal.Secret;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class RoleGateTest
 
     private Keyring keyring = keyring(NODE, RISK, NEXT_RISK, AUDIT);
     private long nowNs;
-    private final Sealer sealer = new Sealer(() -> keyring, () -> 0);
+    private final DatagramEncryptor datagramEncryptor = new DatagramEncryptor(() -> keyring, () -> 0);
     private final RoleGate gate = new RoleGate(() -> keyring, new RequestSessions(() -> nowNs, TIMEOUT_NS), (secret, id) -> {});
     private final RoleGate.Publications publications = gate.new Publications();
 
@@ -98,14 +98,14 @@ class RoleGateTest
     {
         final String expected = null == secret ? DROPPED : Secret.nameOf(secret.id());
 
-        assertEquals(expected, idOf(publications.seal(data(REPLY_SESSION, FRAMES), sealer)));
-        assertEquals(expected, idOf(gate.sealFeedback(status(REQUEST_SESSION, READS), sealer)));
+        assertEquals(expected, idOf(publications.encrypt(data(REPLY_SESSION, FRAMES), datagramEncryptor)));
+        assertEquals(expected, idOf(gate.encryptFeedback(status(REQUEST_SESSION, READS), datagramEncryptor)));
     }
 
     private void openSession(final Secret secret)
     {
         assertTrue(admits(secret, REQUEST_SESSION, READS));
-        publications.seal(setup(REPLY_SESSION, FRAMES, REQUEST_SESSION), sealer);
+        publications.encrypt(setup(REPLY_SESSION, FRAMES, REQUEST_SESSION), datagramEncryptor);
     }
 
     @Test
@@ -146,7 +146,7 @@ class RoleGateTest
     {
         assertTrue(admits(RISK, REQUEST_SESSION, READS));
 
-        assertEquals(NODE.toString(), idOf(publications.seal(setup(REPLY_SESSION, WAL, REQUEST_SESSION), sealer)));
+        assertEquals(NODE.toString(), idOf(publications.encrypt(setup(REPLY_SESSION, WAL, REQUEST_SESSION), datagramEncryptor)));
         assertFalse(admitsFeedback(RISK, REPLY_SESSION, WAL));
     }
 
@@ -156,9 +156,9 @@ class RoleGateTest
     {
         keyring = keyring(RISK);
 
-        assertEquals(DROPPED, idOf(publications.seal(data(1, WAL), sealer)));
-        assertEquals(DROPPED, idOf(publications.seal(data(1, APPENDS), sealer)));
-        assertEquals(Secret.nameOf(RISK.id()), idOf(publications.seal(data(1, READS), sealer)));
+        assertEquals(DROPPED, idOf(publications.encrypt(data(1, WAL), datagramEncryptor)));
+        assertEquals(DROPPED, idOf(publications.encrypt(data(1, APPENDS), datagramEncryptor)));
+        assertEquals(Secret.nameOf(RISK.id()), idOf(publications.encrypt(data(1, READS), datagramEncryptor)));
         assertFalse(admits(RISK, 2, WAL));
         assertTrue(admits(RISK, 2, FRAMES));
         assertTrue(admitsFeedback(RISK, 1, READS));

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 
 import io.aeron.Aeron;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Refusal;
-import io.belay.driver.seal.Sealer;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
@@ -44,7 +44,7 @@ class SealedSocketTest
     private BelayDriver driver;
     private Aeron aeron;
     private DatagramChannel socket;
-    private Sealer sealer;
+    private DatagramEncryptor datagramEncryptor;
     private long skewMs;
 
     @BeforeEach
@@ -57,7 +57,7 @@ class SealedSocketTest
         final int port = UdpPorts.free();
         aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 10);
         socket = DatagramChannel.open().connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        sealer = sealerOf(config);
+        datagramEncryptor = sealerOf(config);
     }
 
     @AfterEach
@@ -66,16 +66,16 @@ class SealedSocketTest
         CloseHelper.closeAll(socket, aeron, driver);
     }
 
-    private Sealer sealerOf(final LinkConfig link)
+    private DatagramEncryptor sealerOf(final LinkConfig link)
     {
         final Keyring keyring = new SecretFile(link).read();
 
-        return new Sealer(() -> keyring, () -> System.currentTimeMillis() + skewMs);
+        return new DatagramEncryptor(() -> keyring, () -> System.currentTimeMillis() + skewMs);
     }
 
-    private static byte[] next(final Sealer sealer)
+    private static byte[] next(final DatagramEncryptor datagramEncryptor)
     {
-        final ByteBuffer datagram = sealer.seal(ByteBuffer.wrap(FRAME));
+        final ByteBuffer datagram = datagramEncryptor.encrypt(ByteBuffer.wrap(FRAME));
 
         return Arrays.copyOf(datagram.array(), datagram.remaining());
     }
@@ -104,7 +104,7 @@ class SealedSocketTest
         assertEquals(Refusal.FOREIGN, send(next(sealerOf(other))));
         assertEquals(Refusal.FOREIGN, send(next(sealerOf(config.withCluster("test")))));
         assertEquals(Refusal.PLAIN, send(new byte[64]));
-        assertNull(send(next(sealer)));
+        assertNull(send(next(datagramEncryptor)));
 
         final LinkCounters shown = new LinkCounters(aeron.countersReader());
         Await.until("clients see it", () -> 2 == shown.refused(Refusal.FOREIGN) && 1 == shown.refused(Refusal.PLAIN));
@@ -115,7 +115,7 @@ class SealedSocketTest
     {
         for (int i = 1; i <= 200; i++)
         {
-            socket.write(ByteBuffer.wrap(0 == i % 100 ? next(sealer) : new byte[64]));
+            socket.write(ByteBuffer.wrap(0 == i % 100 ? next(datagramEncryptor) : new byte[64]));
         }
 
         Await.until("both are decrypted", () -> 2 == counts()[Refusal.values().length]);
@@ -126,8 +126,8 @@ class SealedSocketTest
     @Test
     void shouldRefuseEachAlteredBitAndEachOtherLength() throws IOException
     {
-        assertNull(send(next(sealer)));
-        final byte[] datagram = next(sealer);
+        assertNull(send(next(datagramEncryptor)));
+        final byte[] datagram = next(datagramEncryptor);
         for (int bit = 0; bit < Byte.SIZE * datagram.length; bit++)
         {
             final byte[] altered = datagram.clone();
@@ -147,7 +147,7 @@ class SealedSocketTest
     @Test
     void shouldTakeWhatIsReorderedOnceAndNothingFromBeforeTheWindow() throws IOException
     {
-        final List<byte[]> sent = Stream.generate(() -> next(sealer)).limit(8_193).toList();
+        final List<byte[]> sent = Stream.generate(() -> next(datagramEncryptor)).limit(8_193).toList();
 
         assertNull(send(sent.get(8_192)));
         assertEquals(Refusal.REPEATED, send(sent.get(8_192)));
@@ -161,7 +161,7 @@ class SealedSocketTest
     {
         for (final long skew : new long[]{TWENTY_MINUTES_MS, -TWENTY_MINUTES_MS})
         {
-            final Sealer stranger = sealerOf(config);
+            final DatagramEncryptor stranger = sealerOf(config);
             skewMs = skew;
             assertEquals(Refusal.STALE, send(next(stranger)));
             skewMs = 0;

@@ -124,7 +124,7 @@ class SecretFileTest
     void shouldWarnOfPlaintextBesideSealedLinksOrRoles() throws IOException
     {
         assertEquals(List.of(), new SecretFile(SecretFiles.write(file, secret, "plain")).warnings());
-        assertEquals(List.of(SecretFile.PLAIN_BESIDE_SEALED),
+        assertEquals(List.of(SecretFile.PLAINTEXT_ACCEPTED_WARNING),
             new SecretFile(new LinkConfig(LinkConfig.Mode.SEALED, file, "")).warnings());
         assertTrue(new SecretFile(SecretFiles.write(file, secret, "read " + other, "plain")).warnings().get(0)
             .contains("a client that sends plaintext may do everything"));
@@ -135,9 +135,9 @@ class SecretFileTest
     {
         final String id = Secret.nameOf(read(secret).sealingId());
 
-        assertEquals(Role.NODE, read(secret).sealing().role());
-        assertEquals(id + " (read)", read("read " + secret).sealing().toString());
-        assertEquals(id + " (append desk-1)", read("APPEND\tdesk-1  '" + secret + "' # new").sealing().toString());
+        assertEquals(Role.NODE, read(secret).encryptionSecret().role());
+        assertEquals(id + " (read)", read("read " + secret).encryptionSecret().toString());
+        assertEquals(id + " (append desk-1)", read("APPEND\tdesk-1  '" + secret + "' # new").encryptionSecret().toString());
     }
 
     @Test

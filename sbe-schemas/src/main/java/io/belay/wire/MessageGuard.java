@@ -39,8 +39,8 @@ public final class MessageGuard
         }
 
         final int schemaId = Entry.schemaId(buffer, offset);
-        final int newestVersion = MessageForms.newestVersion(schemaId);
-        if (MessageForms.NO_SCHEMA == newestVersion)
+        final int newestVersion = MessageLayouts.newestVersion(schemaId);
+        if (MessageLayouts.NO_SCHEMA == newestVersion)
         {
             return Defect.WRONG_SCHEMA;
         }
@@ -51,7 +51,7 @@ public final class MessageGuard
             return Defect.NEWER_VERSION;
         }
 
-        final MessageForm form = MessageForms.of(schemaId, Entry.templateId(buffer, offset));
+        final MessageLayout form = MessageLayouts.of(schemaId, Entry.templateId(buffer, offset));
 
         return null == form ? Defect.UNKNOWN_TEMPLATE : form.check(buffer, offset, length);
     }

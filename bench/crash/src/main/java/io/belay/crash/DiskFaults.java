@@ -141,7 +141,7 @@ final class DiskFaults
         }
 
         machine.noticeDown("a sync failed", failedAtNs);
-        if (!machine.node().awaitEnd(LAST_WORDS_MS))
+        if (!machine.node().awaitExit(LAST_WORDS_MS))
         {
             pair.violations().add(Kind.PROCESS, machine.name() + "'s node goes on after a sync that failed");
             machine.killNode();
@@ -169,7 +169,7 @@ final class DiskFaults
     /** The lines that say so. */
     private static String housekeepingAwaited(final Machine machine)
     {
-        return machine.node().lastWords().lines()
+        return machine.node().lastOutput().lines()
             .filter((line) -> line.matches(".*waits for its disk: the (summary of|next file) .*")).reduce("", String::concat);
     }
 
@@ -190,10 +190,10 @@ final class DiskFaults
         machine.startNode(pair.files().write(machine));
         if (!machine.node().awaitReady(Machine.READY_TIMEOUT_MS))
         {
-            if (!machine.node().awaitEnd(Machine.END_TIMEOUT_MS) || ExitCodes.CORRUPTION != machine.node().exitCode())
+            if (!machine.node().awaitExit(Machine.END_TIMEOUT_MS) || ExitCodes.CORRUPTION != machine.node().exitCode())
             {
                 pair.violations().add(Kind.PROCESS, place + ": its node does not start, and does not say that its journal " +
-                    "is damaged: " + machine.node().lastWords());
+                    "is damaged: " + machine.node().lastOutput());
             }
 
             fillAnew(pair, machine);

@@ -84,13 +84,13 @@ final class Follower implements AutoCloseable
             return;
         }
 
-        if (REFUSED == process.exitCode() && process.lastWords().contains("accepted the loss"))
+        if (REFUSED == process.exitCode() && process.lastOutput().contains("accepted the loss"))
         {
             begin(); // As whoever reads has to, when an operator has given up what was read.
         }
-        else if (!damaged.explains(process.exitCode(), process.lastWords()))
+        else if (!damaged.explains(process.exitCode(), process.lastOutput()))
         {
-            violations.add(Kind.PROCESS, "a reader ended with " + process.exitCode() + ": " + process.lastWords());
+            violations.add(Kind.PROCESS, "a reader ended with " + process.exitCode() + ": " + process.lastOutput());
         }
     }
 
@@ -156,7 +156,7 @@ final class Follower implements AutoCloseable
             {
                 violations.add(Kind.GAP, "a reader did not reach the end of the log (" + watch.failure() + "). It has read " +
                     frameCount() + " of " + heads.values().stream().mapToLong(Frame::txid).sum() + " frames. Its last output: " +
-                    process.lastWords());
+                    process.lastOutput());
             }
 
             epochs.forEach((market, seen) ->

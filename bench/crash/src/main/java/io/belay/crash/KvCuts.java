@@ -85,7 +85,7 @@ final class KvCuts implements AutoCloseable
     {
         Until.holds(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS),
             () -> !isToStall || isStalled || !writer.isAlive());
-        if (writer.awaitEnd(random.nextInt(WRITING_MS_MAX)))
+        if (writer.awaitExit(random.nextInt(WRITING_MS_MAX)))
         {
             requireOpen();
             screen.accept("cut " + number + ": VIOLATION, the writer has ended before it: " + complaint());
@@ -139,7 +139,7 @@ final class KvCuts implements AutoCloseable
     private void killWriter() throws IOException, InterruptedException
     {
         writer.kill();
-        if (!writer.awaitEnd(PATIENCE_MS)) // Also for its last lines, which must not count as the next one's.
+        if (!writer.awaitExit(PATIENCE_MS)) // Also for its last lines, which must not count as the next one's.
         {
             throw new IOException("the writer (pid " + writer.pid() + ") outlives kill -9");
         }
@@ -189,9 +189,9 @@ final class KvCuts implements AutoCloseable
 
     private String complaint() throws InterruptedException
     {
-        final String end = writer.awaitEnd(1000) ? "its process has ended with " + writer.exitCode() : "its process hangs";
+        final String end = writer.awaitExit(1000) ? "its process has ended with " + writer.exitCode() : "its process hangs";
 
-        return writer.lastWords().lines().filter((line) -> line.startsWith(LineProtocol.FAILED)).findFirst()
+        return writer.lastOutput().lines().filter((line) -> line.startsWith(LineProtocol.FAILED)).findFirst()
             .map((line) -> line.substring(LineProtocol.FAILED.length())).orElse(end) + "; see " + log();
     }
 

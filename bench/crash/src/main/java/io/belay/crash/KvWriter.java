@@ -111,7 +111,7 @@ public final class KvWriter
     {
         for (long txid = store.state().txid() + 1; txid <= lastTxid; txid++)
         {
-            if (!file.hasRoom())
+            if (!file.hasTransactionSpace())
             {
                 commit();
             }

@@ -186,7 +186,7 @@ final class Machine implements AutoCloseable
     {
         if (hasDriver() && !driver.awaitReady(READY_TIMEOUT_MS))
         {
-            throw new IOException("the driver of " + name + " does not start: " + driver.lastWords());
+            throw new IOException("the driver of " + name + " does not start: " + driver.lastOutput());
         }
     }
 
@@ -280,7 +280,7 @@ final class Machine implements AutoCloseable
         if (null != child && child.isAlive())
         {
             ProcessHandle.of(child.pid()).ifPresent(ProcessHandle::destroyForcibly);
-            if (!child.awaitEnd(END_TIMEOUT_MS))
+            if (!child.awaitExit(END_TIMEOUT_MS))
             {
                 throw new IllegalStateException(child.name() + " cannot be killed");
             }

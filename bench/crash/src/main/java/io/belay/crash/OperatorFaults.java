@@ -34,7 +34,7 @@ final class OperatorFaults
 
         machine.excuseEnd();
         machine.node().terminate();
-        if (!machine.node().awaitEnd(Machine.END_TIMEOUT_MS))
+        if (!machine.node().awaitExit(Machine.END_TIMEOUT_MS))
         {
             pair.violations().add(Kind.PROCESS, machine.name() + "'s node does not stop when it is told to");
             machine.killNode();
@@ -42,7 +42,7 @@ final class OperatorFaults
         else if (EXIT_TERMINATED != machine.node().exitCode())
         {
             pair.violations().add(Kind.PROCESS, machine.name() + "'s node was told to stop and ended with " +
-                machine.node().exitCode() + ": " + machine.node().lastWords());
+                machine.node().exitCode() + ": " + machine.node().lastOutput());
         }
 
         machine.noticeDown("its node was stopped");
@@ -139,11 +139,11 @@ final class OperatorFaults
         try (ChildProcess second = machine.start("second", List.of("node", (isTwin ?
             pair.files().writeTwin(machine) : pair.files().write(machine)).toString()), false))
         {
-            final boolean hasEnded = second.awaitEnd(Machine.END_TIMEOUT_MS);
+            final boolean hasEnded = second.awaitExit(Machine.END_TIMEOUT_MS);
             if (machine.isNodeAlive() && (!hasEnded || EXIT_PRECONDITION != second.exitCode()))
             {
                 pair.violations().add(Kind.PROCESS, "a second node in the directory of " + machine.name() + " " +
-                    (hasEnded ? "ended with " + second.exitCode() : "runs") + ": " + second.lastWords());
+                    (hasEnded ? "ended with " + second.exitCode() : "runs") + ": " + second.lastOutput());
             }
 
             return Fault.over(name + " at " + machine.name() + (isTwin ? ", with a driver of its own" : ""));

@@ -399,12 +399,12 @@ final class Pair implements AutoCloseable
             note(machine.name() + "'s node has ended with " + node.exitCode());
             switch (node.exitCode())
             {
-                case 3 -> throw stuck(machine.name() + " says that its journal is damaged: " + node.lastWords());
+                case 3 -> throw stuck(machine.name() + " says that its journal is damaged: " + node.lastOutput());
                 case 4, 6, 130, 143 ->
                 {
                 }
                 default -> violations.add(Kind.PROCESS, machine.name() + "'s node ended with " + node.exitCode() + ": " +
-                    node.lastWords());
+                    node.lastOutput());
             }
         }
     }
@@ -431,7 +431,7 @@ final class Pair implements AutoCloseable
         final StringBuilder words = new StringBuilder();
         for (final Machine machine : machines)
         {
-            words.append(machine.name()).append(": ").append(null == machine.node() ? "" : machine.node().lastWords())
+            words.append(machine.name()).append(": ").append(null == machine.node() ? "" : machine.node().lastOutput())
                 .append(System.lineSeparator());
         }
 

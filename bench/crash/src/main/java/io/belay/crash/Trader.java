@@ -90,7 +90,7 @@ final class Trader implements AutoCloseable
     {
         return System.lineSeparator() + "a trading process of " + machine.name() + " for " + market + ' ' +
             (null == process ? "was never started" : process.isAlive() ? "runs" :
-                "ended with " + process.exitCode() + ": " + process.lastWords()) + "; " + history;
+                "ended with " + process.exitCode() + ": " + process.lastOutput()) + "; " + history;
     }
 
     @Override

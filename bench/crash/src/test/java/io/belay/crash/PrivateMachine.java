@@ -67,7 +67,7 @@ final class PrivateMachine implements AutoCloseable
         machine.knowNames(true);
         if (!machine.holder.awaitReady(READY_MS))
         {
-            throw new IOException("no machine can be made here: " + machine.holder.lastWords());
+            throw new IOException("no machine can be made here: " + machine.holder.lastOutput());
         }
 
         return machine;

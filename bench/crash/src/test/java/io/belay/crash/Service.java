@@ -103,7 +103,7 @@ final class Service implements AutoCloseable
     {
         isWanted = false;
         process.terminate();
-        if (!process.awaitEnd(END_MS))
+        if (!process.awaitExit(END_MS))
         {
             throw new IllegalStateException(name + " does not end");
         }
@@ -169,8 +169,8 @@ final class Service implements AutoCloseable
     @Override
     public String toString()
     {
-        return name + ' ' + (null == process ? "was never started" : process.isAlive() ? "runs: " + process.lastWords() :
-            "ended with " + process.exitCode() + ": " + process.lastWords());
+        return name + ' ' + (null == process ? "was never started" : process.isAlive() ? "runs: " + process.lastOutput() :
+            "ended with " + process.exitCode() + ": " + process.lastOutput());
     }
 
     @Override

@@ -211,8 +211,8 @@ final class ThreeMachines implements AutoCloseable
     /** No more appends; each of them has its outcome by then. */
     void endTrading() throws InterruptedException
     {
-        trader.tell("end");
-        if (!trader.awaitEnd(TimeUnit.NANOSECONDS.toMillis(WAIT_NS)))
+        trader.writeLine("end");
+        if (!trader.awaitExit(TimeUnit.NANOSECONDS.toMillis(WAIT_NS)))
         {
             fail("trading does not end: " + this);
         }

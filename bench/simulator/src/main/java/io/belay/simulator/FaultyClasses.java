@@ -34,7 +34,7 @@ import io.belay.client.BelayClient;
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinationState;
 import io.belay.fanout.CommittedFrames;
-import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdMarketWriter;
 import io.belay.journal.Journal;
 import io.belay.kv.BelayStore;
 import io.belay.kv.state.Applier;
@@ -145,7 +145,7 @@ final class FaultyClasses extends ClassLoader
         final Set<String> places = new LinkedHashSet<>();
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
-            BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarket.class, BelayStore.class,
+            BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarketWriter.class, BelayStore.class,
             Applier.class, CallGuard.class, DirectBuffer.class))
         {
             places.add(placeOf(type));

@@ -11,7 +11,7 @@ import io.belay.fanout.CommittedFrames;
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.CheckResult;
 import io.belay.files.cold.ColdConfig;
-import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.FileSnapshots;
 import io.belay.files.cold.GuardedStore;
@@ -25,7 +25,7 @@ import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.cold.Story;
 import io.belay.files.cold.UploadProgress;
 import io.belay.files.segment.ObjectName;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.MemoryJournal;
 import io.belay.replication.MarketDefinition;
 import org.agrona.DirectBuffer;
@@ -115,7 +115,7 @@ final class SimBackup
             now.objects.values().removeIf((bytes) -> 0 == bytes.length);
             final MarketPlan plan = new MarketPlan(now, market.marketId(), ObjectName.list(now, market.marketId(), 0),
                 new RebuildGoal(txid, RebuildGoal.ALL, false));
-            if (null != plan.refusal())
+            if (null != plan.failureReason())
             {
                 return 0;
             }
@@ -139,7 +139,7 @@ final class SimBackup
         private final Set<String> corrupt = new HashSet<>();
         private UploadProgress progress = UploadProgress.NONE;
         private CheckResult checked = CheckResult.unknown("not checked yet");
-        private ColdMarket cold;
+        private ColdMarketWriter cold;
         private CommittedFrames frames;
         private long instance;
         private boolean isRetired;
@@ -181,8 +181,9 @@ final class SimBackup
             if (null == frames || instance != node.instance)
             {
                 frames = null;
-                cold = new ColdMarket(new ColdTarget(config, new GuardedStore(store, config.deletes(), corrupt, (text) -> { }),
-                    MemorySpool::new, new FileSnapshots(node.disk.snapshots()), Pace.NONE), market.name());
+                cold = new ColdMarketWriter(
+                    new ColdTarget(config, new GuardedStore(store, config.mayDelete(), corrupt, (text) -> { }),
+                    MemorySpool::new, new FileSnapshots(node.disk.snapshots()), RateLimiter.NONE), market.name());
                 cold.resume(node.disk.journal().markets().get(market.marketId()), isRetired, world.nowNs());
                 frames = new CommittedFrames(true);
                 frames.add(market.name(), cold.position());
@@ -212,7 +213,7 @@ final class SimBackup
             try
             {
                 final MarketCheck check = MarketCheck.of(
-                    store, market.marketId(), MarketListing.of(store, market.marketId()), MarketCheck.Suspects.NONE);
+                    store, market.marketId(), MarketListing.of(store, market.marketId()), MarketCheck.ObjectVerifier.NONE);
                 corrupt.clear();
                 check.corrupt().keySet().forEach((name) -> corrupt.add(name.toString()));
                 checked = CheckResult.of(check, progress, progress::nodeEpoch);

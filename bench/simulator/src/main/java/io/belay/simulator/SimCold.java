@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import io.belay.fanout.CommittedFrames;
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.ColdConfig;
-import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.ForeignStoreException;
 import io.belay.files.cold.MarketPlan;
@@ -20,9 +20,9 @@ import io.belay.files.cold.MemorySpool;
 import io.belay.files.cold.MemoryStore;
 import io.belay.files.cold.RebuildGoal;
 import io.belay.files.cold.Story;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
@@ -133,7 +133,7 @@ final class SimCold
             }
 
             final MarketPlan plan = new MarketPlan(now, market.marketId(), names, new RebuildGoal(RebuildGoal.ALL, hlc, false));
-            Property.GAPLESS.check(null == plan.refusal(), () -> market.name() + " is refused: " + plan.refusal());
+            Property.GAPLESS.check(null == plan.failureReason(), () -> market.name() + " is refused: " + plan.failureReason());
             plan.appendTo(journal, () -> { });
 
             return plan.highestEpoch();
@@ -248,7 +248,7 @@ final class SimCold
         private final List<DirectBuffer> untaken = new ArrayList<>();
         /** By time: the position that it had by then. */
         private final NavigableMap<Long, Long> arrivals = new TreeMap<>();
-        private ColdMarket cold;
+        private ColdMarketWriter cold;
         private CommittedFrames frames;
         private long instance;
         private boolean isBusy;
@@ -293,8 +293,8 @@ final class SimCold
         {
             if (null == frames)
             {
-                cold = null != cold ? cold : new ColdMarket(
-                    new ColdTarget(CONFIG, store, MemorySpool::new, new MemorySnapshots(), Pace.NONE), market.name());
+                cold = null != cold ? cold : new ColdMarketWriter(
+                    new ColdTarget(CONFIG, store, MemorySpool::new, new MemorySnapshots(), RateLimiter.NONE), market.name());
                 cold.resume(node.disk.journal().markets().get(market.marketId()), false, world.nowNs());
                 frames = new CommittedFrames(true);
                 frames.add(market.name(), cold.position());
@@ -331,7 +331,7 @@ final class SimCold
             }
 
             claims.merge(market, cold.storedPosition(), Math::max);
-            final Map.Entry<Long, Long> due = arrivals.floorEntry(nowNs - (isOwner ? 1 : 2) * CONFIG.restNs());
+            final Map.Entry<Long, Long> due = arrivals.floorEntry(nowNs - (isOwner ? 1 : 2) * CONFIG.intervalNs());
             Property.KEPT.check(null == due || due.getValue() <= cold.storedPosition(),
                 () -> this + " has not stored position " + due.getValue() + " in time");
         }
@@ -340,7 +340,7 @@ final class SimCold
         {
             world.tell(() -> this + ": " + failure);
             Property.SANE.check(
-                !(failure instanceof DamagedObjectException || failure instanceof ForeignStoreException), failure::getMessage);
+                !(failure instanceof CorruptObjectException || failure instanceof ForeignStoreException), failure::getMessage);
             if (!world.isLossAccepted())
             {
                 checkKept(market);

@@ -87,11 +87,11 @@ final class SimCoordinators
         }
 
         @Override
-        public int poll(final AnswerHandler handler)
+        public int poll(final CoordinatorResponseHandler handler)
         {
             final List<byte[]> taken = List.copyOf(answers);
             answers.clear();
-            taken.forEach((answer) -> handler.onAnswer(new UnsafeBuffer(answer), 0, answer.length));
+            taken.forEach((answer) -> handler.onResponse(new UnsafeBuffer(answer), 0, answer.length));
 
             return taken.size();
         }
@@ -196,7 +196,7 @@ final class SimCoordinators
             }
         }
 
-        if (member.state.isWaitedFor(member.id) && member.applied > 0)
+        if (member.state.isReportPending(member.id) && member.applied > 0)
         {
             final MemberAppliedEncoder encoder =
                 new MemberAppliedEncoder().wrapAndApplyHeader(answer, 0, new MessageHeaderEncoder());

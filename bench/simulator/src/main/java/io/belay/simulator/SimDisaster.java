@@ -147,7 +147,7 @@ final class SimDisaster
     private String inWords(final MarketDefinition of)
     {
         return of.name() + " is " + world.nodes().stream().map((node) -> node.owned.get(of.marketId()))
-            .map((view) -> view.state() + " in " + Epoch.toString(view.epoch()) + " " + view.trouble()).toList();
+            .map((view) -> view.state() + " in " + Epoch.toString(view.epoch()) + " " + view.problem()).toList();
     }
 
     private boolean isPaired(final SimNode owner, final MarketDefinition of)
@@ -221,7 +221,7 @@ final class SimDisaster
 
         world.passUntil(BEATS_MAX, () -> appends.stream().allMatch(SimAppend::isAnswered));
         Property.ALIVE.check(appends.stream().allMatch(SimAppend::isDurable),
-            () -> node + " takes no appends: " + appends + " " + node.owned.get(market.marketId()).trouble());
+            () -> node + " takes no appends: " + appends + " " + node.owned.get(market.marketId()).problem());
     }
 
     private SimNode owner(final MarketDefinition of)

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 import io.belay.coordination.CoordinationState;
-import io.belay.coordination.CurrentReads;
+import io.belay.coordination.LinearizableReads;
 import io.belay.sbe.group.MarkEncoder;
 import io.belay.sbe.group.MemberAppliedEncoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
@@ -78,7 +78,7 @@ final class SimLeaders
         private List<Entry> log = List.of();
         private long term;
         private CoordinationState state;
-        private CurrentReads reads;
+        private LinearizableReads reads;
         private int committed;
         private int applied;
         private Role role;
@@ -101,7 +101,7 @@ final class SimLeaders
         void start()
         {
             state = new CoordinationState(MEMBERS);
-            reads = new CurrentReads(id, TIMEOUT_NS);
+            reads = new LinearizableReads(id, TIMEOUT_NS);
             committed = 0;
             applied = 0;
             questions.clear();
@@ -216,7 +216,7 @@ final class SimLeaders
             }
 
             decided = Math.max(decided, version());
-            if (applied > 0 && state.isWaitedFor(id) && (toldApplied != applied || clockNs() - toldNs > BEAT_NS))
+            if (applied > 0 && state.isReportPending(id) && (toldApplied != applied || clockNs() - toldNs > BEAT_NS))
             {
                 toldApplied = applied;
                 toldNs = clockNs();
@@ -247,7 +247,7 @@ final class SimLeaders
 
         long version()
         {
-            return state.rights().containsKey(MARKET) ? state.rights().get(MARKET).version() : 0;
+            return state.permits().containsKey(MARKET) ? state.permits().get(MARKET).version() : 0;
         }
 
         private boolean isCurrent(final Question question)
@@ -257,7 +257,7 @@ final class SimLeaders
 
         private void answer(final Question question)
         {
-            reads.look(state);
+            reads.checkBarrier(state);
             final long version = version();
             if (isCurrent(question) && !isCalm && dice.oneIn(8))
             {
@@ -279,7 +279,7 @@ final class SimLeaders
             {
                 final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
                 new MarkEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                    .markId(reads.mark(clockNs(), world.wallMs()));
+                    .markId(reads.nextBarrierId(clockNs(), world.wallMs()));
                 propose(buffer, MarkEncoder.BLOCK_LENGTH);
             }
         }

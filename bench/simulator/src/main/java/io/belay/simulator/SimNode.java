@@ -110,7 +110,7 @@ final class SimNode
                 arbiter.doWork();
             }
 
-            if (0 != leaveEndNs && (owner.hasLeft() || world.nowNs() >= leaveEndNs))
+            if (0 != leaveEndNs && (owner.isShutdownComplete() || world.nowNs() >= leaveEndNs))
             {
                 world.kill(this);
             }
@@ -129,7 +129,7 @@ final class SimNode
         {
             world.inject(Fault.PLANNED_STOP, () -> this + " is told to stop");
             leaveEndNs = world.nowNs() + LEAVE_NS;
-            owner.leave();
+            owner.beginShutdown();
         }
     }
 
@@ -156,7 +156,7 @@ final class SimNode
         }
         else if (world.mix().renewsQuietCeilings())
         {
-            owner.reminder().remind(world.nowNs() + nanoOffset); // All that the agent does in a world without snapshots.
+            owner.ceilingRenewalTimer().tick(world.nowNs() + nanoOffset); // All that the agent does in a world without snapshots.
         }
     }
 
@@ -297,7 +297,7 @@ final class SimNode
     /** While the process lives: what it shows of a market to readers. */
     Watermarks marks(final long marketId)
     {
-        return replication.marks(marketId);
+        return replication.watermarks(marketId);
     }
 
     void onError(final Throwable error)
@@ -327,7 +327,7 @@ final class SimNode
         }
 
         @Override
-        public InboundStream ownWal(final int otherNodeId, final SourceListener listener)
+        public InboundStream localWal(final int otherNodeId, final SourceListener listener)
         {
             return listen(walTo(otherNodeId), listener, wals.get(otherNodeId).sourceId());
         }
@@ -347,7 +347,7 @@ final class SimNode
         }
 
         @Override
-        public InboundStream ownAcks()
+        public InboundStream localAcks()
         {
             return listen(world.network().ownAcks(nodeId), null, SimEar.ALL_SOURCES);
         }

@@ -66,7 +66,7 @@ final class SimNodeFollower implements NodeFollower
     }
 
     @Override
-    public long patienceNs()
+    public long maxSleepNs()
     {
         return 0;
     }

@@ -45,7 +45,7 @@ final class SimPorts implements Nodes
     }
 
     @Override
-    public List<NodeCounter> present()
+    public List<NodeCounter> available()
     {
         return world.nodes().stream().filter(SimNode::isRunning).map(SimPorts::counter).toList();
     }

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import io.belay.files.peer.FileServer;
 import io.belay.files.peer.Peer;
 import io.belay.files.pull.Announcement;
-import io.belay.files.pull.FolderShelf;
+import io.belay.files.pull.DirectoryFileStore;
+import io.belay.files.pull.DownloadConfig;
+import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.Manifest;
-import io.belay.files.pull.PullConfig;
-import io.belay.files.pull.Puller;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.Sha256;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerConnection;
@@ -98,7 +98,7 @@ final class SimPulls implements AutoCloseable
     void killOrStart()
     {
         final Machine machine = dice.any(machines);
-        if (null == machine.puller)
+        if (null == machine.fileDownloader)
         {
             machine.start();
         }
@@ -125,7 +125,7 @@ final class SimPulls implements AutoCloseable
     void heal()
     {
         lanes().forEach((lane) -> lane.isHeld = false);
-        machines.stream().filter((machine) -> null == machine.puller).forEach(Machine::start);
+        machines.stream().filter((machine) -> null == machine.fileDownloader).forEach(Machine::start);
         final long endNs = world.nowNs() + HEAL_NS;
         while (world.nowNs() < endNs && !machines.stream().allMatch(Machine::isComplete))
         {
@@ -148,9 +148,9 @@ final class SimPulls implements AutoCloseable
     {
         private final int id;
         private final Path folder = folders.next();
-        private final FolderShelf shelf = new FolderShelf(folder, Pace.NONE);
+        private final DirectoryFileStore shelf = new DirectoryFileStore(folder, RateLimiter.NONE);
         private final Map<SimChannel, SimEar> ears = new LinkedHashMap<>();
-        private Puller puller;
+        private FileDownloader fileDownloader;
         private FileServer server;
         private int readCount;
 
@@ -165,12 +165,13 @@ final class SimPulls implements AutoCloseable
             final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
                 new Peer(other.toString(),
                     new ServerConnection(send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id)))).toList();
-            server = new FileServer(listen(endpoint(0)), this::send, shelf::open, Pace.NONE, this::onTrouble);
-            puller = new Puller(new Manifest(), shelf, toString(), new Puller.Sources(PullConfig.DEFAULT, () -> peers, null),
+            server = new FileServer(listen(endpoint(0)), this::send, shelf::open, RateLimiter.NONE, this::onTrouble);
+            fileDownloader = new FileDownloader(new Manifest(), shelf, toString(),
+                new FileDownloader.Sources(DownloadConfig.DEFAULT, () -> peers, null),
                 dice::nextLong, this::onTrouble);
-            log.forEach(puller::onAnnouncement);
+            log.forEach(fileDownloader::onAnnouncement);
             readCount = log.size();
-            puller.walk();
+            fileDownloader.startScan();
         }
 
         /** Only the name of a simulated channel: of the answers of a machine, or with 0 of questions. */
@@ -197,15 +198,15 @@ final class SimPulls implements AutoCloseable
 
         void step()
         {
-            if (null != puller)
+            if (null != fileDownloader)
             {
                 if (readCount < log.size())
                 {
-                    puller.onAnnouncement(log.get(readCount++));
+                    fileDownloader.onAnnouncement(log.get(readCount++));
                 }
 
                 server.serve(world.nowNs());
-                if (puller.doWork(world.nowNs()) > 0)
+                if (fileDownloader.doWork(world.nowNs()) > 0)
                 {
                     NAMES.forEach(this::checkShown);
                 }
@@ -235,7 +236,7 @@ final class SimPulls implements AutoCloseable
 
         boolean isComplete()
         {
-            return readCount == log.size() && puller.isComplete();
+            return readCount == log.size() && fileDownloader.isComplete();
         }
 
         void checkComplete()
@@ -253,13 +254,13 @@ final class SimPulls implements AutoCloseable
 
         void end()
         {
-            if (null != puller)
+            if (null != fileDownloader)
             {
-                puller.close();
-                server.end();
+                fileDownloader.close();
+                server.shutdown();
                 ears.forEach(SimChannel::deafen);
                 ears.clear();
-                puller = null;
+                fileDownloader = null;
             }
         }
 

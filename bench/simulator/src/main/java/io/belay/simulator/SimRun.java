@@ -3,7 +3,7 @@ package io.belay.simulator;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.belay.coordination.Right;
+import io.belay.coordination.DegradedPermit;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.log.OwnerState;
@@ -243,12 +243,12 @@ final class SimRun
         final List<OwnerView> owners = world.ownersOf(market.marketId());
         Property.ALIVE.check(1 == owners.size(), () -> market.name() + " has not one owner: " +
             world.nodes().stream().map((node) -> node.owned.get(market.marketId()))
-                .map((view) -> Epoch.toString(view.epoch()) + " " + view.state() + " " + view.trouble()).toList() +
+                .map((view) -> Epoch.toString(view.epoch()) + " " + view.state() + " " + view.problem()).toList() +
             ", journals " + world.nodes().stream()
                 .map((node) -> world.durable(node.nodeId).describe(world.ledger().market(market.marketId()))).toList());
         final OwnerView owner = owners.get(0);
         Property.ALIVE.check(OwnerState.LIVE == owner.state() && market.w() == owner.w(),
-            () -> market.name() + " is " + owner.state() + ", W=" + owner.w() + ": " + owner.trouble());
+            () -> market.name() + " is " + owner.state() + ", W=" + owner.w() + ": " + owner.problem());
     }
 
     /** Else the one that is left may not go on when the other one dies. Who is promoted in vain says nothing meanwhile. */
@@ -258,15 +258,15 @@ final class SimRun
 
         Property.TOLD.check(isTold(market), () -> market.name() + " has two disks in epoch " +
             Epoch.toString(world.ownersOf(market.marketId()).get(0).epoch()) + ", and the group knows " +
-            world.group().state().rights().get(market.name()));
+            world.group().state().permits().get(market.name()));
     }
 
     private boolean isTold(final MarketDefinition market)
     {
-        final Right right = world.group().state().rights().get(market.name());
+        final DegradedPermit degradedPermit = world.group().state().permits().get(market.name());
 
-        return null != right && !right.isHeld() && right.heldBy().isKnownToBoth() &&
-            world.ownersOf(market.marketId()).get(0).epoch() == right.heldBy().epoch();
+        return null != degradedPermit && !degradedPermit.isHeld() && degradedPermit.replicaSet().isReportedByBoth() &&
+            world.ownersOf(market.marketId()).get(0).epoch() == degradedPermit.replicaSet().epoch();
     }
 
     /** Old and new clients alike have their whole window, and all they append becomes durable. */

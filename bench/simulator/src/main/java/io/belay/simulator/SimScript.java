@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.belay.replication.MarketDefinition;
-import io.belay.replication.log.OwnerState;
 import io.belay.replication.OwnerView;
+import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
 import io.belay.sbe.client.OutcomeKind;
 
@@ -108,7 +108,7 @@ final class SimScript
             world.pass(6 * SimWorld.FAILOVER_NS);
             final int last = rounds;
             Property.ALIVE.check(isLive(left), () ->
-                left + " does not go on alone after round " + last + ": " + view(left).trouble());
+                left + " does not go on alone after round " + last + ": " + view(left).problem());
             append(left, 1);
             endSources();
             dying.start();
@@ -309,7 +309,7 @@ final class SimScript
         Property.S5.check(!isLive(beta), () -> "nobody has asked the node that may hold more");
         alpha.start();
         settle();
-        Property.ALIVE.check(isLive(beta), () -> view(beta).trouble());
+        Property.ALIVE.check(isLive(beta), () -> view(beta).problem());
         append(beta, 3);
     }
 

@@ -11,11 +11,11 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import io.belay.fanout.CommittedFrame;
+import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.ShardState;
-import io.belay.kv.state.Verdict;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
-import io.belay.kv.wire.Bundle;
+import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandDecoder;
@@ -117,11 +117,12 @@ final class SimShard
         return world.dice().any(commands.subList(world.dice().oneIn(3) ? 0 : Math.max(0, commands.size() - 8), commands.size()));
     }
 
-    Step stepOf(final Verdict verdict, final VersionedStore store)
+    Step stepOf(final CommandResult commandResult, final VersionedStore store)
     {
         final ShardState state = store.state();
         final Told told = new Told(
-            verdict.code(), verdict.timestamp(), verdict.count(), SimKeys.text(verdict.key(), 0, verdict.key().capacity()));
+            commandResult.code(), commandResult.timestamp(), commandResult.count(),
+            SimKeys.text(commandResult.key(), 0, commandResult.key().capacity()));
         if (state.txid() > applied.size())
         {
             store.flush(); // The first copy is judged by each command; the others write their puts later, and must agree.
@@ -160,7 +161,7 @@ final class SimShard
 
     private static String describe(final ShardState state)
     {
-        return state.place() + ", clock " + state.clock() + ", limit " + state.compacted() + ", " + state.used() + " of " +
+        return state.readPosition() + ", clock " + state.clock() + ", limit " + state.compacted() + ", " + state.used() + " of " +
             state.capacity() + " bytes, digest " + state.digest() + ", " + state.foreignCount() + " foreign";
     }
 
@@ -179,10 +180,10 @@ final class SimShard
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(payload);
         final int template = payload.length < MessageHeaderDecoder.ENCODED_LENGTH ? 0 : Entry.templateId(buffer, 0);
-        final Bundle bundle = new Bundle();
-        if (bundle.decode(buffer, 0, payload.length))
+        final CommandBundle commandBundle = new CommandBundle();
+        if (commandBundle.decode(buffer, 0, payload.length))
         {
-            return IntStream.range(0, bundle.count()).mapToObj((i) -> Keys.copy(bundle.part(i))).toList();
+            return IntStream.range(0, commandBundle.count()).mapToObj((i) -> Keys.copy(commandBundle.part(i))).toList();
         }
 
         return KvCommandDecoder.TEMPLATE_ID == template || KvUpkeepDecoder.TEMPLATE_ID == template ? List.of(payload) : List.of();

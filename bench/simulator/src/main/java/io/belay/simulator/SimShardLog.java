@@ -93,7 +93,7 @@ final class SimShardLog implements ShardLog
     }
 
     @Override
-    public String trouble()
+    public String lastError()
     {
         return "";
     }

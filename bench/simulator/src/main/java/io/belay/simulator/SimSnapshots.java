@@ -39,7 +39,7 @@ final class SimSnapshots
     /** The node has a third agent from now on. */
     void keep(final Replication replication)
     {
-        replication.keepSnapshots(store, world::wallMs, (sequence) -> neededSequence = sequence, this::onNewest);
+        replication.enableSnapshots(store, world::wallMs, (sequence) -> neededSequence = sequence, this::onNewest);
         agent = replication.snapshots();
     }
 

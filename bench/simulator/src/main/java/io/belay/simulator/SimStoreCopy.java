@@ -12,10 +12,10 @@ import io.belay.fanout.ReadPosition;
 import io.belay.kv.serve.ReplicaCycle;
 import io.belay.kv.serve.StoreConfig;
 import io.belay.kv.serve.StoreServer;
-import io.belay.kv.state.DamagedStoreException;
+import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.StoreStream;
-import io.belay.kv.state.Verdict;
 import io.belay.kv.state.VersionedStore;
 import io.belay.transport.OutboundStream;
 
@@ -122,7 +122,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
 
             return stream.toByteArray();
         }
-        catch (final DamagedStoreException | IOException ex)
+        catch (final CorruptStoreException | IOException ex)
         {
             throw new Violation(Property.ALIKE, this + " is not as of one frame: " + ex.getMessage(), ex);
         }
@@ -180,9 +180,9 @@ final class SimStoreCopy implements ReplicaCycle.Host
     }
 
     @Override
-    public void onVerdict(final Verdict verdict)
+    public void onResult(final CommandResult commandResult)
     {
-        steps.add(shard.stepOf(verdict, store));
+        steps.add(shard.stepOf(commandResult, store));
     }
 
     @Override
@@ -198,16 +198,16 @@ final class SimStoreCopy implements ReplicaCycle.Host
     }
 
     @Override
-    public boolean hasRoom()
+    public boolean hasTransactionSpace()
     {
-        final boolean hasRoom = !isCommitDue;
+        final boolean hasTransactionSpace = !isCommitDue;
         isCommitDue = false;
-        if (!hasRoom)
+        if (!hasTransactionSpace)
         {
             world.tell(() -> this + " must commit txid " + txid());
         }
 
-        return hasRoom;
+        return hasTransactionSpace;
     }
 
     @Override
@@ -237,7 +237,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
     }
 
     @Override
-    public String snapshotTrouble()
+    public String snapshotProblem()
     {
         return "";
     }

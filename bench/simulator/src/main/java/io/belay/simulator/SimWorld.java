@@ -491,7 +491,7 @@ final class SimWorld implements AutoCloseable
         {
             tally.ownerStates.add(state);
             tell(() -> node + ": " + marketName(view.marketId()) + " is " + state + " in epoch " +
-                Epoch.toString(view.epoch()) + " " + view.trouble());
+                Epoch.toString(view.epoch()) + " " + view.problem());
         }
     }
 

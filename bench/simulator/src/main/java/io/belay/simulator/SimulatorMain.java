@@ -88,8 +88,8 @@ public final class SimulatorMain implements Callable<Integer>
     public static void main(final String[] args)
     {
         SimulatorMain.class.getClassLoader().setPackageAssertionStatus("io.belay", true);
-        StandardOutput.watch();
-        System.exit(StandardOutput.conclude(run(args), System.err));
+        StandardOutput.install();
+        System.exit(StandardOutput.finalExitStatus(run(args), System.err));
     }
 
     /** Called by name, too, in the class loader of a planted fault. */

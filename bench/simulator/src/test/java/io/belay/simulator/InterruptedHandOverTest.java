@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-import io.belay.replication.log.OwnerState;
 import io.belay.replication.OwnerView;
+import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +61,7 @@ class InterruptedHandOverTest
         operator.command(Command.PROMOTE, world.markets().get(3), alpha, false);
         settle();
 
-        assertEquals(OwnerState.LIVE, alphas().state(), () -> alphas().trouble() + world.errors());
+        assertEquals(OwnerState.LIVE, alphas().state(), () -> alphas().problem() + world.errors());
         assertEquals(1, alphas().w());
     }
 
@@ -85,7 +85,7 @@ class InterruptedHandOverTest
             alpha.stepOwner();
         }
 
-        assertTrue(condition.getAsBoolean(), () -> alphas().state() + ": " + alphas().trouble());
+        assertTrue(condition.getAsBoolean(), () -> alphas().state() + ": " + alphas().problem());
     }
 
     private void settle()
@@ -103,7 +103,7 @@ class InterruptedHandOverTest
     {
         final List<OwnerView> owners = world.ownersOf(MARKET);
         assertEquals(List.of(node.owned.get(MARKET)), owners, world.errors()::toString);
-        assertEquals(OwnerState.LIVE, owners.get(0).state(), owners.get(0)::trouble);
+        assertEquals(OwnerState.LIVE, owners.get(0).state(), owners.get(0)::problem);
         assertEquals(2, owners.get(0).w());
     }
 }

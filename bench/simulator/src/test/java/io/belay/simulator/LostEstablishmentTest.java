@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 
-import io.belay.replication.log.OwnerState;
 import io.belay.replication.OwnerView;
+import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +38,7 @@ class LostEstablishmentTest
             alpha.stepOwner();
         }
 
-        assertEquals(OwnerState.LIVE, alphas().state(), alphas()::trouble);
+        assertEquals(OwnerState.LIVE, alphas().state(), alphas()::problem);
         loseWhatAlphaSaidLast();
     }
 
@@ -96,7 +96,7 @@ class LostEstablishmentTest
     {
         final List<OwnerView> owners = world.ownersOf(MARKET);
         assertEquals(List.of(node.owned.get(MARKET)), owners, world.errors()::toString);
-        assertEquals(OwnerState.LIVE, owners.get(0).state(), owners.get(0)::trouble);
+        assertEquals(OwnerState.LIVE, owners.get(0).state(), owners.get(0)::problem);
         assertEquals(2, owners.get(0).w());
     }
 }

@@ -60,7 +60,7 @@ final class NodeRing
     {
         final long startNs = System.nanoTime();
         cluster.process(name).terminate();
-        if (!cluster.process(name).awaitEnd(END_MS))
+        if (!cluster.process(name).awaitExit(END_MS))
         {
             throw new RunException(ExitCodes.INTERNAL, "node " + name + " does not end");
         }

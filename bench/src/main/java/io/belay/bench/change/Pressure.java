@@ -40,7 +40,7 @@ final class Pressure implements AutoCloseable
     long pause(final long pid, final long ms)
     {
         final long startNs = System.nanoTime();
-        shell.tell("kill -STOP " + pid + "; sleep " + ms / 1e3 + "; kill -CONT " + pid + "; echo " + GOES_ON);
+        shell.writeLine("kill -STOP " + pid + "; sleep " + ms / 1e3 + "; kill -CONT " + pid + "; echo " + GOES_ON);
         LineProtocol.await(shell, GOES_ON, PAUSE_TIMEOUT_NS);
 
         return System.nanoTime() - startNs;

@@ -21,8 +21,8 @@ import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.LinkGoals;
 import io.belay.bench.result.Measurement;
 import io.belay.driver.seal.Datagram;
+import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
-import io.belay.driver.seal.Sealer;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
@@ -42,7 +42,7 @@ final class Flood implements LoadedSystem
 
     private final LoadedSystem system;
     private final InetSocketAddress owner;
-    private final Sealer sealer;
+    private final DatagramEncryptor sealer;
     private final List<Figure> rates = new ArrayList<>();
     private volatile boolean isOver;
 
@@ -50,7 +50,7 @@ final class Flood implements LoadedSystem
     {
         this.system = system;
         this.owner = owner;
-        sealer = new Sealer(() -> keyring, SystemEpochClock.INSTANCE);
+        sealer = new DatagramEncryptor(() -> keyring, SystemEpochClock.INSTANCE);
     }
 
     @Override
@@ -112,7 +112,7 @@ final class Flood implements LoadedSystem
     {
         final long startNs = System.nanoTime();
         long sent = 0;
-        final ByteBuffer sealed = sealer.seal(ByteBuffer.allocate(FRAME_BYTES));
+        final ByteBuffer sealed = sealer.encrypt(ByteBuffer.allocate(FRAME_BYTES));
         final ByteBuffer datagram = ByteBuffer.allocateDirect(sealed.remaining()).put(sealed);
         try (DatagramChannel socket = DatagramChannel.open().connect(target))
         {
@@ -122,7 +122,8 @@ final class Flood implements LoadedSystem
                 LockSupport.parkNanos(dueNs - System.nanoTime());
                 for (int i = 0; i < PER_MILLISECOND; i++)
                 {
-                    socket.write(datagram.rewind().putLong(Datagram.LIFE_OFFSET, ThreadLocalRandom.current().nextLong()));
+                    socket.write(datagram.rewind()
+                        .putLong(Datagram.SENDER_SESSION_OFFSET, ThreadLocalRandom.current().nextLong()));
                     sent++;
                 }
             }

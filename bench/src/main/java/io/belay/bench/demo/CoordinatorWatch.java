@@ -9,7 +9,7 @@ import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.node.cli.ExitCodes;
 import io.belay.transport.TransportException;
 
@@ -66,12 +66,12 @@ final class CoordinatorWatch
 
     private boolean isKnown()
     {
-        try (CoordinatorInquiry inquiry = new CoordinatorInquiry(members, directories.aeron().toString()))
+        try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(members, directories.aeron().toString()))
         {
-            final CoordinatorInquiry.Findings findings = inquiry.look(LOOK_TIMEOUT_NS, LOOK_TIMEOUT_NS);
+            final CoordinatorAdminClient.CoordinatorQueryResult findings = inquiry.query(LOOK_TIMEOUT_NS, LOOK_TIMEOUT_NS);
 
-            return null != findings.leader() && markets.stream().allMatch(findings.state()::isKnownToBoth) &&
-                members.all().stream().allMatch(findings::takesPart);
+            return null != findings.leader() && markets.stream().allMatch(findings.state()::isReportedByBoth) &&
+                members.all().stream().allMatch(findings::isParticipating);
         }
         catch (final TransportException ex)
         {

@@ -15,7 +15,7 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.OutputFile;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
@@ -146,7 +146,7 @@ abstract class Demo implements AutoCloseable
     /** On another thread, for Ctrl-C: says how far it came, and closes it. */
     final void interrupt()
     {
-        if (!OutputReader.isGone())
+        if (!OutputPipeMonitor.isClosed())
         {
             screen.notice("belay demo: interrupted " + progress());
         }

@@ -206,7 +206,7 @@ final class DemoRun extends Demo
         }
 
         long lastNs = System.nanoTime();
-        while (!child.awaitEnd(accident.isOver() ? LOOK_INTERVAL_MS : SHORT_INTERVAL_MS))
+        while (!child.awaitExit(accident.isOver() ? LOOK_INTERVAL_MS : SHORT_INTERVAL_MS))
         {
             lastNs = history.durableCount() > acked ? System.nanoTime() : lastNs;
             acked = history.durableCount();

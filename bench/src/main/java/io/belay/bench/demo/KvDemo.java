@@ -161,7 +161,7 @@ final class KvDemo extends Demo
         final ChildProcess get = processes.start(name, command);
         processes.awaitDone(get, PATIENCE_MS);
 
-        return get.lastWords().lines().filter((line) -> line.matches("[0-9]+")).mapToLong(Long::parseLong).findFirst().orElse(0);
+        return get.lastOutput().lines().filter((line) -> line.matches("[0-9]+")).mapToLong(Long::parseLong).findFirst().orElse(0);
     }
 
     private int checkAndReport(final BelayStore store, final long valueBefore, final long valueNow)

@@ -128,7 +128,7 @@ final class AcksPart implements Part<Machines>
         throws RunException, IOException, InterruptedException
     {
         final Path pulled = machines.folder(STANDBY).resolve(FILE);
-        final File parts = pulled.resolveSibling(Announcement.OWN_FOLDER).resolve("parts").toFile();
+        final File parts = pulled.resolveSibling(Announcement.STATE_DIRECTORY).resolve("parts").toFile();
         final String rate = "-D" + RATE_KEY + "=" + bytesPerSecond;
         try (ColdPlaces.Place cold = places.next(machines);
             ChildProcess puller = machines.runFiles(STANDBY, rate, cold.define());

@@ -20,7 +20,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
 import io.belay.files.segment.SegmentHead;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 import io.belay.wire.MarketId;
@@ -125,7 +125,7 @@ record CheckPart(int count) implements Part<Machines>
 
     private static void writeSegment(final Path place, final DirectBuffer entry)
     {
-        final PackedSegment.Builder builder = new PackedSegment.Builder(Pace.NONE);
+        final PackedSegment.Builder builder = new PackedSegment.Builder(RateLimiter.NONE);
         builder.add(entry);
         final PackedSegment segment = builder.build();
         final SegmentHead head = segment.head();
@@ -151,7 +151,7 @@ record CheckPart(int count) implements Part<Machines>
             try (RunProcesses limited = machines.limitHeap(mebibytes))
             {
                 final ChildProcess check = limited.start("check-heap", command(machines, objects));
-                final boolean isEnough = check.awaitEnd(TIMEOUT_MS) && ExitCodes.OK == check.exitCode();
+                final boolean isEnough = check.awaitExit(TIMEOUT_MS) && ExitCodes.OK == check.exitCode();
                 enough = isEnough ? mebibytes : enough;
                 failed = isEnough ? failed : mebibytes;
             }

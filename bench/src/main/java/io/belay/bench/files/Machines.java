@@ -128,9 +128,9 @@ final class Machines
         final ChildProcess child = LineProtocol.start(command[0], List.of(command));
         try (child)
         {
-            if (!child.awaitEnd(TIMEOUT_NS / 1_000_000) || 0 != child.exitCode())
+            if (!child.awaitExit(TIMEOUT_NS / 1_000_000) || 0 != child.exitCode())
             {
-                throw new RunException(ExitCodes.PRECONDITION, String.join(" ", command) + " has failed: " + child.lastWords());
+                throw new RunException(ExitCodes.PRECONDITION, String.join(" ", command) + " has failed: " + child.lastOutput());
             }
         }
 

@@ -17,7 +17,7 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
-import io.belay.files.FilesFolder;
+import io.belay.files.FilesDirectory;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.child.Jvm;
 
@@ -60,12 +60,12 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
             final long startNs = System.nanoTime();
             notes.figure("many.add", 1, machines.add(source), "s", "belay files add");
             final Path last = placeOf(machines.folder(STANDBY).resolve(FOLDER), count - 1);
-            final FilesFolder folder = new FilesFolder(machines.folder(STANDBY));
+            final FilesDirectory folder = new FilesDirectory(machines.folder(STANDBY));
             // The standby may hear of the last commit a moment later than who has announced it.
             Until.holds(20, TimeUnit.SECONDS.toNanos(1), () -> Files.exists(last));
-            final long asked = folder.askForWalk();
+            final long asked = folder.requestScan();
             machines.await("the puller has not settled", 100,
-                () -> folder.state().getOrDefault(FilesFolder.ANSWERED, 0L) >= asked, origin, puller);
+                () -> folder.state().getOrDefault(FilesDirectory.COMPLETED_SCAN, 0L) >= asked, origin, puller);
             notes.figure("many.time", 1, Notes.secondsSince(startNs), "s", "from its start until the other puller has settled");
             notes.figure(FileGoals.MISSING, 1, missing(machines.folder(STANDBY).resolve(FOLDER)), "",
                 "files that are missing there, or have other bytes");
@@ -118,7 +118,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     {
         final Path jcmd = Path.of(Jvm.JAVA).resolveSibling("jcmd");
         final Matcher total = TOTAL.matcher(Files.isExecutable(jcmd) ?
-            machines.tool(jcmd.toString(), Long.toString(process.pid()), "GC.class_histogram").lastWords() : "");
+            machines.tool(jcmd.toString(), Long.toString(process.pid()), "GC.class_histogram").lastOutput() : "");
         if (total.find())
         {
             notes.figure("many.heap." + process.name(), 1, Double.parseDouble(total.group(1)) / (1 << 20), "MiB",

@@ -11,7 +11,7 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
-import io.belay.files.FilesFolder;
+import io.belay.files.FilesDirectory;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 
@@ -76,7 +76,7 @@ record PullPart(int mebibytes) implements Part<Machines>
         Files.delete(pulled);
         machines.awaitQuietDisk();
         final long startNs = System.nanoTime();
-        new FilesFolder(pulled.getParent()).askForWalk();
+        new FilesDirectory(pulled.getParent()).requestScan();
         machines.await("the file has not come again", 5, () -> Files.exists(pulled), peers);
 
         return Notes.secondsSince(startNs);

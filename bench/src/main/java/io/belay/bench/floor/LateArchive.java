@@ -44,7 +44,7 @@ public final class LateArchive
     /** Reads all messages in a new process, and returns the messages per second. */
     public double read() throws RunException
     {
-        child.tell("read");
+        child.writeLine("read");
 
         return Double.parseDouble(processes.hear(child, ChildMain.DONE, TIMEOUT_NS));
     }

@@ -64,7 +64,7 @@ public final class CopyProcess
 
     double ask(final Ask ask, final long amount) throws RunException
     {
-        child.tell(ask + " " + amount);
+        child.writeLine(ask + " " + amount);
 
         return Double.parseDouble(processes.hear(child, TOLD, TIMEOUT_NS));
     }

@@ -8,9 +8,9 @@ import io.belay.bench.run.Notes;
 import io.belay.clock.Hlc;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
+import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
-import io.belay.kv.state.Verdict;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.sbe.kv.KvCode;
@@ -104,7 +104,7 @@ final class LoneCopy
     private void apply(final int length)
     {
         final long txid = store.state().txid() + 1;
-        if (!file.hasRoom() ||
+        if (!file.hasTransactionSpace() ||
             (0 == txid % FRAMES_A_LOOK && System.nanoTime() - committedNs >= LmdbStore.COMMIT_NS && file.mayCommit()))
         {
             commit();
@@ -113,7 +113,7 @@ final class LoneCopy
         applier.apply(1, txid, txid, Hlc.of(putCount, 0), frame, 0, length);
     }
 
-    private void onVerdict(final Verdict verdict)
+    private void onVerdict(final CommandResult verdict)
     {
         if (KvCode.DONE != verdict.code())
         {

@@ -79,7 +79,7 @@ public final class LineProtocol
 
     private static String lastOutput(final ChildProcess child)
     {
-        final String words = child.lastWords();
+        final String words = child.lastOutput();
 
         return "; it said last: " + (words.isEmpty() ? "nothing" : words.replace(System.lineSeparator(), " | "));
     }

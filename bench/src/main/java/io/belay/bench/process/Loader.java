@@ -48,7 +48,7 @@ public final class Loader implements LoadedSystem
     /** The first half of {@link #run}, for who has something to do meanwhile. */
     public void begin(final LoadPlan plan)
     {
-        child.tell(BenchJson.line(plan));
+        child.writeLine(BenchJson.line(plan));
     }
 
     /** The second half. */
@@ -60,7 +60,7 @@ public final class Loader implements LoadedSystem
     @Override
     public ChildResult end() throws RunException, InterruptedException
     {
-        child.tell(LoadProcess.END);
+        child.writeLine(LoadProcess.END);
 
         return processes.result(child, ChildResult.class, TIMEOUT_NS);
     }

@@ -244,7 +244,7 @@ public final class LocalCluster implements AutoCloseable
         final long killNs = System.nanoTime();
         for (final ChildProcess victim : victims)
         {
-            if (!victim.kill() && !victim.awaitEnd(EXIT_TIMEOUT_MS))
+            if (!victim.kill() && !victim.awaitExit(EXIT_TIMEOUT_MS))
             {
                 throw new RunException(ExitCodes.PRECONDITION, victim.name() + " (pid " + victim.pid() + ") outlives kill -9");
             }

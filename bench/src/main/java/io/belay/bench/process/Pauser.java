@@ -42,7 +42,7 @@ public final class Pauser implements AutoCloseable
     /** Continues the processes of the previous call, and stops these. */
     void pauseOnly(final List<Long> pids)
     {
-        shell.tell(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+        shell.writeLine(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
         LineProtocol.await(shell, "sent", REPLY_TIMEOUT_NS);
     }
 

@@ -215,7 +215,7 @@ public final class RunProcesses implements AutoCloseable
     {
         if (!child.awaitReady(READY_TIMEOUT_MS))
         {
-            if (child.awaitEnd(1000))
+            if (child.awaitExit(1000))
             {
                 throw ended(child);
             }
@@ -234,7 +234,7 @@ public final class RunProcesses implements AutoCloseable
      */
     public void awaitDone(final ChildProcess child, final long timeoutMs) throws RunException, InterruptedException
     {
-        if (!child.awaitEnd(timeoutMs))
+        if (!child.awaitExit(timeoutMs))
         {
             throw new RunException(ExitCodes.INTERNAL, child.name() + " does not end; see " + directories.log(child.name()));
         }
@@ -258,7 +258,7 @@ public final class RunProcesses implements AutoCloseable
         {
             if (!child.isAlive())
             {
-                child.awaitEnd(1000);
+                child.awaitExit(1000);
                 throw ended(child);
             }
         }
@@ -276,7 +276,7 @@ public final class RunProcesses implements AutoCloseable
 
         return new RunException(isKnown ? code : ExitCodes.INTERNAL, child.name() + " (pid " + child.pid() +
             ") ended with exit code " + code + "; all that it said is in " + directories.log(child.name()) +
-            ", last:" + System.lineSeparator() + child.lastWords().indent(2).stripTrailing());
+            ", last:" + System.lineSeparator() + child.lastOutput().indent(2).stripTrailing());
     }
 
     @Override

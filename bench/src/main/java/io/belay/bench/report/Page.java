@@ -50,7 +50,7 @@ public final class Page
      */
     public void write(final Path path) throws IOException
     {
-        OutputFile.inNewFolder(path).write((out) -> out.write(html().getBytes(StandardCharsets.UTF_8)));
+        OutputFile.withParentDirectories(path).write((out) -> out.write(html().getBytes(StandardCharsets.UTF_8)));
     }
 
     /**

@@ -98,7 +98,7 @@ public final class BenchJson
      */
     public static void write(final Object value, final Path file) throws IOException
     {
-        OutputFile.inNewFolder(file).write((out) ->
+        OutputFile.withParentDirectories(file).write((out) ->
         {
             final Writer writer = new OutputStreamWriter(out, StandardCharsets.UTF_8);
             GSON.toJson(value, writer);

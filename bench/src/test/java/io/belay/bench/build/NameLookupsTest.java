@@ -16,8 +16,8 @@ class NameLookupsTest
 {
     /** These ask on a thread of their own, or before anything runs. */
     private static final Set<String> MAY_WAIT = Set.of(
-        "DoctorCommand.java", "Coordinator.java", "HostAddress.java", "HostLookup.java", "KnownHost.java", "OwnEndpoint.java",
-        "PatientNames.java", "WebServer.java",
+        "DoctorCommand.java", "Coordinator.java", "HostAddress.java", "HostLookup.java", "CachedHost.java", "LocalEndpoint.java",
+        "CachingNameResolver.java", "WebServer.java",
         // Benchmarks: the first parses an option, and the others pass addresses that are already resolved.
         "HostAndPort.java", "Flood.java", "RemoteStandby.java", "StandbyServer.java");
 

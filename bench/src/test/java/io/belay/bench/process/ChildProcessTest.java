@@ -37,9 +37,9 @@ class ChildProcessTest
         try (ChildProcess child = start("/bin/sh", "-c", "echo one; echo two >&2; exit 6"))
         {
             assertFalse(child.awaitReady(TIMEOUT_MS));
-            assertTrue(child.awaitEnd(TIMEOUT_MS));
+            assertTrue(child.awaitExit(TIMEOUT_MS));
             assertEquals(6, child.exitCode());
-            assertEquals(List.of("one", "two"), child.lastWords().lines().toList());
+            assertEquals(List.of("one", "two"), child.lastOutput().lines().toList());
         }
     }
 
@@ -53,7 +53,7 @@ class ChildProcessTest
         child.close();
 
         assertFalse(child.isAlive());
-        assertTrue(child.awaitEnd(TIMEOUT_MS));
+        assertTrue(child.awaitExit(TIMEOUT_MS));
         assertEquals("READY x\n", Files.readString(directory.resolve("log")));
     }
 
@@ -110,7 +110,7 @@ class ChildProcessTest
         try (ChildProcess child = shell("echo READY 7; read line; echo \"DONE $line\"; read line"))
         {
             assertEquals("7", LineProtocol.await(child, "READY", TIMEOUT_NS));
-            child.tell("a b");
+            child.writeLine("a b");
             assertEquals("a b", LineProtocol.await(child, "DONE", TIMEOUT_NS));
         }
     }

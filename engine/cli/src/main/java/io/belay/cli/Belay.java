@@ -62,7 +62,7 @@ import io.belay.coordination.server.CoordinatorRefusedException;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.SecretFile;
 import io.belay.fanout.ReaderException;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalException;
 import io.belay.journal.OutputFile;
@@ -72,7 +72,7 @@ import io.belay.node.ConfigException;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.ProductVersion;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.process.StandardOutput;
 import io.belay.support.process.StopSignal;
 import io.belay.support.text.TerminalText;
@@ -127,7 +127,7 @@ public final class Belay implements Callable<Integer>
      * Commands whose purpose is their output, and which therefore exit when standard output is closed. Other commands change
      * state, so they run to completion.
      */
-    private static final Set<String> STREAMS = Set.of(
+    private static final Set<String> STREAMING_COMMANDS = Set.of(
         "append", "read", "status", "dump", "tail", "replay", "diff", "export", "verify", "demo", "bench", "crash",
         "events");
 
@@ -211,24 +211,24 @@ public final class Belay implements Callable<Integer>
         exitCodes.getCommandSpec().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).hidden(true).build());
         exitCodes.getCommandSpec().usageMessage().synopsisHeading("").customSynopsis(ExitCodes.HELP.split("\n"));
         commands.add(HelpGroup.HELP, exitCodes);
-        SavedDefaults.of(System.getenv()).serve(commandLine);
+        SavedDefaults.of(System.getenv()).install(commandLine);
         configureHeaders(commandLine);
-        commandLine.setExecutionExceptionHandler((ex, failed, result) -> explain(ex, failed.getErr()));
-        commandLine.setParameterExceptionHandler((ex, args) -> refuse(ex));
+        commandLine.setExecutionExceptionHandler((ex, failed, result) -> reportFailure(ex, failed.getErr()));
+        commandLine.setParameterExceptionHandler((ex, args) -> reportUsageError(ex));
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.getCommandSpec().preprocessor((args, command, arg, info) -> refuseSecrets(args, command));
+        commandLine.getCommandSpec().preprocessor((args, command, arg, info) -> rejectSecretArguments(args, command));
         commandLine.registerConverter(Path.class, InputPath::nonEmpty);
-        readNumbers(commandLine, List.of(int.class, Integer.class), Integer::valueOf, "whole number");
-        readNumbers(commandLine, List.of(long.class, Long.class), Long::valueOf, "whole number");
-        readNumbers(commandLine, List.of(double.class, Double.class), Double::valueOf, "number");
+        registerNumberConverter(commandLine, List.of(int.class, Integer.class), Integer::valueOf, "whole number");
+        registerNumberConverter(commandLine, List.of(long.class, Long.class), Long::valueOf, "whole number");
+        registerNumberConverter(commandLine, List.of(double.class, Double.class), Double::valueOf, "number");
 
         return commandLine;
     }
 
     /** Rejects an argument that contains a link secret. Runs before parsing, so that no error message can quote the secret. */
-    private static boolean refuseSecrets(final List<String> args, final CommandSpec command)
+    private static boolean rejectSecretArguments(final List<String> args, final CommandSpec command)
     {
-        if (args.stream().anyMatch(SecretFile::holdsSecret))
+        if (args.stream().anyMatch(SecretFile::containsSecret))
         {
             throw new ParameterException(command.commandLine(), "an argument contains a secret; pass the path of the secret " +
                 "file instead");
@@ -238,8 +238,8 @@ public final class Belay implements Callable<Integer>
     }
 
     /** Registers number converters whose error messages do not mention Java types. */
-    private static <T extends Number> void readNumbers(
-        final CommandLine commandLine, final List<Class<T>> types, final Function<String, T> reader, final String words)
+    private static <T extends Number> void registerNumberConverter(
+        final CommandLine commandLine, final List<Class<T>> types, final Function<String, T> reader, final String typeName)
     {
         types.forEach((type) -> commandLine.registerConverter(type, (text) ->
         {
@@ -249,7 +249,7 @@ public final class Belay implements Callable<Integer>
             }
             catch (final NumberFormatException ex)
             {
-                throw new TypeConversionException("'" + text + "' is not a " + words);
+                throw new TypeConversionException("'" + text + "' is not a " + typeName);
             }
         }));
     }
@@ -286,7 +286,7 @@ public final class Belay implements Callable<Integer>
     }
 
     /** Prints a usage error and the command's synopsis. The full help is omitted, because it would bury the error. */
-    private static int refuse(final ParameterException ex)
+    private static int reportUsageError(final ParameterException ex)
     {
         final CommandLine refused = ex.getCommandLine();
         final PrintWriter err = refused.getErr();
@@ -301,33 +301,33 @@ public final class Belay implements Callable<Integer>
         return ExitCodes.USAGE;
     }
 
-    private static int explain(final Exception ex, final PrintWriter err)
+    private static int reportFailure(final Exception ex, final PrintWriter err)
     {
-        if (ex instanceof OutputFile.WriteException failure && failure.isOfStandardOutput())
+        if (ex instanceof OutputFile.WriteException failure && failure.isForStandardOutput())
         {
             return ExitCodes.OUTPUT_CLOSED;
         }
 
-        final int code = codeOf(ex);
+        final int code = exitStatusOf(ex);
         if (ExitCodes.INTERNAL == code && !(ex instanceof NodeRefusedException))
         {
             ex.printStackTrace(err);
         }
 
-        err.println("belay: " + TerminalText.of(textOf(ex)));
+        err.println("belay: " + TerminalText.of(messageOf(ex)));
         err.flush();
 
         return code;
     }
 
-    private static int codeOf(final Exception ex)
+    private static int exitStatusOf(final Exception ex)
     {
         if (ex instanceof NodeRefusedException refusal)
         {
             return refusal.kind().exitCode();
         }
 
-        if (isBeforeAnyLook(ex))
+        if (isLocalAccessFailure(ex))
         {
             return ExitCodes.PRECONDITION;
         }
@@ -375,7 +375,7 @@ public final class Belay implements Callable<Integer>
             return ExitCodes.USAGE;
         }
 
-        if (ex instanceof CorruptJournalException || ex instanceof DamagedObjectException)
+        if (ex instanceof CorruptJournalException || ex instanceof CorruptObjectException)
         {
             return ExitCodes.CORRUPTION;
         }
@@ -389,14 +389,14 @@ public final class Belay implements Callable<Integer>
      * Returns whether the command failed before it could contact anything, because access was denied or its own media driver did
      * not start. Such a failure must not be reported as "unreachable": the node may well be running.
      */
-    private static boolean isBeforeAnyLook(final Throwable ex)
+    private static boolean isLocalAccessFailure(final Throwable ex)
     {
         return null != ex && (ex instanceof AccessDeniedException || ex instanceof DriverRefusedException ||
-            isBeforeAnyLook(ex.getCause()));
+            isLocalAccessFailure(ex.getCause()));
     }
 
     /** Returns the text to print for an exception. The message of a file system exception is little more than a path. */
-    private static String textOf(final Exception ex)
+    private static String messageOf(final Exception ex)
     {
         if (ex instanceof NoSuchFileException)
         {
@@ -411,13 +411,13 @@ public final class Belay implements Callable<Integer>
      * not, because its frames may go elsewhere. {@code cluster status --watch} should: it writes to a pipe only after a change,
      * so it would otherwise outlive the process that reads the pipe.
      */
-    static boolean isStream(final String... args)
+    static boolean exitsWhenOutputCloses(final String... args)
     {
-        return args.length > 0 && (STREAMS.contains(args[0]) || List.of(args).contains("--watch")) &&
+        return args.length > 0 && (STREAMING_COMMANDS.contains(args[0]) || List.of(args).contains("--watch")) &&
             Stream.of(args).noneMatch((argument) -> argument.startsWith("--target"));
     }
 
-    private static boolean isTimed(final String... args)
+    private static boolean needsTimestamps(final String... args)
     {
         final boolean isService =
             args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).matches("(files run|kv serve).*"));
@@ -432,12 +432,13 @@ public final class Belay implements Callable<Integer>
      */
     public static void main(final String[] args)
     {
-        StandardOutput.watch();
-        System.setErr(new PrintStream(isTimed(args) ? new TimedLines(System.err, SystemEpochClock.INSTANCE) : System.err,
+        StandardOutput.install();
+        System.setErr(new PrintStream(
+            needsTimestamps(args) ? new TimestampingOutputStream(System.err, SystemEpochClock.INSTANCE) : System.err,
             true, StandardCharsets.UTF_8));
-        if (isStream(args))
+        if (exitsWhenOutputCloses(args))
         {
-            OutputReader.endProcessWithIt();
+            OutputPipeMonitor.exitWhenClosed();
         }
 
         final CommandLine commandLine = commandLineFor(args)
@@ -445,6 +446,6 @@ public final class Belay implements Callable<Integer>
             .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         final int code = commandLine.execute(args);
         commandLine.getOut().flush();
-        System.exit(StopSignal.unlessSignalled(StandardOutput.conclude(code, System.err)));
+        System.exit(StopSignal.unlessSignalled(StandardOutput.finalExitStatus(code, System.err)));
     }
 }

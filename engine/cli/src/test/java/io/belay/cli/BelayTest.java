@@ -255,13 +255,13 @@ class BelayTest
     @Test
     void shouldEndWithWhoeverReadsItsOutputOnlyWhenThatIsWhatItIsFor()
     {
-        assertFalse(Belay.isStream());
-        assertFalse(Belay.isStream("node", "alpha.properties"));
-        assertTrue(Belay.isStream("replay", "journal"));
-        assertTrue(Belay.isStream("cluster", "status", "--watch"));
-        assertFalse(Belay.isStream("cluster", "status"));
-        assertFalse(Belay.isStream("replay", "journal", "--target", "aeron:ipc"));
-        assertFalse(Belay.isStream("replay", "--target=aeron:ipc", "journal"));
+        assertFalse(Belay.exitsWhenOutputCloses());
+        assertFalse(Belay.exitsWhenOutputCloses("node", "alpha.properties"));
+        assertTrue(Belay.exitsWhenOutputCloses("replay", "journal"));
+        assertTrue(Belay.exitsWhenOutputCloses("cluster", "status", "--watch"));
+        assertFalse(Belay.exitsWhenOutputCloses("cluster", "status"));
+        assertFalse(Belay.exitsWhenOutputCloses("replay", "journal", "--target", "aeron:ipc"));
+        assertFalse(Belay.exitsWhenOutputCloses("replay", "--target=aeron:ipc", "journal"));
     }
 
     @Test

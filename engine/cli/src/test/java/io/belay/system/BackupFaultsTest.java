@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.pull.AnnouncedObjects;
+import io.belay.files.pull.PublishedFileObjects;
 import io.belay.journal.Sha256;
 import io.belay.node.RunningNode;
 import io.belay.node.config.FilesKeys;
@@ -297,7 +297,7 @@ class BackupFaultsTest
 
     private Path announcedObject(final String content)
     {
-        return cold.resolve(AnnouncedObjects.namesOf(Sha256.digest(UTF_8.encode(content))).get(0));
+        return cold.resolve(PublishedFileObjects.namesOf(Sha256.digest(UTF_8.encode(content))).get(0));
     }
 
     @Test

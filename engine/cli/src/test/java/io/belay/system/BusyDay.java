@@ -91,7 +91,7 @@ public final class BusyDay
         }
 
         Await.until("the standby has the snapshot", () -> 1 == beta.market(Machines.BTC).snapshotTxid());
-        machines.awaitGroup(ELSEWHERE, (findings) -> findings.state().isKnownToBoth(Machines.BTC));
+        machines.awaitGroup(ELSEWHERE, (findings) -> findings.state().isReportedByBoth(Machines.BTC));
         alpha.crash();
         beta.awaitOwner(Machines.BTC, 1);
         assertEquals(2, market.appendAndAwait(bytes, 0, bytes.capacity()).txid());

@@ -16,7 +16,7 @@ import io.belay.client.Operator;
 import io.belay.node.Cluster;
 import io.belay.node.NodeStatus;
 import io.belay.node.RunningNode;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -193,7 +193,7 @@ class ChangeCommandTest
             final String to = 0 == round % 2 ? BETA : ALPHA;
             assertTrue(operators.get(from).handOver("BTC-USD", to, TimeUnit.SECONDS.toNanos(60)).isDone());
 
-            final NodeStatus.Market market = ShownMarkets.settled(cluster.aeronDirectory(), from).get(0);
+            final NodeStatus.Market market = PublishedMarkets.awaitStable(cluster.aeronDirectory(), from).get(0);
 
             assertEquals(List.of(to, from, "FOLLOWING"), List.of(market.owner(), market.standby(), market.state()));
         }

@@ -166,7 +166,7 @@ public final class Child implements AutoCloseable
     /** Until it has ended and all that it said was read. */
     public int awaitExit()
     {
-        assertTrue(unchecked(() -> process.awaitEnd(EXIT_TIMEOUT_MS)), () -> "process " + pid() + " does not end: " + output());
+        assertTrue(unchecked(() -> process.awaitExit(EXIT_TIMEOUT_MS)), () -> "process " + pid() + " does not end: " + output());
 
         return process.exitCode();
     }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import io.aeron.Aeron;
 import io.aeron.exceptions.AeronException;
 import io.belay.cli.watch.CoordinatorMetrics;
-import io.belay.cli.watch.Expectations;
-import io.belay.cli.watch.MachineNodes;
+import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
+import io.belay.cli.watch.MonitoredNodes;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
 import io.belay.fanout.BelayReader;
@@ -69,10 +69,10 @@ class ExporterTest
         try (Cluster cluster = Cluster.withDriver(directory).with("belay.readers.expected", "audit"))
         {
             final Settings none = Settings.of(new Properties());
-            final Expectations expected = new Expectations(none);
-            final MachineNodes nodes = new MachineNodes(List.of(cluster.directoryOf(ALPHA)), null);
+            final ExpectedResources expected = new ExpectedResources(none);
+            final MonitoredNodes nodes = new MonitoredNodes(List.of(cluster.directoryOf(ALPHA)), null);
             final Supplier<List<String>> readers = () ->
-                Metrics.of(nodes.look(), expected, new CoordinatorMetrics(List.of(), none), false).lines()
+                Metrics.of(nodes.sample(), expected, new CoordinatorMetrics(List.of(), none), false).lines()
                 .filter((line) -> line.startsWith("belay_expected_reader")).toList();
             final RunningNode alpha = cluster.start(ALPHA);
             BelayReader.connect(reader(cluster).name("risk")).close();

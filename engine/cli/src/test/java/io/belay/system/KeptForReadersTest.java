@@ -25,7 +25,7 @@ import io.belay.node.Cluster;
 import io.belay.node.JournalContent;
 import io.belay.node.NodeStatus;
 import io.belay.node.RunningNode;
-import io.belay.node.status.KeptForReaders;
+import io.belay.node.status.ReaderRetentionFile;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -110,7 +110,7 @@ class KeptForReadersTest
     /** Until the node has seen what readers say now: it looks once a second, and knows none before. */
     private void awaitLook()
     {
-        final KeptForReaders kept = new KeptForReaders(cluster.aeronDirectory(), 1, alpha.status().instance());
+        final ReaderRetentionFile kept = new ReaderRetentionFile(cluster.aeronDirectory(), 1, alpha.status().instance());
         try (BelayReader other = BelayReader.connect(context().name("other")))
         {
             Await.until("the next look", () -> kept.read().containsKey("other"), other::nodeName);

@@ -167,7 +167,7 @@ class NodeStatusTest
         mark.touch(mark.startMs() + 1);
         assertEquals(0, CommandRun.of("status", directory.toString()).code());
 
-        mark.leave(); // The process goes on, and opens its journal again.
+        mark.markClosed(); // The process goes on, and opens its journal again.
         final CommandRun status = CommandRun.of("status", directory.toString());
         assertEquals(1, status.code(), status::toString);
         assertTrue(status.out().contains("waits for its media driver"), status::toString);
@@ -276,7 +276,7 @@ class NodeStatusTest
 
         final MarketTable markets = MarketTable.create(driver.aeronDirectoryName(), ALPHA, INSTANCE, names, OTHERS);
         final List<MarketField> shown =
-            Stream.of(MarketField.values()).filter((field) -> MarketTable.NO_PLACE != field.code).toList();
+            Stream.of(MarketField.values()).filter((field) -> MarketTable.DERIVED != field.code).toList();
         for (final String name : names)
         {
             final MarketTable.Row row = markets.add(MarketId.of(name), name);

@@ -101,7 +101,7 @@ class PrivateDriverTest
             case "missing file" -> Files.delete(machines.secretFile(ALPHA));
             case "other file" ->
                 Files.writeString(published, Files.readString(published).replace("alpha.secret", "other.secret"));
-            default -> assertFalse(SecretFile.holdsSecret(Files.readString(published)));
+            default -> assertFalse(SecretFile.containsSecret(Files.readString(published)));
         }
 
         try (DatagramSocket beta = new DatagramSocket(address("belay.node.beta.endpoint")))

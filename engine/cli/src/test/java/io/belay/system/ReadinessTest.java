@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.cli.watch.MachineNodes;
+import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.Readiness;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
@@ -196,6 +196,6 @@ class ReadinessTest
 
     private static List<String> problems(final RunningNode node)
     {
-        return Readiness.problems(new MachineNodes.Seen(node.directory(), node.status(), ""));
+        return Readiness.problems(new MonitoredNodes.NodeSample(node.directory(), node.status(), ""));
     }
 }

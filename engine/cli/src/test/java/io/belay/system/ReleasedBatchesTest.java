@@ -36,7 +36,7 @@ import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
 import io.belay.node.Cluster;
 import io.belay.node.JournalContent;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
@@ -235,7 +235,7 @@ class ReleasedBatchesTest
 
     private void awaitHealthy()
     {
-        drivers.forEach((node, driver) -> Await.until(node + " is healthy", () -> ShownMarkets.of(driver, node).stream()
+        drivers.forEach((node, driver) -> Await.until(node + " is healthy", () -> PublishedMarkets.of(driver, node).stream()
             .anyMatch((market) -> market.isWell() && ALPHA.equals(market.owner()) && BETA.equals(market.standby())),
             () -> children.stream().map(Child::output).toList()));
     }

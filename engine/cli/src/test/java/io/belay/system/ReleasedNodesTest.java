@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.belay.cli.watch.ClusterLook;
+import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.ClusterView;
 import io.belay.cli.watch.NodeView;
 import io.belay.client.BelayClient;
@@ -120,20 +120,20 @@ class ReleasedNodesTest
                 .with("aeron.dir", directory.resolve("aeron").toString());
             final String file = cluster.file(ALPHA).toString();
             try (Child alpha = Child.belayOn(ReleasePrograms.classPath(Release.SECOND, directory), "node", file);
-                ClusterLook look = new ClusterLook(Settings.of(cluster.properties(ALPHA))))
+                ClusterPoller look = new ClusterPoller(Settings.of(cluster.properties(ALPHA))))
             {
                 alpha.awaitLine("READY");
-                Await.until("alpha is recognized", () -> "OLD VERSION, NO ANSWER: AT_RISK".equals(summary(look.look())),
-                    () -> look.look().json());
+                Await.until("alpha is recognized", () -> "OLD VERSION, NO ANSWER: AT_RISK".equals(summary(look.poll())),
+                    () -> look.poll().json());
 
                 alpha.kill();
-                assertEquals("NO ANSWER, NO ANSWER: DOWN", summary(look.look()));
+                assertEquals("NO ANSWER, NO ANSWER: DOWN", summary(look.poll()));
             }
         }
     }
 
     private static String summary(final ClusterView view)
     {
-        return view.nodes().stream().map(NodeView::state).collect(Collectors.joining(", ")) + ": " + view.verdict();
+        return view.nodes().stream().map(NodeView::state).collect(Collectors.joining(", ")) + ": " + view.health();
     }
 }

@@ -35,8 +35,8 @@ import io.belay.files.peer.FileServer;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerStore;
 import io.belay.files.peer.PeerStreams;
-import io.belay.files.peer.Served;
-import io.belay.files.store.Pace;
+import io.belay.files.peer.ServedContent;
+import io.belay.files.store.RateLimiter;
 import io.belay.kv.BelayStore;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.CoordinatorConfig;
@@ -139,7 +139,8 @@ class RolesTest
 
         final PeerStreams streams = machines.opened(new PeerStreams(machines.driver(ALPHA), (error) -> {}));
         final FileServer server =
-            streams.listen(files, 1408, (wanted) -> Served.of(wanted.name().getBytes(UTF_8)), Pace.NONE, (trouble) -> {});
+            streams.listen(files, 1408, (wanted) -> ServedContent.of(wanted.name().getBytes(UTF_8)), RateLimiter.NONE,
+            (trouble) -> {});
         final AtomicBoolean isOver = new AtomicBoolean();
         final Thread thread = new Thread(() ->
         {
@@ -229,7 +230,8 @@ class RolesTest
 
         try (PeerStreams streams = new PeerStreams(driver, (error) -> {}); Peer peer = streams.connect(ALPHA, files))
         {
-            assertEquals(holder, new String(new PeerStore(peer, streams::awaitAnswer).open(holder, 0, 99).readAllBytes(), UTF_8));
+            assertEquals(holder,
+                new String(new PeerStore(peer, streams::awaitResponse).open(holder, 0, 99).readAllBytes(), UTF_8));
         }
 
         try (BelayStore writing = connectStore(writer); BelayStore reading = connectStore(holder))

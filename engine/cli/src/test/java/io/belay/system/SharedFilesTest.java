@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import io.belay.client.Market;
 import io.belay.node.Cluster;
 import io.belay.node.NodeStatus;
-import io.belay.node.status.KeptForReaders;
+import io.belay.node.status.ReaderRetentionFile;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -81,7 +81,7 @@ class SharedFilesTest
                     assertTrue(market.appendAndAwait(new UnsafeBuffer(new byte[900_000]), 0, 900_000).isDurable());
                 }
 
-                final KeptForReaders kept = new KeptForReaders(driver.toString(), 1,
+                final ReaderRetentionFile kept = new ReaderRetentionFile(driver.toString(), 1,
                     NodeStatus.read(cluster.directoryOf(ALPHA)).instance());
                 Await.until("files are kept for it", () -> kept.read().getOrDefault("risk", 0L) > 0, kept::read);
                 try (Child list = restricted(isRoot, "readers", "--aeron-dir", driver.toString()))

@@ -148,19 +148,19 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 public final class BelayClient implements AutoCloseable
 {
-    private final Appends appends;
+    private final ClientCore clientCore;
     private final Operator operator;
     private final String nodeName;
     private final CallGuard guard;
     private final Map<Long, Market> markets = new HashMap<>();
 
-    private BelayClient(final Appends appends, final String nodeName, final BelayDriver driver)
+    private BelayClient(final ClientCore clientCore, final String nodeName, final BelayDriver driver)
     {
-        appends.ownDriver(driver);
-        guard = appends.guard();
-        this.appends = appends;
+        clientCore.ownDriver(driver);
+        guard = clientCore.guard();
+        this.clientCore = clientCore;
         this.nodeName = nodeName;
-        operator = new Operator(appends);
+        operator = new Operator(clientCore);
     }
 
     /**
@@ -193,14 +193,14 @@ public final class BelayClient implements AutoCloseable
 
     private static BelayClient create(final Context context)
     {
-        final Context own = context.copy();
+        final Context settings = context.copy();
         final long startNs = System.nanoTime();
-        if (own.isRemote)
+        if (settings.isRemote)
         {
-            final BelayDriver driver = null != own.streams ? null : driverOf(own);
+            final BelayDriver driver = null != settings.streams ? null : launchDriverIfNeeded(settings);
             try
             {
-                return connectAnywhere(own, driver, null == context.idleStrategy, startNs);
+                return connectAnywhere(settings, driver, null == context.idleStrategy, startNs);
             }
             catch (final RuntimeException ex)
             {
@@ -210,18 +210,19 @@ public final class BelayClient implements AutoCloseable
         }
 
         final NodeSearch search = new NodeSearch(
-            own.aeronDirectoryName, own.streams, own.node, own.connectTimeoutNs, own.errorHandler);
+            settings.aeronDirectoryName, settings.streams, settings.node, settings.connectTimeoutNs, settings.errorHandler);
         DriverNodes nodes = null;
         try
         {
             nodes = DriverNodes.connect(search);
-            own.idleStrategy = null == context.idleStrategy ? nodes.idleStrategy(own.idleStrategy) : own.idleStrategy;
-            final ResponseSource source = new ResponseSource();
+            settings.idleStrategy = null == context.idleStrategy ? nodes.idleStrategy(settings.idleStrategy) :
+                settings.idleStrategy;
+            final ResponseStreamMonitor source = new ResponseStreamMonitor();
             final NodeConnection connection =
-                nodes.reach(search, own.connectTimeoutNs - (System.nanoTime() - startNs), source);
+                nodes.connectToNode(search, settings.connectTimeoutNs - (System.nanoTime() - startNs), source);
 
-            return open(own, SystemNanoClock.INSTANCE, nodes, connection, source,
-                own.connectTimeoutNs - (System.nanoTime() - startNs));
+            return open(settings, SystemNanoClock.INSTANCE, nodes, connection, source,
+                settings.connectTimeoutNs - (System.nanoTime() - startNs));
         }
         catch (final NodeNotFoundException ex)
         {
@@ -236,7 +237,7 @@ public final class BelayClient implements AutoCloseable
     }
 
     /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
-    private static BelayDriver driverOf(final Context context)
+    private static BelayDriver launchDriverIfNeeded(final Context context)
     {
         try
         {
@@ -255,17 +256,18 @@ public final class BelayClient implements AutoCloseable
 
     /** Connects to a local node if there is one, and otherwise to a node on another machine. */
     private static BelayClient connectAnywhere(
-        final Context own, final BelayDriver driver, final boolean isToWaitAsNodesDo, final long startNs)
+        final Context settings, final BelayDriver driver, final boolean usesNodeIdleStrategy, final long startNs)
     {
-        final Appends appends;
+        final ClientCore clientCore;
         final ReachableNodes nodes;
         try
         {
             final DriverNodes local = DriverNodes.connect(
-                new NodeSearch(own.aeronDirectoryName, own.streams, own.node, own.connectTimeoutNs, own.errorHandler));
-            own.idleStrategy = isToWaitAsNodesDo ? local.idleStrategy(own.idleStrategy) : own.idleStrategy;
-            nodes = new ReachableNodes(local, own.remoteNodes);
-            appends = new Appends(own, SystemNanoClock.INSTANCE, nodes);
+                new NodeSearch(settings.aeronDirectoryName, settings.streams, settings.node, settings.connectTimeoutNs,
+                settings.errorHandler));
+            settings.idleStrategy = usesNodeIdleStrategy ? local.idleStrategy(settings.idleStrategy) : settings.idleStrategy;
+            nodes = new ReachableNodes(local, settings.remoteNodes);
+            clientCore = new ClientCore(settings, SystemNanoClock.INSTANCE, nodes);
         }
         catch (final NodeNotFoundException ex)
         {
@@ -274,19 +276,19 @@ public final class BelayClient implements AutoCloseable
 
         try
         {
-            final String nodeName = appends.openAny(own.connectTimeoutNs - (System.nanoTime() - startNs)).nodeName();
-            if (nodes.remoteInWords().isEmpty())
+            final String nodeName = clientCore.openAny(settings.connectTimeoutNs - (System.nanoTime() - startNs)).nodeName();
+            if (nodes.describeRemoteNodes().isEmpty())
             {
                 throw new BelayException(BelayException.Code.NO_NODE, "remote access is enabled for this client, but node '" +
                     nodeName + "' knows no remote node's client address: set belay.node.NAME.clients=HOST:PORT on all nodes, " +
                     "or give the client a remote node's address");
             }
 
-            return new BelayClient(appends, nodeName, driver);
+            return new BelayClient(clientCore, nodeName, driver);
         }
         catch (final RuntimeException ex)
         {
-            appends.close();
+            clientCore.close();
             throw ex;
         }
     }
@@ -297,15 +299,15 @@ public final class BelayClient implements AutoCloseable
         final NanoClock clock,
         final Nodes nodes,
         final NodeConnection connection,
-        final ResponseSource source,
+        final ResponseStreamMonitor source,
         final long timeoutNs)
     {
-        final Appends appends = new Appends(context, clock, nodes);
+        final ClientCore clientCore = new ClientCore(context, clock, nodes);
         final String nodeName = connection.node().nodeName();
         try
         {
-            final Session home = new Session(connection, source, appends, clock, context.idleStrategy);
-            final RefusalCode code = appends.open(home, timeoutNs);
+            final Session home = new Session(connection, source, clientCore, clock, context.idleStrategy);
+            final RefusalCode code = clientCore.open(home, timeoutNs);
             if (RefusalCode.NONE != code)
             {
                 throw new BelayException(BelayException.Code.REFUSED,
@@ -314,11 +316,11 @@ public final class BelayClient implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            appends.close();
+            clientCore.close();
             throw ex;
         }
 
-        return new BelayClient(appends, nodeName, null);
+        return new BelayClient(clientCore, nodeName, null);
     }
 
     private static BelayException notFound(final NodeNotFoundException cause)
@@ -372,8 +374,8 @@ public final class BelayClient implements AutoCloseable
                 "' have the same id " + MarketId.toHex(id) + "; rename one of them");
         }
 
-        final Market market = null == known ? new Market(appends, name, id) : known;
-        appends.blocking().openMarket(market);
+        final Market market = null == known ? new Market(clientCore, name, id) : known;
+        clientCore.blocking().openMarket(market);
         markets.put(id, market);
 
         return market;
@@ -431,7 +433,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try (SnapshotBytes bytes = SnapshotBytes.of(file))
         {
-            return appends.store(MarketId.of(market), txid, bytes, timeoutNs, progress);
+            return clientCore.storeSnapshot(MarketId.of(market), txid, bytes, timeoutNs, progress);
         }
         finally
         {
@@ -467,7 +469,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.store(
+            return clientCore.storeSnapshot(
                 MarketId.of(market), txid, SnapshotBytes.of(buffer, offset, length), timeoutNs, SnapshotProgress.NONE);
         }
         finally
@@ -493,7 +495,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.poll();
+            return clientCore.poll();
         }
         finally
         {
@@ -522,7 +524,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try
         {
-            appends.beginBatch();
+            clientCore.beginBatch();
         }
         finally
         {
@@ -543,7 +545,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.flush();
+            return clientCore.flush();
         }
         finally
         {
@@ -567,7 +569,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.blocking().outcomes(timeoutNs);
+            return clientCore.blocking().outcomeDispatcher(timeoutNs);
         }
         finally
         {
@@ -583,7 +585,7 @@ public final class BelayClient implements AutoCloseable
      */
     public boolean isUsable()
     {
-        return !guard.isClosing() && appends.end().isOpen();
+        return !guard.isClosing() && clientCore.end().isOpen();
     }
 
     /**
@@ -594,7 +596,7 @@ public final class BelayClient implements AutoCloseable
      */
     public boolean wasPaused()
     {
-        return appends.sessions().wasPaused();
+        return clientCore.sessions().wasPaused();
     }
 
     /**
@@ -604,7 +606,7 @@ public final class BelayClient implements AutoCloseable
      */
     public int inFlight()
     {
-        return appends.inFlight().count() + appends.outcomes().retries().count();
+        return clientCore.inFlight().count() + clientCore.outcomeDispatcher().explicitRetries().count();
     }
 
     /**
@@ -614,7 +616,7 @@ public final class BelayClient implements AutoCloseable
      */
     public int windowMax()
     {
-        return appends.inFlight().limit();
+        return clientCore.inFlight().limit();
     }
 
     /**
@@ -624,7 +626,7 @@ public final class BelayClient implements AutoCloseable
      */
     public int frameLengthMax()
     {
-        return appends.frameLengthMax();
+        return clientCore.frameLengthMax();
     }
 
     /**
@@ -634,7 +636,7 @@ public final class BelayClient implements AutoCloseable
      */
     public long clientId()
     {
-        return appends.clientId();
+        return clientCore.clientId();
     }
 
     /**
@@ -656,7 +658,7 @@ public final class BelayClient implements AutoCloseable
      */
     public long resentCount()
     {
-        return appends.resentCount();
+        return clientCore.resentCount();
     }
 
     /**
@@ -667,7 +669,7 @@ public final class BelayClient implements AutoCloseable
      */
     public long lateOutcomes()
     {
-        return appends.outcomes().lateCount();
+        return clientCore.outcomeDispatcher().lateCount();
     }
 
     /**
@@ -677,7 +679,7 @@ public final class BelayClient implements AutoCloseable
      */
     public long invalidMessages()
     {
-        return appends.sessions().invalidMessages();
+        return clientCore.sessions().invalidMessages();
     }
 
     /**
@@ -694,7 +696,7 @@ public final class BelayClient implements AutoCloseable
     @Override
     public void close()
     {
-        appends.close();
+        clientCore.close();
     }
 
     /**
@@ -720,7 +722,7 @@ public final class BelayClient implements AutoCloseable
         int resendBufferLength;
         boolean isBatching;
         long outcomeTimeoutNs = OUTCOME_TIMEOUT_NS;
-        private boolean isTimeoutChosen;
+        private boolean isTimeoutExplicit;
         long connectTimeoutNs = 5_000_000_000L;
         IdleStrategy idleStrategy;
         ErrorHandler errorHandler = (error) -> {};
@@ -893,7 +895,7 @@ public final class BelayClient implements AutoCloseable
                 throw new IllegalArgumentException("resend buffer length " + length + " is negative");
             }
             resendBufferLength = length;
-            outcomeTimeoutNs = isTimeoutChosen ? outcomeTimeoutNs : 0 == length ? OUTCOME_TIMEOUT_NS : RESEND_TIMEOUT_NS;
+            outcomeTimeoutNs = isTimeoutExplicit ? outcomeTimeoutNs : 0 == length ? OUTCOME_TIMEOUT_NS : RESEND_TIMEOUT_NS;
             return this;
         }
 
@@ -910,7 +912,7 @@ public final class BelayClient implements AutoCloseable
         public Context outcomeTimeoutNs(final long timeoutNs)
         {
             outcomeTimeoutNs = requirePositive("outcomeTimeoutNs", timeoutNs);
-            isTimeoutChosen = true;
+            isTimeoutExplicit = true;
             return this;
         }
 

@@ -16,25 +16,26 @@ final class BlockingCalls
     /**
      * Time after which all nodes are queried for a market's owner. Few nodes take this long, and the extra requests are cheap.
      */
-    private static final long SILENCE_NS = 100_000_000;
+    private static final long QUERY_ALL_AFTER_NS = 100_000_000;
     private static final long RETRY_NS_MIN = 100_000;
     private static final long RETRY_NS_MAX = 50_000_000;
 
     /** The maximum interval between polls during a retry back-off, so that the outcomes of other appends are still delivered. */
     private static final long POLL_INTERVAL_NS = 1_000_000;
 
-    private final Appends appends;
+    private final ClientCore clientCore;
     private final BelayClient.Context context;
     private final NanoClock clock;
-    private final Outcomes outcomes;
+    private final OutcomeDispatcher outcomeDispatcher;
 
     BlockingCalls(
-        final Appends appends, final BelayClient.Context context, final NanoClock clock, final Outcomes outcomes)
+        final ClientCore clientCore, final BelayClient.Context context, final NanoClock clock,
+        final OutcomeDispatcher outcomeDispatcher)
     {
-        this.appends = appends;
+        this.clientCore = clientCore;
         this.context = context;
         this.clock = clock;
-        this.outcomes = outcomes;
+        this.outcomeDispatcher = outcomeDispatcher;
     }
 
     /** Requests a session from a node and waits for the response. */
@@ -51,38 +52,38 @@ final class BlockingCalls
     }
 
     /** Sends a request, and polls until its response arrives. */
-    Answer ask(final Session session, final LongPredicate question, final long timeoutNs)
+    PendingResponse call(final Session session, final LongPredicate request, final long timeoutNs)
     {
-        appends.refuseInHandler("a blocking call");
+        clientCore.requireNotInHandler("a blocking call");
         requireOpen(session);
-        appends.requireNotCancelled("nothing was sent");
-        final Question asked = new Question(session, question);
-        await(timeoutNs, session, asked::isAnswered);
+        clientCore.requireNotCancelled("nothing was sent");
+        final OutstandingRequest asked = new OutstandingRequest(session, request);
+        await(timeoutNs, session, asked::pollResponse);
 
-        return session.answer();
+        return session.pendingResponse();
     }
 
     /** A request that is sent as soon as the session is established and the stream accepts it. */
-    private static final class Question
+    private static final class OutstandingRequest
     {
         private final Session session;
         private final LongPredicate sending;
         private long correlationId;
         private boolean isSent;
 
-        Question(final Session session, final LongPredicate sending)
+        OutstandingRequest(final Session session, final LongPredicate sending)
         {
             this.session = session;
             this.sending = sending;
         }
 
-        boolean isAnswered()
+        boolean pollResponse()
         {
             // After a restart of the node, the request that opens the new session must complete first.
-            correlationId = 0 == correlationId && session.isGranted() ? session.answer().ask() : correlationId;
-            isSent = isSent || (0 != correlationId && session.isSent(() -> sending.test(correlationId)));
+            correlationId = 0 == correlationId && session.isGranted() ? session.pendingResponse().beginRequest() : correlationId;
+            isSent = isSent || (0 != correlationId && session.trySend(() -> sending.test(correlationId)));
 
-            return isSent && null != session.answer().code();
+            return isSent && null != session.pendingResponse().code();
         }
     }
 
@@ -94,68 +95,70 @@ final class BlockingCalls
      */
     void openMarket(final Market market)
     {
-        appends.refuseInHandler("a blocking call");
-        appends.end().requireOpen();
-        final Whereabouts place = market.whereabouts();
-        if (null != place.session() && place.session().isOpen())
+        clientCore.requireNotInHandler("a blocking call");
+        clientCore.end().requireOpen();
+        final OwnerLocation location = market.ownerLocation();
+        if (null != location.session() && location.session().isOpen())
         {
             return; // If that node has lost the market, polling finds the new owner anyway.
         }
 
         final long startNs = clock.nanoTime();
-        final Owners owners = appends.owners();
-        final boolean isNew = null == owners.market(market.id());
-        owners.add(market);
-        place.hope(startNs);
+        final OwnerLocator ownerLocator = clientCore.ownerLocator();
+        final boolean isNew = null == ownerLocator.market(market.id());
+        ownerLocator.add(market);
+        location.resetError(startNs);
         try
         {
-            final Session asked = appends.sessions().anyOpen();
-            final Question question = new Question(asked, (correlationId) -> asked.openMarket(correlationId, market));
-            await(context.connectTimeoutNs, null, () -> silence(asked, context.connectTimeoutNs), () ->
-                question.isAnswered() || null != place.session() ||
-                    ((!asked.isOpen() || clock.nanoTime() - startNs >= SILENCE_NS) && isFound(market, !asked.isOpen())));
-            final Answer answer = asked.answer();
-            if (null == place.session() && RefusalCode.NOT_OWNER == answer.code() &&
-                appends.sessions().isHere(answer.ownerName()))
+            final Session asked = clientCore.sessions().anyOpen();
+            final OutstandingRequest request =
+                new OutstandingRequest(asked, (correlationId) -> asked.openMarket(correlationId, market));
+            await(context.connectTimeoutNs, null, () -> timeoutMessage(asked, context.connectTimeoutNs), () ->
+                request.pollResponse() || null != location.session() ||
+                    ((!asked.isOpen() || clock.nanoTime() - startNs >= QUERY_ALL_AFTER_NS) &&
+                    findOwner(market, !asked.isOpen())));
+            final PendingResponse pendingResponse = asked.pendingResponse();
+            if (null == location.session() && RefusalCode.NOT_OWNER == pendingResponse.code() &&
+                clientCore.sessions().isReachable(pendingResponse.ownerName()))
             {
-                await(context.connectTimeoutNs - (clock.nanoTime() - startNs), null, () -> isFound(market, true));
+                await(context.connectTimeoutNs - (clock.nanoTime() - startNs), null, () -> findOwner(market, true));
             }
-            else if (null == place.session())
+            else if (null == location.session())
             {
-                requireOpened(asked.nodeName(), market.name(), answer, context.isRemote);
+                requireOpened(asked.nodeName(), market.name(), pendingResponse, context.isRemote);
             }
         }
         catch (final RuntimeException ex)
         {
             if (isNew)
             {
-                owners.remove(market);
+                ownerLocator.remove(market);
             }
             throw ex;
         }
     }
 
     /** Starts owner discovery on all nodes unless it is already running, and returns whether the owner has been found. */
-    private boolean isFound(final Market market, final boolean isHopeNeeded)
+    private boolean findOwner(final Market market, final boolean shouldThrowOnError)
     {
-        final Whereabouts place = market.whereabouts();
-        if (null == place.session() && !place.isSought())
+        final OwnerLocation location = market.ownerLocation();
+        if (null == location.session() && !location.isSearching())
         {
-            appends.owners().lose(market, clock.nanoTime());
+            clientCore.ownerLocator().onOwnerLost(market, clock.nanoTime());
         }
 
-        if (isHopeNeeded)
+        if (shouldThrowOnError)
         {
-            place.requireHope();
+            location.throwIfError();
         }
 
-        return null != place.session();
+        return null != location.session();
     }
 
     private static void requireOpened(
-        final String nodeName, final String name, final Answer answer, final boolean isRemote)
+        final String nodeName, final String name, final PendingResponse pendingResponse, final boolean isRemote)
     {
-        switch (answer.code())
+        switch (pendingResponse.code())
         {
             case NONE ->
             {
@@ -163,22 +166,22 @@ final class BlockingCalls
             case UNKNOWN_MARKET -> throw new BelayException(BelayException.Code.UNKNOWN_MARKET, "node '" + nodeName +
                 "' has no market '" + name + "'; check belay.markets in the node's configuration");
             case NOT_OWNER -> throw new BelayException(BelayException.Code.NOT_OWNER, "node '" + nodeName +
-                "' does not own market '" + name + "'; " + (answer.ownerName().isEmpty() ? "the owner is unknown" :
-                Owners.elsewhere(name, answer.ownerName(), isRemote)));
-            case CLIENT_REPLACED -> throw new BelayException(BelayException.Code.REPLACED, Owners.replaced(name));
+                "' does not own market '" + name + "'; " + (pendingResponse.ownerName().isEmpty() ? "the owner is unknown" :
+                OwnerLocator.unreachableOwnerMessage(name, pendingResponse.ownerName(), isRemote)));
+            case CLIENT_REPLACED -> throw new BelayException(BelayException.Code.REPLACED, OwnerLocator.replacedMessage(name));
             default -> throw new BelayException(BelayException.Code.REFUSED,
-                "node '" + nodeName + "' refuses market '" + name + "': " + answer.code());
+                "node '" + nodeName + "' refuses market '" + name + "': " + pendingResponse.code());
         }
     }
 
     /** Polls until an outcome has been delivered or the timeout expires. Returns the number delivered. */
-    int outcomes(final long timeoutNs)
+    int outcomeDispatcher(final long timeoutNs)
     {
-        appends.refuseInHandler("await");
+        clientCore.requireNotInHandler("await");
         final long startNs = clock.nanoTime();
-        int count = appends.poll();
+        int count = clientCore.poll();
         long leftNs = timeoutNs;
-        while (0 == count && leftNs > 0 && appends.end().isOpen() && !appends.isCancelled())
+        while (0 == count && leftNs > 0 && clientCore.end().isOpen() && !clientCore.isCancelled())
         {
             if (context.idleStrategy instanceof WakeIdleStrategy waiting)
             {
@@ -189,7 +192,7 @@ final class BlockingCalls
                 context.idleStrategy.idle();
             }
 
-            count = appends.poll();
+            count = clientCore.poll();
             leftNs = timeoutNs - (clock.nanoTime() - startNs);
         }
 
@@ -203,34 +206,34 @@ final class BlockingCalls
 
     private void await(final long timeoutNs, final Session session, final BooleanSupplier condition)
     {
-        await(timeoutNs, session, () -> silence(session, timeoutNs), condition);
+        await(timeoutNs, session, () -> timeoutMessage(session, timeoutNs), condition);
     }
 
     /** Polls until a condition holds. {@code session} is the session that must stay open, or null if any node may respond. */
     private void await(
-        final long timeoutNs, final Session session, final Supplier<String> silence, final BooleanSupplier condition)
+        final long timeoutNs, final Session session, final Supplier<String> timeoutMessage, final BooleanSupplier condition)
     {
         final long startNs = clock.nanoTime();
         context.idleStrategy.reset();
         while (!condition.getAsBoolean())
         {
-            final int count = appends.poll();
+            final int count = clientCore.poll();
             if (condition.getAsBoolean())
             {
                 return;
             }
             requireOpen(session);
-            appends.requireNotCancelled("the node may still act on the request");
+            clientCore.requireNotCancelled("the node may still act on the request");
             if (clock.nanoTime() - startNs >= timeoutNs)
             {
-                throw new BelayException(BelayException.Code.TIMEOUT, silence.get());
+                throw new BelayException(BelayException.Code.TIMEOUT, timeoutMessage.get());
             }
             context.idleStrategy.idle(count);
         }
     }
 
     /** Builds a timeout message. While connecting it names the whole connect timeout, since the remainder would be misleading. */
-    private String silence(final Session session, final long timeoutNs)
+    private String timeoutMessage(final Session session, final long timeoutNs)
     {
         final String connectTimeout = " within the connect timeout of " + context.connectTimeoutNs / 1_000_000 + " ms";
         if (null == session)
@@ -248,7 +251,7 @@ final class BlockingCalls
 
     private void requireOpen(final Session session)
     {
-        appends.end().requireOpen();
+        clientCore.end().requireOpen();
         if (null != session)
         {
             session.end().requireOpen();
@@ -261,32 +264,32 @@ final class BlockingCalls
      */
     Outcome append(final Market market, final DirectBuffer buffer, final int offset, final int length)
     {
-        appends.end().requireOpen();
-        appends.requireNotCancelled("nothing was appended");
+        clientCore.end().requireOpen();
+        clientCore.requireNotCancelled("nothing was appended");
         final long startNs = clock.nanoTime();
         final long deadlineNs = startNs + context.outcomeTimeoutNs;
         long retryNs = RETRY_NS_MIN;
         Outcome last = null;
         Outcome unknown = null;
-        if (market.whereabouts().isHopeless())
+        if (market.ownerLocation().hasError())
         {
             // Clear the stale error: an owner may exist again, and the application may never call poll.
-            market.whereabouts().hope(startNs);
+            market.ownerLocation().resetError(startNs);
         }
 
         do
         {
-            final long sequence = null == unknown ? appends.append(market, buffer, offset, length) :
-                appends.retry(market, unknown.clientSequence(), buffer, offset, length);
+            final long sequence = null == unknown ? clientCore.append(market, buffer, offset, length) :
+                clientCore.retry(market, unknown.clientSequence(), buffer, offset, length);
             if (Market.TRY_LATER == sequence)
             {
-                context.idleStrategy.idle(appends.poll());
+                context.idleStrategy.idle(clientCore.poll());
             }
             else
             {
                 last = await(market, sequence);
                 unknown = last.isUnknown() ? last : unknown;
-                if (last.isDurable() || (last.isRefused() && !last.code().isPassing()) ||
+                if (last.isDurable() || (last.isRefused() && !last.code().isTransient()) ||
                     (last.isUnknown() && RefusalCode.SEQUENCE_USED == last.code()))
                 {
                     return last.isDurable() || null == unknown ? last : unknown;
@@ -296,15 +299,15 @@ final class BlockingCalls
                 retryNs = Math.min(2 * retryNs, RETRY_NS_MAX);
             }
         }
-        while (deadlineNs - clock.nanoTime() > 0 && (null == last || isAnyHope(market)) && !appends.isCancelled());
+        while (deadlineNs - clock.nanoTime() > 0 && (null == last || canRetry(market)) && !clientCore.isCancelled());
 
         if (null != last)
         {
             return null != unknown ? unknown : last;
         }
 
-        appends.requireNotCancelled("nothing was appended");
-        appends.owners().requireOwner(market, clock.nanoTime());
+        clientCore.requireNotCancelled("nothing was appended");
+        clientCore.ownerLocator().requireOwner(market, clock.nanoTime());
 
         return new Outcome().begin(
             market,
@@ -319,19 +322,19 @@ final class BlockingCalls
     /**
      * Returns whether another attempt can be made without throwing. Once an attempt was sent, the caller must get its outcome.
      */
-    private boolean isAnyHope(final Market market)
+    private boolean canRetry(final Market market)
     {
-        return appends.end().isOpen() && !market.whereabouts().isHopeless();
+        return clientCore.end().isOpen() && !market.ownerLocation().hasError();
     }
 
     /** Backs off by parking the thread, because a missing standby takes seconds to return, not microseconds. */
     private void pause(final long pauseNs)
     {
         final long untilNs = clock.nanoTime() + pauseNs;
-        for (long leftNs = pauseNs; leftNs > 0 && !appends.isCancelled(); leftNs = untilNs - clock.nanoTime())
+        for (long leftNs = pauseNs; leftNs > 0 && !clientCore.isCancelled(); leftNs = untilNs - clock.nanoTime())
         {
             context.park.accept(Math.min(leftNs, POLL_INTERVAL_NS));
-            appends.poll();
+            clientCore.poll();
         }
     }
 
@@ -340,33 +343,33 @@ final class BlockingCalls
      */
     private Outcome await(final Market market, final long sequence)
     {
-        final Session sentTo = market.whereabouts().session();
-        outcomes.await(sequence);
+        final Session sentTo = market.ownerLocation().session();
+        outcomeDispatcher.await(sequence);
         context.idleStrategy.reset();
         try
         {
-            int count = appends.poll();
-            while (null == outcomes.awaited())
+            int count = clientCore.poll();
+            while (null == outcomeDispatcher.awaited())
             {
                 context.idleStrategy.idle(count);
-                count = appends.poll();
-                final Session present = market.whereabouts().session();
-                if (null == outcomes.awaited() && null != present && present != sentTo)
+                count = clientCore.poll();
+                final Session present = market.ownerLocation().session();
+                if (null == outcomeDispatcher.awaited() && null != present && present != sentTo)
                 {
-                    outcomes.giveUpAwaited(clock.nanoTime());
+                    outcomeDispatcher.abandonAwaited(clock.nanoTime());
                 }
 
-                if (null == outcomes.awaited() && appends.isCancelled())
+                if (null == outcomeDispatcher.awaited() && clientCore.isCancelled())
                 {
-                    outcomes.cancelAwaited(clock.nanoTime());
+                    outcomeDispatcher.cancelAwaited(clock.nanoTime());
                 }
             }
 
-            return outcomes.awaited();
+            return outcomeDispatcher.awaited();
         }
         finally
         {
-            outcomes.await(0);
+            outcomeDispatcher.await(0);
         }
     }
 }

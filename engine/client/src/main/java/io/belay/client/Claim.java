@@ -18,23 +18,24 @@ final class Claim
     }
 
     /** Claims space in the stream to the market's owner. Returns false on back pressure or if the stream is lost. */
-    boolean take(final Market ofMarket, final Session owner, final long sequence, final int claimedLength)
+    boolean tryClaim(final Market claimedMarket, final Session owner, final long sequence, final int claimedLength)
     {
         try
         {
             if (!owner.requests().claimAppend(
-                owner.id(), ofMarket.id(), ofMarket.incarnation(), owner.refusalsSeen(ofMarket), sequence, claimedLength))
+                owner.id(), claimedMarket.id(), claimedMarket.incarnation(), owner.refusalsSeen(claimedMarket), sequence,
+                claimedLength))
             {
                 return false;
             }
         }
         catch (final TransportException ex)
         {
-            owner.lose();
+            owner.onStreamFailed();
 
             return false;
         }
-        market = ofMarket;
+        market = claimedMarket;
         session = owner;
         length = claimedLength;
 
@@ -58,9 +59,9 @@ final class Claim
         return length;
     }
 
-    void commit(final Market ofMarket, final long nowNs)
+    void commit(final Market claimedMarket, final long nowNs)
     {
-        end(ofMarket);
+        end(claimedMarket);
         try
         {
             session.requests().commitAppend(nowNs);
@@ -71,9 +72,9 @@ final class Claim
         }
     }
 
-    void abort(final Market ofMarket)
+    void abort(final Market claimedMarket)
     {
-        end(ofMarket);
+        end(claimedMarket);
         try
         {
             session.requests().abortAppend();
@@ -90,7 +91,7 @@ final class Claim
         if (isOpen())
         {
             market = null;
-            session.isSent(() ->
+            session.trySend(() ->
             {
                 session.requests().abortAppend();
 
@@ -107,10 +108,10 @@ final class Claim
         }
     }
 
-    void require(final Market ofMarket)
+    void require(final Market claimedMarket)
     {
         requireOpen();
-        if (ofMarket != market)
+        if (claimedMarket != market)
         {
             throw new IllegalStateException("the open claim belongs to market " + market.name());
         }
@@ -124,15 +125,15 @@ final class Claim
         }
     }
 
-    private void end(final Market ofMarket)
+    private void end(final Market claimedMarket)
     {
-        require(ofMarket);
+        require(claimedMarket);
         market = null;
     }
 
     private BelayException lost(final TransportException cause)
     {
-        session.lose();
+        session.onStreamFailed();
 
         return new BelayException(BelayException.Code.NODE_LOST, "nothing was appended: " + cause.getMessage(), cause);
     }

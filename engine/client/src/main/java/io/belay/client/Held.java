@@ -20,7 +20,7 @@ public final class Held
     {
     }
 
-    Held of(
+    Held set(
         final Market ofMarket,
         final long sequence,
         final long ofEpoch,

@@ -14,7 +14,7 @@ final class InFlight
     private final long[] appendTimesNs;
     private final Market[] markets;
     private final boolean[] due;
-    private final boolean[] held;
+    private final boolean[] earlyAcked;
     private final RefusalCode[] refusals;
     /** The first and last sequence of each contiguous run that this process has assigned, excluding the current run. */
     private final LongArrayList ownRuns = new LongArrayList();
@@ -38,7 +38,7 @@ final class InFlight
         appendTimesNs = new long[window];
         markets = new Market[window];
         due = new boolean[window];
-        held = new boolean[window];
+        earlyAcked = new boolean[window];
         refusals = new RefusalCode[window];
     }
 
@@ -76,7 +76,7 @@ final class InFlight
         final long sequence = nextSequence++;
         appendTimesNs[index(sequence)] = timeNs;
         markets[index(sequence)] = market;
-        held[index(sequence)] = false;
+        earlyAcked[index(sequence)] = false;
         count++;
 
         return sequence;
@@ -166,12 +166,12 @@ final class InFlight
     }
 
     /** Records the early acknowledgement of an append. Returns true the first time. */
-    boolean hold(final long sequence)
+    boolean markEarlyAck(final long sequence)
     {
-        final boolean isNews = !held[index(sequence)];
-        held[index(sequence)] = true;
+        final boolean isFirst = !earlyAcked[index(sequence)];
+        earlyAcked[index(sequence)] = true;
 
-        return isNews;
+        return isFirst;
     }
 
     boolean isDue(final long sequence)
@@ -184,7 +184,7 @@ final class InFlight
         return dueCount;
     }
 
-    void sentAgain(final long sequence)
+    void markResent(final long sequence)
     {
         assert isDue(sequence) : "sequence " + sequence + " is resent, but was not due";
 

@@ -41,30 +41,30 @@ public final class Market
      */
     public static final long TRY_LATER = -1;
 
-    private final Appends appends;
+    private final ClientCore clientCore;
     private final CallGuard guard;
     private final String name;
     private final long id;
-    private final Whereabouts whereabouts = new Whereabouts();
-    private final Backlog backlog = new Backlog();
+    private final OwnerLocation ownerLocation = new OwnerLocation();
+    private final ResendGate resendGate = new ResendGate();
     private long incarnation;
 
-    Market(final Appends appends, final String name, final long id)
+    Market(final ClientCore clientCore, final String name, final long id)
     {
-        this.appends = appends;
+        this.clientCore = clientCore;
         this.name = name;
         this.id = id;
-        guard = appends.guard();
+        guard = clientCore.guard();
     }
 
-    Whereabouts whereabouts()
+    OwnerLocation ownerLocation()
     {
-        return whereabouts;
+        return ownerLocation;
     }
 
-    Backlog backlog()
+    ResendGate resendGate()
     {
-        return backlog;
+        return resendGate;
     }
 
     /**
@@ -76,9 +76,9 @@ public final class Market
     }
 
     /** Records an assigned incarnation. Several nodes may each assign one, and the latest owner's is the highest. */
-    void incarnation(final long given)
+    void incarnation(final long assigned)
     {
-        incarnation = Math.max(incarnation, given);
+        incarnation = Math.max(incarnation, assigned);
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Market
      */
     public String ownerName()
     {
-        return whereabouts.ownerName();
+        return ownerLocation.ownerName();
     }
 
     /**
@@ -132,7 +132,7 @@ public final class Market
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.append(this, buffer, offset, length);
+            return clientCore.append(this, buffer, offset, length);
         }
         finally
         {
@@ -191,7 +191,7 @@ public final class Market
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.retry(this, sequence, buffer, offset, length);
+            return clientCore.retry(this, sequence, buffer, offset, length);
         }
         finally
         {
@@ -225,11 +225,11 @@ public final class Market
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.claim(this, length);
+            return clientCore.claim(this, length);
         }
         finally
         {
-            guard.lendMemory(appends.claim().isOpen());
+            guard.lendMemory(clientCore.claim().isOpen());
             guard.exit(isOutermost);
         }
     }
@@ -242,7 +242,7 @@ public final class Market
      */
     public int claimLengthMax()
     {
-        return appends.claimLengthMax();
+        return clientCore.claimLengthMax();
     }
 
     /**
@@ -254,7 +254,7 @@ public final class Market
      */
     public MutableDirectBuffer buffer()
     {
-        return appends.claim().buffer();
+        return clientCore.claim().buffer();
     }
 
     /**
@@ -265,7 +265,7 @@ public final class Market
      */
     public int offset()
     {
-        return appends.claim().offset();
+        return clientCore.claim().offset();
     }
 
     /**
@@ -280,11 +280,11 @@ public final class Market
         final boolean isOutermost = guard.enter();
         try
         {
-            appends.commit(this);
+            clientCore.commit(this);
         }
         finally
         {
-            guard.lendMemory(appends.claim().isOpen());
+            guard.lendMemory(clientCore.claim().isOpen());
             guard.exit(isOutermost);
         }
     }
@@ -300,11 +300,11 @@ public final class Market
         final boolean isOutermost = guard.enter();
         try
         {
-            appends.claim().abort(this);
+            clientCore.claim().abort(this);
         }
         finally
         {
-            guard.lendMemory(appends.claim().isOpen());
+            guard.lendMemory(clientCore.claim().isOpen());
             guard.exit(isOutermost);
         }
     }
@@ -340,7 +340,7 @@ public final class Market
         final boolean isOutermost = guard.enter();
         try
         {
-            return appends.appendAndAwait(this, buffer, offset, length);
+            return clientCore.appendAndAwait(this, buffer, offset, length);
         }
         finally
         {

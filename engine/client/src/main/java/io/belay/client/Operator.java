@@ -34,11 +34,11 @@ import io.belay.wire.MarketId;
  */
 public final class Operator
 {
-    private final Appends appends;
+    private final ClientCore clientCore;
 
-    Operator(final Appends appends)
+    Operator(final ClientCore clientCore)
     {
-        this.appends = appends;
+        this.clientCore = clientCore;
     }
 
     /**
@@ -123,15 +123,15 @@ public final class Operator
         final String nodeName,
         final long timeoutNs)
     {
-        final boolean isOutermost = appends.guard().enter();
+        final boolean isOutermost = clientCore.guard().enter();
         try
         {
-            final Session session = appends.sessions().home();
+            final Session session = clientCore.sessions().home();
             final Path socket =
-                session.isRemote() ? null : NodeCounter.operatorSocket(appends.aeronDirectory(), session.nodeId());
+                session.isRemote() ? null : NodeCounter.operatorSocket(clientCore.aeronDirectory(), session.nodeId());
             try (CommandRegistration registration = new CommandRegistration(socket, timeoutNs))
             {
-                return appends.blocking().ask(session, (correlationId) ->
+                return clientCore.blocking().call(session, (correlationId) ->
                 {
                     final byte[] request = session.requests().encodeCommand(
                         correlationId, session.id(), marketId, command, isLossAccepted, isVouched, nodeName);
@@ -142,7 +142,7 @@ public final class Operator
         }
         finally
         {
-            appends.guard().exit(isOutermost);
+            clientCore.guard().exit(isOutermost);
         }
     }
 }

@@ -56,7 +56,7 @@ public final class Outcome
     }
 
     /** Turns a refusal into UNKNOWN, because an earlier attempt may have been appended. The refusal code is kept. */
-    void doubt()
+    void markUnknown()
     {
         kind = OutcomeKind.UNKNOWN;
     }
@@ -93,14 +93,14 @@ public final class Outcome
     /** Translates a remote owner's times to the local clock, by centring its processing time within the client's round trip. */
     void translateTimes()
     {
-        final long onTheWayNs = receiveTimeNs - appendTimeNs - (outcomeTimeNs - ownerTimeNs);
-        final long aheadNs = ownerTimeNs - appendTimeNs - onTheWayNs / 2;
+        final long networkNs = receiveTimeNs - appendTimeNs - (outcomeTimeNs - ownerTimeNs);
+        final long clockOffsetNs = ownerTimeNs - appendTimeNs - networkNs / 2;
         times(
-            ownerTimeNs - aheadNs,
-            0 == walTimeNs ? 0 : walTimeNs - aheadNs,
-            0 == journalTimeNs ? 0 : journalTimeNs - aheadNs,
-            0 == standbyTimeNs ? 0 : standbyTimeNs - aheadNs,
-            outcomeTimeNs - aheadNs);
+            ownerTimeNs - clockOffsetNs,
+            0 == walTimeNs ? 0 : walTimeNs - clockOffsetNs,
+            0 == journalTimeNs ? 0 : journalTimeNs - clockOffsetNs,
+            0 == standbyTimeNs ? 0 : standbyTimeNs - clockOffsetNs,
+            outcomeTimeNs - clockOffsetNs);
     }
 
     /**

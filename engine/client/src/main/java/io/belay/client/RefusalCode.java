@@ -90,7 +90,7 @@ public enum RefusalCode
     }
 
     /** Returns whether the same append may be accepted a moment later, by this node or another. */
-    boolean isPassing()
+    boolean isTransient()
     {
         return switch (this)
         {

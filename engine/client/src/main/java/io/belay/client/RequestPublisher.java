@@ -25,7 +25,7 @@ import org.agrona.MutableDirectBuffer;
 final class RequestPublisher
 {
     /** Sent instead of the send time to mark a retry, in any order, of an append that this same process made. */
-    static final long OWN_AGAIN = -1;
+    static final long OWN_RETRY = -1;
 
     /** The offset of the payload in an encoded append. */
     static final int APPEND_BYTES_OFFSET =
@@ -184,7 +184,7 @@ final class RequestPublisher
         final long marketId,
         final long incarnation,
         final long refusalsSeen,
-        final boolean isAgain,
+        final boolean isRetry,
         final long sequence,
         final long nowNs,
         final DirectBuffer buffer,
@@ -205,7 +205,7 @@ final class RequestPublisher
             .sendTimeNs(nowNs)
             .incarnation(incarnation)
             .refusalsSeen(refusalsSeen)
-            .again(isAgain ? BooleanType.T : BooleanType.F)
+            .again(isRetry ? BooleanType.T : BooleanType.F)
             .putBytes(buffer, offset, length);
         if (isClaimed)
         {

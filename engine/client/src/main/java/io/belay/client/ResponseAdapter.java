@@ -1,6 +1,5 @@
 package io.belay.client;
 
-import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
@@ -8,6 +7,7 @@ import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.sbe.client.OutcomeRangeDecoder;
 import io.belay.sbe.client.SessionClosedDecoder;
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.sbe.client.SessionOpenedDecoder;
 import io.belay.sbe.client.SnapshotPutAnswerDecoder;
 import io.belay.transport.MessageHandler;
@@ -53,7 +53,7 @@ final class ResponseAdapter implements MessageHandler
             long lastSequence);
 
         /** Returns whether messages must stay in the stream for now, because a handler has thrown. */
-        boolean isInterrupted();
+        boolean isDeliverySuspended();
 
         /** Handles an outcome. Its index within a range must be added to the decoder's sequence, txid and timestamp. */
         boolean onOutcome(OutcomeDecoder decoder, int index, long nowNs);
@@ -62,10 +62,10 @@ final class ResponseAdapter implements MessageHandler
 
         boolean onFeatures(SessionFeaturesDecoder decoder);
 
-        boolean onCommandAnswer(CommandAnswerDecoder decoder);
+        boolean onCommandResponse(CommandAnswerDecoder decoder);
 
         /** Handles a snapshot response, which has not been validated yet. */
-        boolean onSnapshotAnswer(DirectBuffer buffer, int offset, int length);
+        boolean onSnapshotResponse(DirectBuffer buffer, int offset, int length);
 
         boolean onSessionClosed(RefusalCode code, long sessionId);
     }
@@ -84,7 +84,7 @@ final class ResponseAdapter implements MessageHandler
     @Override
     public boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
-        if (listener.isInterrupted())
+        if (listener.isDeliverySuspended())
         {
             return false;
         }
@@ -110,13 +110,14 @@ final class ResponseAdapter implements MessageHandler
             case OutcomeDecoder.TEMPLATE_ID -> onOutcome(buffer, offset, length);
             case OutcomeRangeDecoder.TEMPLATE_ID -> onRange(buffer, offset, length);
             case HeldDecoder.TEMPLATE_ID ->
-                isWhole(length, HeldDecoder.BLOCK_LENGTH) && listener.onHeld(held.wrapAndApplyHeader(buffer, offset, header));
-            case SessionFeaturesDecoder.TEMPLATE_ID -> isWhole(length, SessionFeaturesDecoder.BLOCK_LENGTH) &&
+                hasFullBlock(length, HeldDecoder.BLOCK_LENGTH) &&
+                listener.onHeld(held.wrapAndApplyHeader(buffer, offset, header));
+            case SessionFeaturesDecoder.TEMPLATE_ID -> hasFullBlock(length, SessionFeaturesDecoder.BLOCK_LENGTH) &&
                 listener.onFeatures(features.wrapAndApplyHeader(buffer, offset, header));
             case SessionOpenedDecoder.TEMPLATE_ID -> onSessionOpened(buffer, offset, length);
             case MarketOpenedDecoder.TEMPLATE_ID -> onMarketOpened(buffer, offset, length);
-            case CommandAnswerDecoder.TEMPLATE_ID -> onCommandAnswer(buffer, offset, length);
-            case SnapshotPutAnswerDecoder.TEMPLATE_ID -> listener.onSnapshotAnswer(buffer, offset, length);
+            case CommandAnswerDecoder.TEMPLATE_ID -> onCommandResponse(buffer, offset, length);
+            case SnapshotPutAnswerDecoder.TEMPLATE_ID -> listener.onSnapshotResponse(buffer, offset, length);
             case SessionClosedDecoder.TEMPLATE_ID -> onSessionClosed(buffer, offset, length);
             default -> false;
         };
@@ -124,7 +125,7 @@ final class ResponseAdapter implements MessageHandler
 
     private boolean onOutcome(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isWhole(length, OutcomeDecoder.BLOCK_LENGTH))
+        if (!hasFullBlock(length, OutcomeDecoder.BLOCK_LENGTH))
         {
             return false;
         }
@@ -135,7 +136,7 @@ final class ResponseAdapter implements MessageHandler
 
     private boolean onRange(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isWhole(length, OutcomeRangeDecoder.BLOCK_LENGTH))
+        if (!hasFullBlock(length, OutcomeRangeDecoder.BLOCK_LENGTH))
         {
             return false;
         }
@@ -146,7 +147,7 @@ final class ResponseAdapter implements MessageHandler
         final long nowNs = clock.nanoTime();
         boolean isValid = count > 0;
         int index = resumeIndex;
-        while (isValid && index < count && !listener.isInterrupted())
+        while (isValid && index < count && !listener.isDeliverySuspended())
         {
             isValid = listener.onOutcome(outcome, index++, nowNs);
         }
@@ -157,7 +158,7 @@ final class ResponseAdapter implements MessageHandler
 
     private boolean onSessionOpened(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isWhole(length, SessionOpenedDecoder.BLOCK_LENGTH) || !hasText(buffer, offset, length))
+        if (!hasFullBlock(length, SessionOpenedDecoder.BLOCK_LENGTH) || !hasText(buffer, offset, length))
         {
             return false;
         }
@@ -175,7 +176,7 @@ final class ResponseAdapter implements MessageHandler
 
     private boolean onMarketOpened(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isWhole(length, MarketOpenedDecoder.BLOCK_LENGTH) || !hasText(buffer, offset, length))
+        if (!hasFullBlock(length, MarketOpenedDecoder.BLOCK_LENGTH) || !hasText(buffer, offset, length))
         {
             return false;
         }
@@ -194,7 +195,7 @@ final class ResponseAdapter implements MessageHandler
     }
 
     /** Handles a command response. These are rare, so the cost of validating the whole message does not matter. */
-    private boolean onCommandAnswer(final DirectBuffer buffer, final int offset, final int length)
+    private boolean onCommandResponse(final DirectBuffer buffer, final int offset, final int length)
     {
         if (Defect.NONE != MessageGuard.check(buffer, offset, length))
         {
@@ -202,12 +203,12 @@ final class ResponseAdapter implements MessageHandler
         }
         commandAnswer.wrapAndApplyHeader(buffer, offset, header);
 
-        return listener.onCommandAnswer(commandAnswer);
+        return listener.onCommandResponse(commandAnswer);
     }
 
     private boolean onSessionClosed(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isWhole(length, SessionClosedDecoder.BLOCK_LENGTH))
+        if (!hasFullBlock(length, SessionClosedDecoder.BLOCK_LENGTH))
         {
             return false;
         }
@@ -217,7 +218,7 @@ final class ResponseAdapter implements MessageHandler
     }
 
     /** Checks a message's length. The stream's buffer extends past the message, so a decoder would not notice a truncation. */
-    private boolean isWhole(final int length, final int blockLengthMin)
+    private boolean hasFullBlock(final int length, final int blockLengthMin)
     {
         final int blockLength = header.blockLength();
 

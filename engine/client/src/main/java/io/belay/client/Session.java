@@ -1,10 +1,10 @@
 package io.belay.client;
 
-import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.transport.NodeConnection;
 import io.belay.transport.TransportException;
 import io.belay.wire.Features;
@@ -22,40 +22,40 @@ import java.util.function.BooleanSupplier;
 final class Session implements ResponseAdapter.Listener
 {
     /** The correlation id of all discovery queries. No caller waits for their responses, which report the current owner. */
-    static final long LOOKING = Long.MAX_VALUE;
+    static final long DISCOVERY_ID = Long.MAX_VALUE;
     /** The correlation id of a message that the node sends without a request. */
-    private static final long UNASKED = 0;
+    private static final long UNSOLICITED_ID = 0;
 
     /** Sent instead of a refusal count to let the node accept an append even if an earlier one was refused. */
     static final long ANY_ORDER = AppendEncoder.refusalsSeenNullValue();
 
     private static final int POLL_LIMIT = 256;
     /** The timeout for opening a remote session. No local driver counter shows that a remote node has died before responding. */
-    private static final long ANSWER_NS = 3_000_000_000L;
+    private static final long REMOTE_OPEN_TIMEOUT_NS = 3_000_000_000L;
 
     private final NodeConnection connection;
-    private final ResponseSource source;
+    private final ResponseStreamMonitor source;
     private final Listener listener;
     private final RequestPublisher requests;
     private final ResponseAdapter adapter;
-    private final Answer answer = new Answer();
+    private final PendingResponse pendingResponse = new PendingResponse();
     private final SessionEnd end = new SessionEnd();
     private final NanoClock clock;
     private final SnapshotCalls snapshots;
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
-    private boolean isHeldToAsk;
+    private boolean isEarlyAckRequestPending;
     private long wantedFeatures;
     /** The features that both sides support, but that have not been announced to the node yet. */
     private long pendingFeatures;
     private boolean hasProbed;
-    private boolean isHeard = true;
-    private long askedNs;
+    private boolean hasResponded = true;
+    private long queriedNs;
     private long unansweredSinceNs;
     private long openingId;
     private long openingNs;
-    private String answeringName = "";
-    private long askedMarketId;
+    private String unexpectedNodeName = "";
+    private long requestedMarketId;
     private long id;
     private long clientId;
     private int frameLengthMax;
@@ -76,7 +76,7 @@ final class Session implements ResponseAdapter.Listener
         void onGranted();
 
         /** Returns whether messages must stay in the stream for now, because an application's handler has thrown. */
-        boolean isInterrupted();
+        boolean isDeliverySuspended();
 
         /** Returns whether a blocking call must end, because its thread is interrupted or the client is being closed. */
         boolean isCancelled();
@@ -87,7 +87,7 @@ final class Session implements ResponseAdapter.Listener
 
     Session(
         final NodeConnection connection,
-        final ResponseSource source,
+        final ResponseStreamMonitor source,
         final Listener listener,
         final NanoClock clock,
         final IdleStrategy idleStrategy)
@@ -114,11 +114,11 @@ final class Session implements ResponseAdapter.Listener
         if (0 == openingId)
         {
             isInOrder = context.resendBufferLength > 0;
-            isHeldToAsk = null != context.heldHandler;
+            isEarlyAckRequestPending = null != context.heldHandler;
             wantedFeatures = context.isBatching ? Features.APPEND_BATCH : 0;
-            final long correlationId = answer.ask();
+            final long correlationId = pendingResponse.beginRequest();
             openingNs = clock.nanoTime();
-            openingId = isSent(() -> isRemote() ?
+            openingId = trySend(() -> isRemote() ?
                 requests.openRemoteSession(
                     correlationId, context.clientId, context.isNewClient, connection.responseEndpoint(), context.clientName) :
                 requests.openSession(
@@ -134,17 +134,18 @@ final class Session implements ResponseAdapter.Listener
     }
 
     /** Returns whether the request to open a session with a remote node has timed out. */
-    boolean isUnanswered()
+    boolean hasOpenTimedOut()
     {
-        return isRemote() && 0 != openingId && null == answer.code() && clock.nanoTime() - openingNs >= ANSWER_NS;
+        return isRemote() && 0 != openingId && null == pendingResponse.code() &&
+            clock.nanoTime() - openingNs >= REMOTE_OPEN_TIMEOUT_NS;
     }
 
     /** Returns a message that explains why the session has not been granted. */
     String whyNotGranted()
     {
-        if (!answeringName.isEmpty())
+        if (!unexpectedNodeName.isEmpty())
         {
-            return "the address configured for node '" + nodeName() + "' belongs to node '" + answeringName + "'";
+            return "the address configured for node '" + nodeName() + "' belongs to node '" + unexpectedNodeName + "'";
         }
 
         return "node '" + nodeName() + "' " + (null != openingCode() ? "refuses this client: " + openingCode() : isRemote() ?
@@ -155,16 +156,16 @@ final class Session implements ResponseAdapter.Listener
     }
 
     /**
-     * Queries whether the node owns a market. A correlation id other than {@link #LOOKING} means that a caller awaits the
+     * Queries whether the node owns a market. A correlation id other than {@link #DISCOVERY_ID} means that a caller awaits the
      * response.
      */
     boolean openMarket(final long correlationId, final Market market)
     {
-        askedMarketId = LOOKING == correlationId ? askedMarketId : market.id();
-        isHeldToAsk = isHeldToAsk && !isSent(() -> requests.heldRequest(id));
+        requestedMarketId = DISCOVERY_ID == correlationId ? requestedMarketId : market.id();
+        isEarlyAckRequestPending = isEarlyAckRequestPending && !trySend(() -> requests.heldRequest(id));
 
-        return !isHeldToAsk && probeFeatures() &&
-            isSent(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
+        return !isEarlyAckRequestPending && probeFeatures() &&
+            trySend(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
     }
 
     /** Asks once for the node's features, if the client wants any. Returns false while the probe cannot be sent. */
@@ -172,7 +173,7 @@ final class Session implements ResponseAdapter.Listener
     {
         if (0 != wantedFeatures && !hasProbed)
         {
-            hasProbed = isSent(() -> requests.openMarket(LOOKING, id, MarketId.NONE, 0, Features.PROBE_NAME));
+            hasProbed = trySend(() -> requests.openMarket(DISCOVERY_ID, id, MarketId.NONE, 0, Features.PROBE_NAME));
         }
 
         return 0 == wantedFeatures || hasProbed;
@@ -194,7 +195,7 @@ final class Session implements ResponseAdapter.Listener
     /** Announces the features, which may be used only once the node knows of them. On back pressure the next poll tries again. */
     private void announceFeatures()
     {
-        if (isSent(() -> requests.features(id, pendingFeatures)))
+        if (trySend(() -> requests.features(id, pendingFeatures)))
         {
             if (Features.has(pendingFeatures, Features.APPEND_BATCH) && null == requests.batcher())
             {
@@ -214,7 +215,7 @@ final class Session implements ResponseAdapter.Listener
         }
         catch (final TransportException ex)
         {
-            lose();
+            onStreamFailed();
 
             return false;
         }
@@ -224,23 +225,23 @@ final class Session implements ResponseAdapter.Listener
      * Returns whether another discovery query may be sent. A node that has not responded since the last query still has that
      * query queued, and more queries would only delay the appends behind them.
      */
-    boolean mayBeAsked(final long nowNs, final long silenceNs)
+    boolean mayQuery(final long nowNs, final long durationNs)
     {
-        return isHeard || nowNs - askedNs >= silenceNs;
+        return hasResponded || nowNs - queriedNs >= durationNs;
     }
 
     /** Records that queries have been sent and are unanswered. */
-    void asked(final long nowNs)
+    void onQueried(final long nowNs)
     {
-        unansweredSinceNs = isHeard ? nowNs : unansweredSinceNs;
-        isHeard = false;
-        askedNs = nowNs;
+        unansweredSinceNs = hasResponded ? nowNs : unansweredSinceNs;
+        hasResponded = false;
+        queriedNs = nowNs;
     }
 
     /** Returns whether the node has sent nothing for the given time since it was queried. */
-    boolean isSilentFor(final long nowNs, final long silenceNs)
+    boolean isUnresponsiveFor(final long nowNs, final long durationNs)
     {
-        return !isHeard && nowNs - unansweredSinceNs >= silenceNs;
+        return !hasResponded && nowNs - unansweredSinceNs >= durationNs;
     }
 
     /**
@@ -255,7 +256,7 @@ final class Session implements ResponseAdapter.Listener
     /** Returns the node's response code for opening the session, or null if it has not responded. */
     RefusalCode openingCode()
     {
-        return 0 == openingId ? null : answer.code();
+        return 0 == openingId ? null : pendingResponse.code();
     }
 
     boolean isGranted()
@@ -274,9 +275,9 @@ final class Session implements ResponseAdapter.Listener
         return end;
     }
 
-    Answer answer()
+    PendingResponse pendingResponse()
     {
-        return answer;
+        return pendingResponse;
     }
 
     RequestPublisher requests()
@@ -336,9 +337,9 @@ final class Session implements ResponseAdapter.Listener
         {
             received = connection.responses().poll(adapter, POLL_LIMIT);
             remaining -= received;
-            isHeard |= received > 0;
+            hasResponded |= received > 0;
         }
-        while (POLL_LIMIT == received && remaining > 0 && !listener.isInterrupted());
+        while (POLL_LIMIT == received && remaining > 0 && !listener.isDeliverySuspended());
 
         if (0 != pendingFeatures && isOpen())
         {
@@ -347,40 +348,40 @@ final class Session implements ResponseAdapter.Listener
 
         if (source.hasEnded())
         {
-            end.by(BelayException.Code.NODE_LOST, "node '" + nodeName() + "' is gone");
+            end.terminate(BelayException.Code.NODE_LOST, "node '" + nodeName() + "' is gone");
         }
     }
 
     /** Ends the session because its request stream has failed. */
-    void lose()
+    void onStreamFailed()
     {
-        end.by(BelayException.Code.NODE_LOST, "the stream to node '" + nodeName() + "' has failed");
+        end.terminate(BelayException.Code.NODE_LOST, "the stream to node '" + nodeName() + "' has failed");
     }
 
     /** Runs a send operation and returns its result. A transport failure ends the session and returns false. */
-    boolean isSent(final BooleanSupplier question)
+    boolean trySend(final BooleanSupplier sender)
     {
         try
         {
-            return question.getAsBoolean();
+            return sender.getAsBoolean();
         }
         catch (final TransportException ex)
         {
-            lose();
+            onStreamFailed();
 
             return false;
         }
     }
 
     /** Tries once to tell the node that the session is closed. Otherwise the node notices when the stream ends. */
-    void leave()
+    void sendClose()
     {
         // A probe's answer may still arrive, and the node counts a message for a closed session as an error.
         wantedFeatures = 0;
         pendingFeatures = 0;
         if (isOpen())
         {
-            isSent(() -> requests.closeSession(id));
+            trySend(() -> requests.closeSession(id));
         }
     }
 
@@ -395,16 +396,16 @@ final class Session implements ResponseAdapter.Listener
         final String grantingName)
     {
         // A granted session is never replaced, because its appends in flight would then get no outcome.
-        if (isGranted() || !answer.isTo(correlationId) || (RefusalCode.NONE == code && grantedWindow < 1))
+        if (isGranted() || !pendingResponse.isAwaiting(correlationId) || (RefusalCode.NONE == code && grantedWindow < 1))
         {
             return false;
         }
         if (isRemote() && RefusalCode.NONE == code && !grantingName.equals(nodeName()))
         {
             // Owners are identified by name, so a node with another name must not be used for this one.
-            answeringName = grantingName;
-            isSent(() -> requests.closeSession(grantedSessionId));
-            answer.set(RefusalCode.BAD_REQUEST, "");
+            unexpectedNodeName = grantingName;
+            trySend(() -> requests.closeSession(grantedSessionId));
+            pendingResponse.set(RefusalCode.BAD_REQUEST, "");
 
             return true;
         }
@@ -416,7 +417,7 @@ final class Session implements ResponseAdapter.Listener
             windowMax = (int)Math.min(grantedWindow, Integer.MAX_VALUE);
             listener.onGranted();
         }
-        answer.set(code, "");
+        pendingResponse.set(code, "");
 
         return true;
     }
@@ -436,21 +437,22 @@ final class Session implements ResponseAdapter.Listener
             return true; // A node of an earlier version treats the probe as an unknown market, and supports no features.
         }
 
-        final boolean isAwaited = marketId == askedMarketId && answer.isTo(correlationId);
-        final boolean isAnswer = isGranted() && (isAwaited || LOOKING == correlationId || UNASKED == correlationId) &&
+        final boolean isAwaited = marketId == requestedMarketId && pendingResponse.isAwaiting(correlationId);
+        final boolean isExpected = isGranted() &&
+            (isAwaited || DISCOVERY_ID == correlationId || UNSOLICITED_ID == correlationId) &&
             listener.onMarketOpened(this, code, marketId, epoch, ownerName, incarnation, lastSequence);
-        if (isAnswer && isAwaited)
+        if (isExpected && isAwaited)
         {
-            answer.set(code, ownerName);
+            pendingResponse.set(code, ownerName);
         }
 
-        return isAnswer;
+        return isExpected;
     }
 
     @Override
-    public boolean isInterrupted()
+    public boolean isDeliverySuspended()
     {
-        return listener.isInterrupted();
+        return listener.isDeliverySuspended();
     }
 
     @Override
@@ -471,21 +473,21 @@ final class Session implements ResponseAdapter.Listener
     }
 
     @Override
-    public boolean onCommandAnswer(final CommandAnswerDecoder decoder)
+    public boolean onCommandResponse(final CommandAnswerDecoder decoder)
     {
-        final boolean isAnswer = isGranted() && answer.isTo(decoder.correlationId());
-        if (isAnswer)
+        final boolean isExpected = isGranted() && pendingResponse.isAwaiting(decoder.correlationId());
+        if (isExpected)
         {
-            answer.set(Change.of(decoder));
+            pendingResponse.set(Change.of(decoder));
         }
 
-        return isAnswer;
+        return isExpected;
     }
 
     @Override
-    public boolean onSnapshotAnswer(final DirectBuffer buffer, final int offset, final int length)
+    public boolean onSnapshotResponse(final DirectBuffer buffer, final int offset, final int length)
     {
-        return snapshots.onAnswer(buffer, offset, length);
+        return snapshots.onResponse(buffer, offset, length);
     }
 
     @Override
@@ -495,7 +497,7 @@ final class Session implements ResponseAdapter.Listener
         {
             return false;
         }
-        end.by(BelayException.Code.NODE_LOST, "node '" + nodeName() + "' has ended the session" +
+        end.terminate(BelayException.Code.NODE_LOST, "node '" + nodeName() + "' has ended the session" +
             (RefusalCode.NONE == code ? "" : " (" + code + ')'));
 
         return true;

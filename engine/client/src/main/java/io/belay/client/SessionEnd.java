@@ -19,7 +19,7 @@ final class SessionEnd
         return BelayException.Code.CLOSED == code;
     }
 
-    void by(final BelayException.Code endCode, final String endReason)
+    void terminate(final BelayException.Code endCode, final String endReason)
     {
         if (isOpen() ||
             (BelayException.Code.NODE_LOST == code && BelayException.Code.DRIVER_LOST == endCode))

@@ -23,7 +23,7 @@ final class Sessions implements AutoCloseable
     private final Nodes nodes;
     private final Session.Listener listener;
     private final List<Session> sessions = new ArrayList<>();
-    private final Set<String> gone = new HashSet<>();
+    private final Set<String> lostNodeNames = new HashSet<>();
     private Session home;
     private long invalidCount;
     private String lastLoss = "";
@@ -96,7 +96,7 @@ final class Sessions implements AutoCloseable
         return nodes.wasPaused();
     }
 
-    boolean isAnyBesideHome()
+    boolean hasOtherThanHome()
     {
         return sessions.size() > 1;
     }
@@ -162,7 +162,7 @@ final class Sessions implements AutoCloseable
     void drop(final Session session)
     {
         sessions.remove(session);
-        gone.add(session.nodeName());
+        lostNodeNames.add(session.nodeName());
         lastLoss = session.end().reason();
         close(session);
     }
@@ -171,13 +171,13 @@ final class Sessions implements AutoCloseable
      * Records that a node is considered dead although its streams appear connected. A local node's restart shows in its counter.
      * A remote node's restart shows only in a new session, so the session with a remote node is ended.
      */
-    void silent(final Session session)
+    void onUnresponsive(final Session session)
     {
-        gone.add(session.nodeName());
+        lostNodeNames.add(session.nodeName());
         lastLoss = "node '" + session.nodeName() + "' is unresponsive";
         if (session.isRemote())
         {
-            session.end().by(BelayException.Code.NODE_LOST, lastLoss);
+            session.end().terminate(BelayException.Code.NODE_LOST, lastLoss);
         }
     }
 
@@ -202,61 +202,61 @@ final class Sessions implements AutoCloseable
     }
 
     /** Returns whether the client has lost a node of that name, which may therefore come back. */
-    boolean wasHere(final String nodeName)
+    boolean wasReachable(final String nodeName)
     {
-        return gone.contains(nodeName);
+        return lostNodeNames.contains(nodeName);
     }
 
     /** Returns whether a node of that name is currently reachable. */
-    boolean isHere(final String nodeName)
+    boolean isReachable(final String nodeName)
     {
-        return nodes.present().stream().anyMatch((node) -> nodeName.equals(node.nodeName()));
+        return nodes.available().stream().anyMatch((node) -> nodeName.equals(node.nodeName()));
     }
 
     /** Returns why no remote node has granted a session, as a suffix for an error message. */
-    String whyNoOther()
+    String whyNoRemoteNode()
     {
-        final StringBuilder words = new StringBuilder();
+        final StringBuilder reasons = new StringBuilder();
         for (final Session session : sessions)
         {
-            words.append(session.isRemote() && !session.isGranted() ? ": " + session.whyNotGranted() : "");
+            reasons.append(session.isRemote() && !session.isGranted() ? ": " + session.whyNotGranted() : "");
         }
 
-        return words.toString();
+        return reasons.toString();
     }
 
     /** Starts opening sessions with all reachable nodes, including those that have restarted. */
-    void reachAll()
+    void connectAll()
     {
-        reach((node) -> true);
+        connect((node) -> true);
     }
 
     /** Returns whether any local node is registered with the media driver. */
-    boolean isAnyOfThisMachine()
+    boolean hasLocalNode()
     {
-        return nodes.present().stream().anyMatch((node) -> !node.isRemote());
+        return nodes.available().stream().anyMatch((node) -> !node.isRemote());
     }
 
     /** Starts opening sessions with the selected nodes, and ends the sessions whose opening can no longer succeed. */
-    void reach(final Predicate<NodeCounter> isWanted)
+    void connect(final Predicate<NodeCounter> isWanted)
     {
-        final List<NodeCounter> present = nodes.present();
-        present.stream().filter(isWanted).forEach(this::reach);
+        final List<NodeCounter> present = nodes.available();
+        present.stream().filter(isWanted).forEach(this::connect);
         for (final Session session : sessions)
         {
             // A node that died before responding has no response stream whose end could be detected.
             if (!session.isGranted() && !present.contains(session.connection().node()))
             {
-                session.end().by(BelayException.Code.NODE_LOST, "node '" + session.nodeName() + "' is gone");
+                session.end().terminate(BelayException.Code.NODE_LOST, "node '" + session.nodeName() + "' is gone");
             }
-            else if (session.isUnanswered())
+            else if (session.hasOpenTimedOut())
             {
-                session.end().by(BelayException.Code.NODE_LOST, session.whyNotGranted());
+                session.end().terminate(BelayException.Code.NODE_LOST, session.whyNotGranted());
             }
         }
     }
 
-    private void reach(final NodeCounter node)
+    private void connect(final NodeCounter node)
     {
         for (final Session session : sessions)
         {
@@ -268,7 +268,7 @@ final class Sessions implements AutoCloseable
                 }
                 else
                 {
-                    session.end().by(
+                    session.end().terminate(
                         BelayException.Code.NODE_LOST, "node '" + node.nodeName() + "' has restarted");
                 }
 
@@ -278,7 +278,7 @@ final class Sessions implements AutoCloseable
 
         try
         {
-            final ResponseSource source = new ResponseSource();
+            final ResponseStreamMonitor source = new ResponseStreamMonitor();
             final Session session = new Session(
                 nodes.open(node, source), source, listener, clock, context.idleStrategy);
             sessions.add(session);
@@ -291,14 +291,14 @@ final class Sessions implements AutoCloseable
     }
 
     /** Closes the sessions that are no longer needed, except the home session. */
-    void leave(final Predicate<Session> isOfUse)
+    void closeUnused(final Predicate<Session> isNeeded)
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
             final Session session = sessions.get(i);
-            if (session != home && !isOfUse.test(session))
+            if (session != home && !isNeeded.test(session))
             {
-                session.leave();
+                session.sendClose();
                 close(session);
                 sessions.remove(i);
             }
@@ -323,9 +323,9 @@ final class Sessions implements AutoCloseable
     }
 
     /** Tells every node that its session is closed. */
-    void leaveAll()
+    void sendCloseToAll()
     {
-        sessions.forEach(Session::leave);
+        sessions.forEach(Session::sendClose);
     }
 
     @Override

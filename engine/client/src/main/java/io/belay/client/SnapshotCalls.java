@@ -39,7 +39,7 @@ final class SnapshotCalls
      *
      * @param sessionId     supplies the session's id.
      * @param requests      the stream to the node.
-     * @param poll          polls the client, which calls {@link #onAnswer} for each snapshot response.
+     * @param poll          polls the client, which calls {@link #onResponse} for each snapshot response.
      * @param requireUsable throws if the session has ended.
      * @param isCancelled   returns whether to stop waiting.
      * @param clock         the client's clock.
@@ -95,24 +95,25 @@ final class SnapshotCalls
 
     private void await(final long startNs, final long timeoutNs, final SnapshotProgress progress)
     {
-        long told = -1;
+        long reportedLength = -1;
         while (!upload.hasEnded())
         {
             final int count = sendAndPoll();
-            if (told != upload.takenLength())
+            if (reportedLength != upload.ackedLength())
             {
-                told = upload.takenLength();
-                progress.onProgress(told, upload.totalLength());
+                reportedLength = upload.ackedLength();
+                progress.onProgress(reportedLength, upload.totalLength());
             }
             if (!upload.hasEnded() && clock.nanoTime() - startNs >= timeoutNs)
             {
-                upload.end(SnapshotResult.UNKNOWN, "the upload timed out: the node received " + told + " of " +
+                upload.end(SnapshotResult.UNKNOWN, "the upload timed out: the node received " + reportedLength + " of " +
                     upload.totalLength() + " bytes within " + timeoutNs / 1_000_000 + " ms");
             }
             if (!upload.hasEnded() && isCancelled.getAsBoolean())
             {
                 upload.end(SnapshotResult.UNKNOWN, (Interrupts.isPending() ? "the thread was interrupted" :
-                    "the client was closed") + " after the node received " + told + " of " + upload.totalLength() + " bytes");
+                    "the client was closed") + " after the node received " + reportedLength + " of " + upload.totalLength() +
+                    " bytes");
             }
             if (!upload.hasEnded())
             {
@@ -146,7 +147,7 @@ final class SnapshotCalls
     }
 
     /** Validates and processes a SnapshotPutAnswer of the given length. Returns false if it is malformed or unexpected. */
-    boolean onAnswer(final DirectBuffer buffer, final int offset, final int length)
+    boolean onResponse(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + SnapshotPutAnswerDecoder.BLOCK_LENGTH + TEXT_HEADER_LENGTH)
         {
@@ -173,6 +174,6 @@ final class SnapshotCalls
         final long nextOffset = answer.nextOffset();
 
         return null == upload ? correlationId <= lastCorrelationId :
-            upload.onAnswer(code, correlationId, nextOffset, answer.text(), clock.nanoTime());
+            upload.onResponse(code, correlationId, nextOffset, answer.text(), clock.nanoTime());
     }
 }

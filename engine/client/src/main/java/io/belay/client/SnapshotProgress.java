@@ -5,14 +5,14 @@ package io.belay.client;
 public interface SnapshotProgress
 {
     /** Ignores all progress. */
-    SnapshotProgress NONE = (takenLength, totalLength) -> { };
+    SnapshotProgress NONE = (receivedLength, totalLength) -> { };
 
     /**
      * Called when the upload starts, and whenever the acknowledged length changes. The length decreases if the node asks for data
      * to be sent again.
      *
-     * @param takenLength the number of bytes that the node has received.
+     * @param receivedLength the number of bytes that the node has received.
      * @param totalLength the snapshot's length in bytes.
      */
-    void onProgress(long takenLength, long totalLength);
+    void onProgress(long receivedLength, long totalLength);
 }

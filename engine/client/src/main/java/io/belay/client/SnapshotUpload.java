@@ -31,8 +31,8 @@ final class SnapshotUpload
     private long chunkOffset = -1;
     private int chunkLength;
     private long sentLength;
-    private long takenLength;
-    private long heardNs;
+    private long ackedLength;
+    private long lastResponseNs;
     private boolean isLastSent;
     private SnapshotResult result;
     private String text = "";
@@ -53,7 +53,7 @@ final class SnapshotUpload
         this.bytes = bytes;
         this.publisher = publisher;
         chunk = new byte[Math.min(CHUNK_LENGTH_MAX, publisher.chunkLengthMax())];
-        heardNs = nowNs;
+        lastResponseNs = nowNs;
     }
 
     private static MessageDigest newDigest()
@@ -80,14 +80,14 @@ final class SnapshotUpload
             return 0;
         }
 
-        if (nowNs - heardNs >= RETRY_NS)
+        if (nowNs - lastResponseNs >= RETRY_NS)
         {
-            heardNs = nowNs;
-            goBackTo(takenLength);
+            lastResponseNs = nowNs;
+            rewindTo(ackedLength);
         }
 
         int count = 0;
-        while (!isLastSent && sentLength - takenLength < WINDOW_LENGTH && sendChunk())
+        while (!isLastSent && sentLength - ackedLength < WINDOW_LENGTH && sendChunk())
         {
             count++;
         }
@@ -131,24 +131,24 @@ final class SnapshotUpload
         }
     }
 
-    private void goBackTo(final long offset)
+    private void rewindTo(final long offset)
     {
         sentLength = offset;
         isLastSent = false;
     }
 
     /** Processes a response from the node. Returns false if the response is unexpected or invalid. */
-    boolean onAnswer(
-        final int code, final long answeredId, final long nextOffset, final String words, final long nowNs)
+    boolean onResponse(
+        final int code, final long responseId, final long nextOffset, final String message, final long nowNs)
     {
-        if (answeredId != correlationId || null != result)
+        if (responseId != correlationId || null != result)
         {
-            return answeredId < correlationId; // A response to an earlier upload is late, but not invalid.
+            return responseId < correlationId; // A response to an earlier upload is late, but not invalid.
         }
 
-        heardNs = nowNs;
+        lastResponseNs = nowNs;
         result = SnapshotResult.of(code);
-        text = words;
+        text = message;
         if (null != result)
         {
             return true;
@@ -158,11 +158,11 @@ final class SnapshotUpload
             return false;
         }
 
-        final boolean isAgain = io.belay.sbe.client.SnapshotCode.AGAIN.value() == code;
-        takenLength = isAgain ? nextOffset : Math.max(takenLength, nextOffset);
-        if (isAgain)
+        final boolean isResendRequest = io.belay.sbe.client.SnapshotCode.AGAIN.value() == code;
+        ackedLength = isResendRequest ? nextOffset : Math.max(ackedLength, nextOffset);
+        if (isResendRequest)
         {
-            goBackTo(nextOffset);
+            rewindTo(nextOffset);
         }
 
         return true;
@@ -179,9 +179,9 @@ final class SnapshotUpload
         return null != result;
     }
 
-    long takenLength()
+    long ackedLength()
     {
-        return takenLength;
+        return ackedLength;
     }
 
     long totalLength()

@@ -213,7 +213,7 @@ class BelayClientTest
         assertEquals(3, retried(market, 3));
         assertEquals(1, retried(market, 1));
         assertEquals(
-            List.of(rig.nowNs, rig.nowNs, rig.nowNs, RequestPublisher.OWN_AGAIN, RequestPublisher.OWN_AGAIN),
+            List.of(rig.nowNs, rig.nowNs, rig.nowNs, RequestPublisher.OWN_RETRY, RequestPublisher.OWN_RETRY),
             node.appends.stream().map(FakeNode.Received::sendTimeNs).toList());
     }
 
@@ -618,7 +618,7 @@ class BelayClientTest
         assertEquals(
             List.of("DURABLE 2", "UNKNOWN 1", "UNKNOWN 3"),
             rig.outcomes.stream().map((outcome) -> outcome.kind() + " " + outcome.clientSequence()).toList());
-        rig.nodes.present.clear();
+        rig.nodes.available.clear();
         assertEquals(Market.TRY_LATER, rig.append(market, 8), "it may come back");
         rig.pass(2_100);
         failure(NODE_LOST, () -> rig.append(market, 8));
@@ -646,7 +646,7 @@ class BelayClientTest
     {
         final Market market = rig.connect().market();
         rig.streams.die(node.responses, 1);
-        rig.nodes.present.clear();
+        rig.nodes.available.clear();
         rig.pass(2_100);
         failure(NODE_LOST, () -> rig.append(market, 8));
 
@@ -675,7 +675,7 @@ class BelayClientTest
         final Market market = rig.connect().market();
         rig.append(market, 8);
         node.endSession(10);
-        rig.nodes.present.clear();
+        rig.nodes.available.clear();
 
         assertEquals(1, rig.client.poll());
         rig.pass(2_100);

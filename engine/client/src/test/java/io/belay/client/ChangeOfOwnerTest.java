@@ -82,7 +82,7 @@ class ChangeOfOwnerTest
         rig.onIdle = () ->
         {
             rig.onIdle = () -> {};
-            rig.nodes.present.removeIf((node) -> "alpha".equals(node.nodeName()));
+            rig.nodes.available.removeIf((node) -> "alpha".equals(node.nodeName()));
             rig.streams.die(alpha.responses, 0);
         };
 
@@ -239,7 +239,7 @@ class ChangeOfOwnerTest
         rig.client.poll();
         rig.isNodeAsleep = true;
         rig.streams.die(alpha.responses, 0);
-        rig.nodes.present.clear();
+        rig.nodes.available.clear();
         rig.pass(10_000);
         assertEquals(1, rig.outcomes.size());
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
@@ -714,7 +714,7 @@ class ChangeOfOwnerTest
         final Market market = rig.connect().market();
         rig.append(market, 8);
         rig.isNodeAsleep = true;
-        rig.nodes.present.clear();
+        rig.nodes.available.clear();
         rig.pass(3_000);
 
         assertEquals(

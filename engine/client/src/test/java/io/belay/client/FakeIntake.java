@@ -35,7 +35,7 @@ final class FakeIntake
 
     FakeIntake(final MemoryStreams streams)
     {
-        requests = streams.inbound("aeron:ipc", 10, new ResponseSource());
+        requests = streams.inbound("aeron:ipc", 10, new ResponseStreamMonitor());
         responses = streams.outbound("aeron:ipc", 11);
     }
 

@@ -19,7 +19,7 @@ final class FakeNodes implements Nodes
 {
     private static final int RESPONSE_STREAM_ID = 0x4000_0001;
 
-    final List<NodeCounter> present = new ArrayList<>();
+    final List<NodeCounter> available = new ArrayList<>();
     final List<NodeConnection> opened = new ArrayList<>();
     boolean isDriverAlive = true;
     boolean isClosed;
@@ -33,17 +33,17 @@ final class FakeNodes implements Nodes
 
     NodeCounter show(final String name, final int appendStreamId)
     {
-        final NodeCounter node = new NodeCounter(1, appendStreamId, name, 1 + present.size() + opened.size());
-        present.removeIf((other) -> name.equals(other.nodeName()));
-        present.add(node);
+        final NodeCounter node = new NodeCounter(1, appendStreamId, name, 1 + available.size() + opened.size());
+        available.removeIf((other) -> name.equals(other.nodeName()));
+        available.add(node);
 
         return node;
     }
 
     @Override
-    public List<NodeCounter> present()
+    public List<NodeCounter> available()
     {
-        return List.copyOf(present);
+        return List.copyOf(available);
     }
 
     @Override

@@ -172,7 +172,7 @@ class ResponseFuzzTest
         }
 
         @Override
-        public boolean isInterrupted()
+        public boolean isDeliverySuspended()
         {
             return false;
         }
@@ -198,13 +198,13 @@ class ResponseFuzzTest
         }
 
         @Override
-        public boolean onCommandAnswer(final CommandAnswerDecoder decoder)
+        public boolean onCommandResponse(final CommandAnswerDecoder decoder)
         {
             return heard.add("command " + decoder.code() + ' ' + decoder.correlationId() + ' ' + Change.of(decoder));
         }
 
         @Override
-        public boolean onSnapshotAnswer(final DirectBuffer buffer, final int offset, final int length)
+        public boolean onSnapshotResponse(final DirectBuffer buffer, final int offset, final int length)
         {
             return heard.add("snapshot " + length);
         }

@@ -39,7 +39,7 @@ final class SessionRig
     SessionRig connect()
     {
         context.park = this::park;
-        final ResponseSource source = new ResponseSource();
+        final ResponseStreamMonitor source = new ResponseStreamMonitor();
         final NodeConnection connection =
             nodes.open(nodes.show("alpha", FakeNode.APPEND_STREAM_ID), source);
         requests = connection.requests();

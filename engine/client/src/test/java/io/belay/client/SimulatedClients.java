@@ -32,7 +32,7 @@ public final class SimulatedClients
         final NodeCounter node)
     {
         context.isNewClient = isNewClient;
-        final ResponseSource source = new ResponseSource();
+        final ResponseStreamMonitor source = new ResponseStreamMonitor();
 
         return BelayClient.open(context, clock, nodes, nodes.open(node, source), source, context.connectTimeoutNs);
     }

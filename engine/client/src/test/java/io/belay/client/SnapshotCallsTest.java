@@ -40,7 +40,7 @@ class SnapshotCallsTest
     private final MemoryStreams streams = new MemoryStreams();
     private final FakeIntake node = new FakeIntake(streams);
     private final OutboundStream requests = streams.outbound("aeron:ipc", 10);
-    private final InboundStream responses = streams.inbound("aeron:ipc", 11, new ResponseSource());
+    private final InboundStream responses = streams.inbound("aeron:ipc", 11, new ResponseStreamMonitor());
     private final List<Boolean> answers = new ArrayList<>();
     private boolean isUsable = true;
     private long nowNs = 5;
@@ -53,7 +53,7 @@ class SnapshotCallsTest
 
     private int poll()
     {
-        return responses.poll((buffer, offset, length, source) -> answers.add(calls.onAnswer(buffer, offset, length)), 10);
+        return responses.poll((buffer, offset, length, source) -> answers.add(calls.onResponse(buffer, offset, length)), 10);
     }
 
     private void requireUsable()
@@ -211,7 +211,7 @@ class SnapshotCallsTest
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
         for (int length = 0; length < 45; length++)
         {
-            assertFalse(calls.onAnswer(buffer, 0, length));
+            assertFalse(calls.onResponse(buffer, 0, length));
         }
 
         store(BYTES, 60 * SECOND_NS);

@@ -115,12 +115,12 @@ public final class TimeBuckets
             return 0;
         }
 
-        final long wanted = Math.max(1, (long)Math.ceil(count * percent / 100));
-        long seen = 0;
+        final long rank = Math.max(1, (long)Math.ceil(count * percent / 100));
+        long cumulativeCount = 0;
         for (int i = 0; i < LENGTH; i++)
         {
-            seen += counts[i];
-            if (seen >= wanted)
+            cumulativeCount += counts[i];
+            if (cumulativeCount >= rank)
             {
                 return Math.min(maxNs, upperBoundNs(i));
             }
@@ -146,13 +146,13 @@ public final class TimeBuckets
      */
     public long countUpTo(final long boundNs)
     {
-        long seen = 0;
+        long cumulativeCount = 0;
         for (int i = indexOf(boundNs); i >= 0; i--)
         {
-            seen += counts[i];
+            cumulativeCount += counts[i];
         }
 
-        return seen;
+        return cumulativeCount;
     }
 
     private static int indexOf(final long durationNs)

@@ -39,15 +39,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class CoordinationState
 {
     private final int memberCount;
-    private final Map<Long, Right> rights = new TreeMap<>();
+    private final Map<Long, DegradedPermit> permits = new TreeMap<>();
     private final FileManifest files = new FileManifest();
-    private final Map<Integer, Place> members = new TreeMap<>();
+    private final Map<Integer, RaftPosition> appliedByMember = new TreeMap<>();
     /** The log position of the last change to a permit or to the file manifest. */
-    private Place changed = Place.BEGINNING;
+    private RaftPosition lastChange = RaftPosition.BEGINNING;
     /** The highest leader timestamp in the log so far. Never decreases, even if a new leader's clock is behind. */
     private long timeMs;
-    private long markId;
-    private Place mark = Place.BEGINNING;
+    private long barrierId;
+    private RaftPosition barrierPosition = RaftPosition.BEGINNING;
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
 
@@ -70,7 +70,7 @@ public final class CoordinationState
      * @param command  the buffer that contains the command.
      * @param offset   the offset of the command's message header.
      * @param length   the length of the command in bytes.
-     * @param answer   an expandable buffer that receives the response at offset 0.
+     * @param response   an expandable buffer that receives the response at offset 0.
      * @return the length of the response, or 0 if the command has no response or is malformed.
      */
     public int apply(
@@ -80,7 +80,7 @@ public final class CoordinationState
         final DirectBuffer command,
         final int offset,
         final int length,
-        final MutableDirectBuffer answer)
+        final MutableDirectBuffer response)
     {
         if (Defect.NONE != MessageGuard.check(command, offset, length))
         {
@@ -92,21 +92,22 @@ public final class CoordinationState
         {
             case RightRequestDecoder.TEMPLATE_ID ->
             {
-                return onRequest(new Place(term, position),
-                    new RightRequestDecoder().wrapAndApplyHeader(command, offset, headerDecoder), answer);
+                return onRequest(new RaftPosition(term, position),
+                    new RightRequestDecoder().wrapAndApplyHeader(command, offset, headerDecoder), response);
             }
             case FileReportDecoder.TEMPLATE_ID ->
             {
-                return onReport(new Place(term, position),
-                    new FileReportDecoder().wrapAndApplyHeader(command, offset, headerDecoder), answer);
+                return onReport(new RaftPosition(term, position),
+                    new FileReportDecoder().wrapAndApplyHeader(command, offset, headerDecoder), response);
             }
             case NodeRemovalDecoder.TEMPLATE_ID ->
             {
-                return onRemoval(new Place(term, position),
-                    new NodeRemovalDecoder().wrapAndApplyHeader(command, offset, headerDecoder).nodeId(), answer);
+                return onRemoval(new RaftPosition(term, position),
+                    new NodeRemovalDecoder().wrapAndApplyHeader(command, offset, headerDecoder).nodeId(), response);
             }
             case MarkDecoder.TEMPLATE_ID ->
-                onMark(new MarkDecoder().wrapAndApplyHeader(command, offset, headerDecoder).markId(), new Place(term, position));
+                onReadBarrier(new MarkDecoder().wrapAndApplyHeader(command, offset, headerDecoder).markId(),
+                new RaftPosition(term, position));
             case MemberAppliedDecoder.TEMPLATE_ID ->
                 onApplied(new MemberAppliedDecoder().wrapAndApplyHeader(command, offset, headerDecoder));
             default ->
@@ -121,44 +122,45 @@ public final class CoordinationState
     /**
      * Records a read barrier. The leader repeats a barrier until a majority has applied it, so a repeat keeps the first position.
      */
-    private void onMark(final long id, final Place place)
+    private void onReadBarrier(final long id, final RaftPosition raftPosition)
     {
-        mark = id == markId ? mark : place;
-        markId = id;
+        barrierPosition = id == barrierId ? barrierPosition : raftPosition;
+        barrierId = id;
     }
 
-    private int onRequest(final Place now, final RightRequestDecoder request, final MutableDirectBuffer answer)
+    private int onRequest(final RaftPosition commandPosition, final RightRequestDecoder request,
+        final MutableDirectBuffer response)
     {
         final long marketId = request.marketId();
         final long journalId = request.journalId();
-        final HeldBy heldBy = new HeldBy(request.establishedEpoch(),
-            HeldBy.disk(request.ownerJournalId(), request.ownerNodeId(), journalId),
-            HeldBy.disk(request.standbyJournalId(), request.standbyNodeId(), journalId));
-        Right right = rights.getOrDefault(marketId, Right.unknown(request.marketName()));
-        final boolean isTaken = request.version() == right.version();
-        if (isTaken)
+        final ReportedReplicaSet replicaSet = new ReportedReplicaSet(request.establishedEpoch(),
+            ReportedReplicaSet.replica(request.ownerJournalId(), request.ownerNodeId(), journalId),
+            ReportedReplicaSet.replica(request.standbyJournalId(), request.standbyNodeId(), journalId));
+        DegradedPermit permit = permits.getOrDefault(marketId, DegradedPermit.unknown(request.marketName()));
+        final boolean isAccepted = request.version() == permit.version();
+        if (isAccepted)
         {
-            final Right next = Wish.TAKE == request.wish() ?
-                right.take(heldBy, journalId, request.nodeId(), request.newestEpoch(), now, timeMs) :
-                right.giveBack(heldBy, journalId, now, timeMs);
-            if (next.version() != right.version())
+            final DegradedPermit next = Wish.TAKE == request.wish() ?
+                permit.acquire(replicaSet, journalId, request.nodeId(), request.newestEpoch(), commandPosition, timeMs) :
+                permit.release(replicaSet, journalId, commandPosition, timeMs);
+            if (next.version() != permit.version())
             {
-                right = next;
-                rights.put(marketId, next);
-                changed = now;
+                permit = next;
+                permits.put(marketId, next);
+                lastChange = commandPosition;
             }
         }
 
-        new RightAnswerEncoder().wrapAndApplyHeader(answer, 0, headerEncoder)
+        new RightAnswerEncoder().wrapAndApplyHeader(response, 0, headerEncoder)
             .marketId(marketId)
-            .version(right.version())
-            .newestEpoch(right.newestEpoch())
-            .journalId(right.journalId())
-            .nodeId(right.nodeId())
-            .kept(flag(isKept(right.place())))
-            .known(flag(right.heldBy().includes(heldBy)))
+            .version(permit.version())
+            .newestEpoch(permit.newestEpoch())
+            .journalId(permit.journalId())
+            .nodeId(permit.nodeId())
+            .kept(flag(isAppliedByMajority(permit.changedAt())))
+            .known(flag(permit.replicaSet().includes(replicaSet)))
             .correlationId(request.correlationId())
-            .taken(flag(isTaken));
+            .taken(flag(isAccepted));
 
         return MessageHeaderEncoder.ENCODED_LENGTH + RightAnswerEncoder.BLOCK_LENGTH;
     }
@@ -168,36 +170,39 @@ public final class CoordinationState
      * the entry. A response alone does not guarantee this: Aeron Cluster can respond to a command and then lose it if two leaders
      * fail in succession.
      */
-    private boolean isKept(final Place place)
+    private boolean isAppliedByMajority(final RaftPosition raftPosition)
     {
-        return 2 * members.values().stream().filter((member) -> member.holds(place)).count() > memberCount;
+        return 2 * appliedByMember.values().stream().filter((member) -> member.covers(raftPosition)).count() > memberCount;
     }
 
-    private int onReport(final Place now, final FileReportDecoder report, final MutableDirectBuffer answer)
+    private int onReport(final RaftPosition commandPosition, final FileReportDecoder report, final MutableDirectBuffer response)
     {
-        final List<KnownFile> held = FileManifest.held(report);
-        final NodeFiles known = files.take(report, held, now);
-        changed = changed.later(known.place());
-        new FileAnswerEncoder().wrapAndApplyHeader(answer, 0, headerEncoder)
+        final List<KnownFile> presentFiles = FileManifest.presentFiles(report);
+        final NodeFiles known = files.apply(report, presentFiles, commandPosition);
+        lastChange = lastChange.later(known.changedAt());
+        new FileAnswerEncoder().wrapAndApplyHeader(response, 0, headerEncoder)
             .correlationId(report.correlationId())
             .marketId(report.marketId())
             .version(known.version())
-            .held(flag(known.isHeld(held)))
-            .kept(flag(isKept(known.place())))
-            .taken(flag(now.equals(known.place())));
+            .held(flag(known.matchesReport(presentFiles)))
+            .kept(flag(isAppliedByMajority(known.changedAt())))
+            .taken(flag(commandPosition.equals(known.changedAt())));
 
         return MessageHeaderEncoder.ENCODED_LENGTH + FileAnswerEncoder.BLOCK_LENGTH;
     }
 
     /** Removes a node's file reports, unless the node is still in the replica set of a market. */
-    private int onRemoval(final Place now, final int nodeId, final MutableDirectBuffer answer)
+    private int onRemoval(final RaftPosition commandPosition, final int nodeId, final MutableDirectBuffer response)
     {
-        final byte[] markets = rights.values().stream()
-            .filter((right) -> right.heldBy().names(nodeId)).map(Right::marketName).collect(joining("\n")).getBytes(UTF_8);
-        final Place done = 0 == markets.length ? files.forget(nodeId, now) : Place.BEGINNING;
-        changed = changed.later(done);
-        final NodeRemovedEncoder encoder = new NodeRemovedEncoder().wrapAndApplyHeader(answer, 0, headerEncoder);
-        encoder.nodeId(nodeId).kept(flag(Place.BEGINNING.equals(done) || isKept(done))).known(flag(files.isKnown(nodeId)))
+        final byte[] markets = permits.values().stream()
+            .filter((permit) -> permit.replicaSet().containsNode(nodeId)).map(DegradedPermit::marketName).collect(joining("\n"))
+            .getBytes(UTF_8);
+        final RaftPosition removalPosition = 0 == markets.length ? files.removeNode(nodeId, commandPosition) :
+            RaftPosition.BEGINNING;
+        lastChange = lastChange.later(removalPosition);
+        final NodeRemovedEncoder encoder = new NodeRemovedEncoder().wrapAndApplyHeader(response, 0, headerEncoder);
+        encoder.nodeId(nodeId).kept(flag(RaftPosition.BEGINNING.equals(removalPosition) || isAppliedByMajority(removalPosition)))
+            .known(flag(files.isKnown(nodeId)))
             .putNames(markets, 0, markets.length);
 
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
@@ -205,11 +210,12 @@ public final class CoordinationState
 
     private void onApplied(final MemberAppliedDecoder applied)
     {
-        final Place place = new Place(applied.term(), applied.position());
-        final Place known = members.getOrDefault(applied.memberId(), Place.BEGINNING);
-        if (place.term() > known.term() || (place.term() == known.term() && place.position() > known.position()))
+        final RaftPosition raftPosition = new RaftPosition(applied.term(), applied.position());
+        final RaftPosition known = appliedByMember.getOrDefault(applied.memberId(), RaftPosition.BEGINNING);
+        if (raftPosition.term() > known.term() ||
+            (raftPosition.term() == known.term() && raftPosition.position() > known.position()))
         {
-            members.put(applied.memberId(), place);
+            appliedByMember.put(applied.memberId(), raftPosition);
         }
     }
 
@@ -219,17 +225,17 @@ public final class CoordinationState
      * @param memberId the id of the coordinator.
      * @return true until a {@code MemberApplied} command that covers both has been applied here.
      */
-    public boolean isWaitedFor(final int memberId)
+    public boolean isReportPending(final int memberId)
     {
-        final Place place = members.getOrDefault(memberId, Place.BEGINNING);
+        final RaftPosition raftPosition = appliedByMember.getOrDefault(memberId, RaftPosition.BEGINNING);
 
-        return !place.holds(mark) || !place.holds(changed);
+        return !raftPosition.covers(barrierPosition) || !raftPosition.covers(lastChange);
     }
 
     /** Returns whether this is the latest read barrier and a majority has applied it, and thus all earlier entries. */
-    boolean isKept(final long id)
+    boolean isAppliedByMajority(final long id)
     {
-        return id == markId && isKept(mark);
+        return id == barrierId && isAppliedByMajority(barrierPosition);
     }
 
     /**
@@ -243,21 +249,22 @@ public final class CoordinationState
         final ExpandableArrayBuffer pages = new ExpandableArrayBuffer();
         final int pagesLength = files.writeAll(pages);
         final GroupStateEncoder encoder = new GroupStateEncoder().wrapAndApplyHeader(buffer, 0, headerEncoder);
-        encoder.markId(markId).markTerm(mark.term()).markPosition(mark.position()).timeMs(timeMs);
-        final GroupStateEncoder.MembersEncoder places = encoder.membersCount(members.size());
-        members.forEach((memberId, place) ->
-            places.next().term(place.term()).position(place.position()).memberId(memberId));
-        final GroupStateEncoder.RightsEncoder rows = encoder.rightsCount(rights.size());
-        rights.forEach((marketId, right) -> rows.next()
-            .marketId(marketId).newestEpoch(right.newestEpoch()).journalId(right.journalId())
-            .term(right.place().term()).position(right.place().position()).sinceMs(right.sinceMs()).nodeId(right.nodeId())
-            .keptEpoch(right.heldBy().epoch())
-            .ownerJournalId(right.heldBy().owner().journalId()).standbyJournalId(right.heldBy().standby().journalId())
-            .ownerNodeId(right.heldBy().owner().nodeId()).standbyNodeId(right.heldBy().standby().nodeId())
-            .hasOwnerTold(flag(right.heldBy().owner().hasTold()))
-            .hasStandbyTold(flag(right.heldBy().standby().hasTold())));
+        encoder.markId(barrierId).markTerm(barrierPosition.term()).markPosition(barrierPosition.position()).timeMs(timeMs);
+        final GroupStateEncoder.MembersEncoder memberRows = encoder.membersCount(appliedByMember.size());
+        appliedByMember.forEach((memberId, raftPosition) ->
+            memberRows.next().term(raftPosition.term()).position(raftPosition.position()).memberId(memberId));
+        final GroupStateEncoder.RightsEncoder rows = encoder.rightsCount(permits.size());
+        permits.forEach((marketId, permit) -> rows.next()
+            .marketId(marketId).newestEpoch(permit.newestEpoch()).journalId(permit.journalId())
+            .term(permit.changedAt().term()).position(permit.changedAt().position()).sinceMs(permit.sinceMs())
+            .nodeId(permit.nodeId())
+            .keptEpoch(permit.replicaSet().epoch())
+            .ownerJournalId(permit.replicaSet().owner().journalId()).standbyJournalId(permit.replicaSet().standby().journalId())
+            .ownerNodeId(permit.replicaSet().owner().nodeId()).standbyNodeId(permit.replicaSet().standby().nodeId())
+            .hasOwnerTold(flag(permit.replicaSet().owner().hasReported()))
+            .hasStandbyTold(flag(permit.replicaSet().standby().hasReported())));
         final byte[] names =
-            rights.values().stream().map(Right::marketName).collect(joining("\n")).getBytes(UTF_8);
+            permits.values().stream().map(DegradedPermit::marketName).collect(joining("\n")).getBytes(UTF_8);
         encoder.putNames(names, 0, names.length).putFiles(pages, 0, pagesLength);
 
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
@@ -287,31 +294,34 @@ public final class CoordinationState
 
         final GroupStateDecoder state = new GroupStateDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
         timeMs = state.timeMs();
-        markId = state.markId();
-        mark = new Place(state.markTerm(), state.markPosition());
-        members.clear();
-        state.members().forEach((member) -> members.put(member.memberId(), new Place(member.term(), member.position())));
-        final Map<Long, Right> unnamed = new TreeMap<>();
-        state.rights().forEach((right) -> unnamed.put(right.marketId(), new Right("", right.newestEpoch(),
-            right.journalId(), right.nodeId(), new HeldBy(right.keptEpoch(),
-                new HeldBy.Disk(right.ownerJournalId(), right.ownerNodeId(), BooleanType.T == right.hasOwnerTold()),
-                new HeldBy.Disk(right.standbyJournalId(), right.standbyNodeId(), BooleanType.T == right.hasStandbyTold())),
-            new Place(right.term(), right.position()), right.sinceMs())));
+        barrierId = state.markId();
+        barrierPosition = new RaftPosition(state.markTerm(), state.markPosition());
+        appliedByMember.clear();
+        state.members()
+            .forEach((member) -> appliedByMember.put(member.memberId(), new RaftPosition(member.term(), member.position())));
+        final Map<Long, DegradedPermit> unnamed = new TreeMap<>();
+        state.rights().forEach((permit) -> unnamed.put(permit.marketId(), new DegradedPermit("", permit.newestEpoch(),
+            permit.journalId(), permit.nodeId(), new ReportedReplicaSet(permit.keptEpoch(),
+                new ReportedReplicaSet.ReportedReplica(permit.ownerJournalId(), permit.ownerNodeId(),
+                BooleanType.T == permit.hasOwnerTold()),
+                new ReportedReplicaSet.ReportedReplica(permit.standbyJournalId(), permit.standbyNodeId(),
+                BooleanType.T == permit.hasStandbyTold())),
+            new RaftPosition(permit.term(), permit.position()), permit.sinceMs())));
         final byte[] bytes = new byte[state.namesLength()];
         state.getNames(bytes, 0, bytes.length);
         final List<String> names = List.of(new String(bytes, UTF_8).split("\n", -1));
         final byte[] pages = new byte[state.filesLength()];
         state.getFiles(pages, 0, pages.length);
         files.readAll(new UnsafeBuffer(pages), pages.length);
-        rights.clear();
+        permits.clear();
         int i = 0;
-        for (final Map.Entry<Long, Right> entry : unnamed.entrySet())
+        for (final Map.Entry<Long, DegradedPermit> entry : unnamed.entrySet())
         {
-            rights.put(entry.getKey(), entry.getValue().named(i < names.size() ? names.get(i) : ""));
+            permits.put(entry.getKey(), entry.getValue().named(i < names.size() ? names.get(i) : ""));
             i++;
         }
 
-        changed = rights.values().stream().map(Right::place).reduce(files.changed(), Place::later);
+        lastChange = permits.values().stream().map(DegradedPermit::changedAt).reduce(files.lastChange(), RaftPosition::later);
     }
 
     /**
@@ -319,9 +329,9 @@ public final class CoordinationState
      *
      * @param other the state of another coordinator of the same cluster.
      */
-    public boolean isAsNewAs(final CoordinationState other)
+    public boolean isAsRecentAs(final CoordinationState other)
     {
-        return changed.holds(other.changed);
+        return lastChange.covers(other.lastChange);
     }
 
     /**
@@ -335,10 +345,10 @@ public final class CoordinationState
     /**
      * Returns the permit of each known market, sorted by market name.
      */
-    public Map<String, Right> rights()
+    public Map<String, DegradedPermit> permits()
     {
-        final Map<String, Right> named = new TreeMap<>();
-        rights.values().forEach((right) -> named.put(right.marketName(), right));
+        final Map<String, DegradedPermit> named = new TreeMap<>();
+        permits.values().forEach((permit) -> named.put(permit.marketName(), permit));
 
         return named;
     }
@@ -347,10 +357,10 @@ public final class CoordinationState
      * Returns whether both replicas of a market have reported it to the coordinators. Until they have, neither is granted the
      * permit.
      */
-    public boolean isKnownToBoth(final String marketName)
+    public boolean isReportedByBoth(final String marketName)
     {
-        return rights.values().stream().anyMatch((right) ->
-            right.marketName().equals(marketName) && right.heldBy().isKnownToBoth());
+        return permits.values().stream().anyMatch((permit) ->
+            permit.marketName().equals(marketName) && permit.replicaSet().isReportedByBoth());
     }
 
     /**
@@ -359,7 +369,7 @@ public final class CoordinationState
     public Map<Integer, Long> appliedPositions()
     {
         final Map<Integer, Long> positions = new TreeMap<>();
-        members.forEach((memberId, place) -> positions.put(memberId, place.position()));
+        appliedByMember.forEach((memberId, raftPosition) -> positions.put(memberId, raftPosition.position()));
 
         return positions;
     }

@@ -32,24 +32,24 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class CoordinatorArbiter implements Arbiter, Agent
 {
-    private static final long REPEAT_NS = 25_000_000;
+    private static final long RETRY_NS = 25_000_000;
     /** The limit of the back-off while another node holds the permit. Every request takes space in the coordinators' log. */
-    private static final long REPEAT_NS_MAX = 5_000_000_000L;
+    private static final long RETRY_NS_MAX = 5_000_000_000L;
 
     private final int nodeId;
     private final ReplicatedLog log;
     private final NanoClock clock;
     private final LongFunction<String> marketNames;
-    private final Map<Long, Errand> errands = new ConcurrentHashMap<>();
+    private final Map<Long, PermitRequest> permitRequests = new ConcurrentHashMap<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RightRequestEncoder request = new RightRequestEncoder();
-    private final RightAnswerDecoder answer = new RightAnswerDecoder();
-    private final FileAnswerDecoder fileAnswer = new FileAnswerDecoder();
-    private final ReplicatedLog.AnswerHandler onAnswer = this::onAnswer;
-    private final FileReports files;
-    private boolean isAsking;
+    private final RightAnswerDecoder response = new RightAnswerDecoder();
+    private final FileAnswerDecoder fileResponse = new FileAnswerDecoder();
+    private final ReplicatedLog.CoordinatorResponseHandler onResponse = this::onResponse;
+    private final FileReporter files;
+    private boolean isRequestPending;
 
     /**
      * Creates the arbiter of a node.
@@ -71,67 +71,67 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         this.log = log;
         this.clock = clock;
         this.marketNames = marketNames;
-        files = new FileReports(nodeId, marketNames, snapshots);
+        files = new FileReporter(nodeId, marketNames, snapshots);
     }
 
     /**
      * Returns the component that reports the node's files to the coordinators.
      */
-    public FileReports files()
+    public FileReporter files()
     {
         return files;
     }
 
     @Override
-    public boolean mayGoAlone(final long marketId, final long journalId, final EpochChain chain)
+    public boolean tryAcquirePermit(final long marketId, final long journalId, final EpochChain chain)
     {
-        return errand(marketId).wantsRight(journalId, chain);
+        return permitRequest(marketId).requestPermit(journalId, chain);
     }
 
     @Override
-    public void needsNone(final long marketId, final long journalId, final EpochChain chain)
+    public void releasePermit(final long marketId, final long journalId, final EpochChain chain)
     {
-        errand(marketId).needsNone(journalId, chain);
+        permitRequest(marketId).releasePermit(journalId, chain);
     }
 
     /**
      * Returns whether a request or report was outstanding in the last duty cycle. Call only on this agent's thread.
      */
-    public boolean isAsking()
+    public boolean isRequestPending()
     {
-        return isAsking;
+        return isRequestPending;
     }
 
     /** Returns whether all permit requests and file reports have completed. */
-    public boolean isAtRest()
+    public boolean isIdle()
     {
-        return errands.values().stream().allMatch(Errand::isDone) && files.areTold();
+        return permitRequests.values().stream().allMatch(PermitRequest::isDone) && files.isIdle();
     }
 
-    private Errand errand(final long marketId)
+    private PermitRequest permitRequest(final long marketId)
     {
-        return errands.computeIfAbsent(marketId, (id) -> new Errand());
+        return permitRequests.computeIfAbsent(marketId, (id) -> new PermitRequest());
     }
 
     @Override
     public int doWork()
     {
-        int work = log.poll(onAnswer);
+        int work = log.poll(onResponse);
         final long nowNs = clock.nanoTime();
         work += files.send(log, nowNs);
-        isAsking = !files.areTold();
-        for (final Map.Entry<Long, Errand> each : errands.entrySet())
+        isRequestPending = !files.isIdle();
+        for (final Map.Entry<Long, PermitRequest> each : permitRequests.entrySet())
         {
-            final Errand errand = each.getValue();
-            isAsking |= !errand.isDone();
-            if (errand.isDue(nowNs))
+            final PermitRequest permitRequest = each.getValue();
+            isRequestPending |= !permitRequest.isDone();
+            if (permitRequest.isDue(nowNs))
             {
-                if (!send(each.getKey(), errand))
+                if (!send(each.getKey(), permitRequest))
                 {
                     return work; // The log would not accept the remaining requests either.
                 }
 
-                errand.sent(nowNs);
+                permitRequest.onSent(nowNs);
                 work++;
             }
         }
@@ -139,17 +139,17 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         return work;
     }
 
-    private boolean send(final long marketId, final Errand errand)
+    private boolean send(final long marketId, final PermitRequest permitRequest)
     {
         final byte[] name = marketNames.apply(marketId).getBytes(UTF_8);
         request.wrapAndApplyHeader(buffer, 0, headerEncoder).marketId(marketId).nodeId(nodeId);
-        errand.describe(request);
+        permitRequest.encode(request);
         request.putMarketName(name, 0, name.length);
 
         return log.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + request.encodedLength());
     }
 
-    private void onAnswer(final DirectBuffer message, final int offset, final int length)
+    private void onResponse(final DirectBuffer message, final int offset, final int length)
     {
         if (Defect.NONE != MessageGuard.check(message, offset, length))
         {
@@ -158,15 +158,15 @@ public final class CoordinatorArbiter implements Arbiter, Agent
 
         if (FileAnswerDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
         {
-            files.onAnswer(fileAnswer.wrapAndApplyHeader(message, offset, headerDecoder));
+            files.onResponse(fileResponse.wrapAndApplyHeader(message, offset, headerDecoder));
         }
         else if (RightAnswerDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
         {
-            answer.wrapAndApplyHeader(message, offset, headerDecoder);
-            final Errand errand = errands.get(answer.marketId());
-            if (null != errand)
+            response.wrapAndApplyHeader(message, offset, headerDecoder);
+            final PermitRequest permitRequest = permitRequests.get(response.marketId());
+            if (null != permitRequest)
             {
-                errand.hear(answer);
+                permitRequest.applyResponse(response);
             }
         }
     }
@@ -181,80 +181,80 @@ public final class CoordinatorArbiter implements Arbiter, Agent
      * The node's request for the permit of one market, and the last known state of that permit. The owner agent and this agent
      * both lock it briefly, which ensures that the owner never uses a permit that is being released.
      */
-    private static final class Errand
+    private static final class PermitRequest
     {
         private Wish wish = Wish.GIVE_BACK;
-        private HeldBy heldBy = HeldBy.NOBODY;
+        private ReportedReplicaSet replicaSet = ReportedReplicaSet.EMPTY;
         private long newestEpoch;
         private long journalId;
         private long version;
         private long holderEpoch;
         private long holderJournalId;
-        private boolean isKept;
+        private boolean isAppliedByMajority;
         /** Whether the coordinators have recorded the replica set that this journal reports, or a later one. */
-        private boolean isKnown;
+        private boolean isReplicaSetRecorded;
         /**
          * Whether the coordinators have applied the current request. A matching permit state is not enough: an earlier
          * incarnation of the node may have caused it, and a different request of that incarnation may still be in flight.
          */
-        private boolean isTaken;
+        private boolean isAccepted;
         /** Incremented whenever the request changes, so that late responses to earlier requests can be recognised. */
         private long correlationId;
         /** Permits up to this version have been released, or may have been, and must not be used. */
-        private long returnedVersion;
+        private long releasedVersion;
         private long sentNs;
-        private long repeatNs = REPEAT_NS;
+        private long retryNs = RETRY_NS;
         private boolean hasSent;
 
-        synchronized boolean wantsRight(final long journal, final EpochChain chain)
+        synchronized boolean requestPermit(final long journal, final EpochChain chain)
         {
-            say(Wish.TAKE, journal, chain);
+            updateRequest(Wish.TAKE, journal, chain);
             newestEpoch = chain.epoch(chain.size() - 1);
 
-            return isHeld() && isKept;
+            return isGranted() && isAppliedByMajority;
         }
 
-        synchronized void needsNone(final long journal, final EpochChain chain)
+        synchronized void releasePermit(final long journal, final EpochChain chain)
         {
-            say(Wish.GIVE_BACK, journal, chain);
+            updateRequest(Wish.GIVE_BACK, journal, chain);
         }
 
-        private void say(final Wish next, final long journal, final EpochChain chain)
+        private void updateRequest(final Wish next, final long journal, final EpochChain chain)
         {
-            if (next != wish || journal != journalId || !heldBy.isNewestOf(chain))
+            if (next != wish || journal != journalId || !replicaSet.isNewestOf(chain))
             {
                 wish = next;
                 correlationId++;
                 journalId = journal;
-                heldBy = HeldBy.told(journal, chain);
-                isKnown = false;
-                isTaken = false;
-                repeatNs = REPEAT_NS;
+                replicaSet = ReportedReplicaSet.reported(journal, chain);
+                isReplicaSetRecorded = false;
+                isAccepted = false;
+                retryNs = RETRY_NS;
             }
         }
 
-        private boolean isHeld()
+        private boolean isGranted()
         {
-            return isTaken && journalId == holderJournalId && version > returnedVersion &&
+            return isAccepted && journalId == holderJournalId && version > releasedVersion &&
                 Long.compareUnsigned(holderEpoch, newestEpoch) >= 0;
         }
 
         synchronized boolean isDone()
         {
-            return isCarriedOut() && isKept;
+            return isApplied() && isAppliedByMajority;
         }
 
-        private boolean isCarriedOut()
+        private boolean isApplied()
         {
-            return Wish.TAKE == wish ? isHeld() : isTaken && isKnown && journalId != holderJournalId;
+            return Wish.TAKE == wish ? isGranted() : isAccepted && isReplicaSetRecorded && journalId != holderJournalId;
         }
 
         synchronized boolean isDue(final long nowNs)
         {
-            return !isDone() && (!hasSent || nowNs - sentNs >= repeatNs);
+            return !isDone() && (!hasSent || nowNs - sentNs >= retryNs);
         }
 
-        synchronized void sent(final long nowNs)
+        synchronized void onSent(final long nowNs)
         {
             hasSent = true;
             sentNs = nowNs;
@@ -263,33 +263,33 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         /**
          * Encodes the request. Once it has been applied, it is sent with version 0, which reads the permit without changing it.
          */
-        synchronized void describe(final RightRequestEncoder request)
+        synchronized void encode(final RightRequestEncoder request)
         {
-            request.version(isCarriedOut() ? 0 : version).correlationId(correlationId)
-                .establishedEpoch(heldBy.epoch()).newestEpoch(newestEpoch).journalId(journalId)
-                .ownerJournalId(heldBy.owner().journalId()).standbyJournalId(heldBy.standby().journalId())
-                .ownerNodeId(heldBy.owner().nodeId()).standbyNodeId(heldBy.standby().nodeId()).wish(wish);
+            request.version(isApplied() ? 0 : version).correlationId(correlationId)
+                .establishedEpoch(replicaSet.epoch()).newestEpoch(newestEpoch).journalId(journalId)
+                .ownerJournalId(replicaSet.owner().journalId()).standbyJournalId(replicaSet.standby().journalId())
+                .ownerNodeId(replicaSet.owner().nodeId()).standbyNodeId(replicaSet.standby().nodeId()).wish(wish);
             if (Wish.GIVE_BACK == wish && journalId == holderJournalId)
             {
-                returnedVersion = Math.max(returnedVersion, version);
+                releasedVersion = Math.max(releasedVersion, version);
             }
         }
 
-        synchronized void hear(final RightAnswerDecoder answer)
+        synchronized void applyResponse(final RightAnswerDecoder response)
         {
-            final boolean isPresent = correlationId == answer.correlationId();
-            final long newVersion = answer.version();
-            final long journal = answer.journalId();
-            isTaken |= isPresent && BooleanType.T == answer.taken();
-            if (newVersion >= version || !isKept) // A version that a majority has not applied can be lost.
+            final boolean isForCurrentRequest = correlationId == response.correlationId();
+            final long newVersion = response.version();
+            final long journal = response.journalId();
+            isAccepted |= isForCurrentRequest && BooleanType.T == response.taken();
+            if (newVersion >= version || !isAppliedByMajority) // A version that a majority has not applied can be lost.
             {
                 hasSent &= newVersion == version; // After a change, send the next request without delay.
                 final boolean isRefused = hasSent && Wish.TAKE == wish && 0 != journal && journalId != journal;
-                repeatNs = isRefused ? Math.min(2 * repeatNs, REPEAT_NS_MAX) : REPEAT_NS;
-                isKept = BooleanType.T == answer.kept() || (newVersion == version && isKept);
-                isKnown = isPresent && BooleanType.T == answer.known();
+                retryNs = isRefused ? Math.min(2 * retryNs, RETRY_NS_MAX) : RETRY_NS;
+                isAppliedByMajority = BooleanType.T == response.kept() || (newVersion == version && isAppliedByMajority);
+                isReplicaSetRecorded = isForCurrentRequest && BooleanType.T == response.known();
                 version = newVersion;
-                holderEpoch = answer.newestEpoch();
+                holderEpoch = response.newestEpoch();
                 holderJournalId = journal;
             }
         }

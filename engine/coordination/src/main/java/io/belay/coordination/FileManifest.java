@@ -42,7 +42,7 @@ public final class FileManifest
     }
 
     /** Applies a report unless its version is stale. Returns the resulting record for that node and market. */
-    NodeFiles take(final FileReportDecoder report, final List<KnownFile> held, final Place now)
+    NodeFiles apply(final FileReportDecoder report, final List<KnownFile> presentFiles, final RaftPosition commandPosition)
     {
         final Key key = new Key(report.marketId(), report.nodeId());
         final NodeFiles known = reports.getOrDefault(key, NodeFiles.none(report.marketName(), key.nodeId()));
@@ -51,19 +51,20 @@ public final class FileManifest
             return known;
         }
 
-        final NodeFiles next = known.hold(held, report.cause(), now);
+        final NodeFiles next = known.withReport(presentFiles, report.cause(), commandPosition);
         reports.put(key, next);
 
         return next;
     }
 
     /** Clears the files of a node that has been removed permanently. Returns the position of the last change to its records. */
-    Place forget(final int nodeId, final Place now)
+    RaftPosition removeNode(final int nodeId, final RaftPosition commandPosition)
     {
-        reports.replaceAll((key, report) -> nodeId == key.nodeId() ? report.forget(now) : report);
+        reports.replaceAll((key, report) -> nodeId == key.nodeId() ? report.cleared(commandPosition) : report);
 
         return reports.values().stream()
-            .filter((report) -> nodeId == report.nodeId()).map(NodeFiles::place).reduce(Place.BEGINNING, Place::later);
+            .filter((report) -> nodeId == report.nodeId()).map(NodeFiles::changedAt)
+            .reduce(RaftPosition.BEGINNING, RaftPosition::later);
     }
 
     /** Returns whether the node has ever reported its files. */
@@ -72,7 +73,7 @@ public final class FileManifest
         return reports.keySet().stream().anyMatch((key) -> nodeId == key.nodeId());
     }
 
-    static List<KnownFile> held(final FileReportDecoder report)
+    static List<KnownFile> presentFiles(final FileReportDecoder report)
     {
         final List<KnownFile> files = new ArrayList<>();
         final byte[] sha256 = new byte[Sha256.LENGTH];
@@ -86,9 +87,9 @@ public final class FileManifest
     }
 
     /** Returns the log position of the last change. */
-    Place changed()
+    RaftPosition lastChange()
     {
-        return reports.values().stream().map(NodeFiles::place).reduce(Place.BEGINNING, Place::later);
+        return reports.values().stream().map(NodeFiles::changedAt).reduce(RaftPosition.BEGINNING, RaftPosition::later);
     }
 
     /** Writes one page, beginning at the given market. Returns its length. */
@@ -125,7 +126,7 @@ public final class FileManifest
         final GroupFilesEncoder.ReportsEncoder rows = encoder.reportsCount(page.size());
         page.forEach((key, report) -> rows.next()
             .marketId(key.marketId())
-            .term(report.place().term()).position(report.place().position())
+            .term(report.changedAt().term()).position(report.changedAt().position())
             .nodeId(key.nodeId()).fileCount(report.files().size()));
         final List<KnownFile> all = page.values().stream().flatMap((report) -> report.files().stream()).toList();
         final GroupFilesEncoder.FilesEncoder files = encoder.filesCount(all.size());
@@ -175,7 +176,7 @@ public final class FileManifest
         page.reports().forEach((report) ->
         {
             unnamed.put(new Key(report.marketId(), report.nodeId()), new NodeFiles(
-                "", report.nodeId(), new Place(report.term(), report.position()), List.of()));
+                "", report.nodeId(), new RaftPosition(report.term(), report.position()), List.of()));
             counts.add(report.fileCount());
         });
         final List<KnownFile> files = new ArrayList<>();

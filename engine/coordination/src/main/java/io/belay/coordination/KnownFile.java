@@ -15,12 +15,12 @@ import io.belay.sbe.group.FileKind;
  */
 public record KnownFile(FileKind kind, long txid, long bytesLength, Sha256 sha256, FileFate fate)
 {
-    KnownFile gone(final FileFate cause)
+    KnownFile asRemoved(final FileFate cause)
     {
         return new KnownFile(kind, txid, bytesLength, sha256, cause);
     }
 
-    boolean isHeld()
+    boolean isPresent()
     {
         return FileFate.HELD == fate;
     }

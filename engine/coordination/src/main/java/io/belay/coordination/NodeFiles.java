@@ -10,22 +10,22 @@ import io.belay.sbe.group.FileFate;
  *
  * @param marketName the name of the market.
  * @param nodeId     the id of the node.
- * @param place      the position in the coordinators' log at which this record last changed.
+ * @param changedAt      the position in the coordinators' log at which this record last changed.
  * @param files      the present files, followed by the removed ones with the most recent removal first.
  */
-public record NodeFiles(String marketName, int nodeId, Place place, List<KnownFile> files)
+public record NodeFiles(String marketName, int nodeId, RaftPosition changedAt, List<KnownFile> files)
 {
     /** The maximum number of removed files that are remembered. */
-    private static final int GONE_MAX = 4;
+    private static final int REMOVED_MAX = 4;
 
     static NodeFiles none(final String marketName, final int nodeId)
     {
-        return new NodeFiles(marketName, nodeId, Place.BEGINNING, List.of());
+        return new NodeFiles(marketName, nodeId, RaftPosition.BEGINNING, List.of());
     }
 
     NodeFiles with(final String name, final List<KnownFile> known)
     {
-        return new NodeFiles(name, nodeId, place, known);
+        return new NodeFiles(name, nodeId, changedAt, known);
     }
 
     /**
@@ -33,30 +33,30 @@ public record NodeFiles(String marketName, int nodeId, Place place, List<KnownFi
      */
     public long version()
     {
-        return place.version();
+        return changedAt.version();
     }
 
-    boolean isHeld(final List<KnownFile> reported)
+    boolean matchesReport(final List<KnownFile> reported)
     {
-        return files.stream().filter(KnownFile::isHeld).toList().equals(reported);
+        return files.stream().filter(KnownFile::isPresent).toList().equals(reported);
     }
 
     /** Returns the record of a removed node, without files. The version changes, so that reports still in flight are rejected. */
-    NodeFiles forget(final Place now)
+    NodeFiles cleared(final RaftPosition commandPosition)
     {
-        return files.isEmpty() ? this : new NodeFiles(marketName, nodeId, now, List.of());
+        return files.isEmpty() ? this : new NodeFiles(marketName, nodeId, commandPosition, List.of());
     }
 
     /** Returns the record after a report. Files that are missing from the report are marked as removed, with the given cause. */
-    NodeFiles hold(final List<KnownFile> reported, final FileFate cause, final Place now)
+    NodeFiles withReport(final List<KnownFile> reported, final FileFate cause, final RaftPosition commandPosition)
     {
         final List<KnownFile> next = new ArrayList<>(reported);
         files.stream()
             .filter((file) -> !file.isAmong(reported))
-            .map((file) -> file.isHeld() ? file.gone(cause) : file)
-            .limit(GONE_MAX)
+            .map((file) -> file.isPresent() ? file.asRemoved(cause) : file)
+            .limit(REMOVED_MAX)
             .forEach(next::add);
 
-        return new NodeFiles(marketName, nodeId, now, List.copyOf(next));
+        return new NodeFiles(marketName, nodeId, commandPosition, List.copyOf(next));
     }
 }

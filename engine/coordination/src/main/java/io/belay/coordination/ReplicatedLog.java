@@ -7,7 +7,7 @@ public interface ReplicatedLog
 {
     /** Receives the coordinators' responses. */
     @FunctionalInterface
-    interface AnswerHandler
+    interface CoordinatorResponseHandler
     {
         /**
          * Handles one response.
@@ -16,7 +16,7 @@ public interface ReplicatedLog
          * @param offset the offset of the message header.
          * @param length the length of the response in bytes.
          */
-        void onAnswer(DirectBuffer buffer, int offset, int length);
+        void onResponse(DirectBuffer buffer, int offset, int length);
     }
 
     /**
@@ -35,5 +35,5 @@ public interface ReplicatedLog
      * @param handler receives each response.
      * @return the amount of work done, 0 if there was none.
      */
-    int poll(AnswerHandler handler);
+    int poll(CoordinatorResponseHandler handler);
 }

@@ -54,16 +54,16 @@ class CoordinatorArbiterTest
         boolean asks(final long establishedEpoch, final long newestEpoch, final long journalId, final long otherJournalId)
         {
             final EpochChain chain = Chains.of(journalId, otherJournalId, establishedEpoch, newestEpoch);
-            arbiter.mayGoAlone(MARKET, journalId, chain);
+            arbiter.tryAcquirePermit(MARKET, journalId, chain);
             work();
 
-            return arbiter.mayGoAlone(MARKET, journalId, chain);
+            return arbiter.tryAcquirePermit(MARKET, journalId, chain);
         }
 
         /** In an epoch with two disks. */
         void rests(final long epoch, final long journalId, final long otherJournalId)
         {
-            arbiter.needsNone(MARKET, journalId, Chains.of(journalId, otherJournalId, epoch, epoch));
+            arbiter.releasePermit(MARKET, journalId, Chains.of(journalId, otherJournalId, epoch, epoch));
             work();
             group.carriedOutBy(1, 2);
             work();
@@ -72,7 +72,7 @@ class CoordinatorArbiterTest
 
     private int holder()
     {
-        return state.rights().get("BTC-USD").nodeId();
+        return state.permits().get("BTC-USD").nodeId();
     }
 
     /** Both nodes say so. */
@@ -81,7 +81,7 @@ class CoordinatorArbiterTest
     {
         alpha.rests(5, ALPHA, BETA);
         beta.rests(5, BETA, ALPHA);
-        assertTrue(alpha.arbiter.isAtRest() && beta.arbiter.isAtRest());
+        assertTrue(alpha.arbiter.isIdle() && beta.arbiter.isIdle());
         group.carriedOutBy(1, 2, 3);
     }
 
@@ -116,11 +116,11 @@ class CoordinatorArbiterTest
     {
         assertFalse(alpha.asks(5, 5, ALPHA));
         group.carriedOutBy(1);
-        assertTrue(state.isWaitedFor(2));
+        assertTrue(state.isReportPending(2));
         assertFalse(alpha.asks(5, 5, ALPHA));
 
         group.carriedOutBy(2);
-        assertFalse(state.isWaitedFor(2));
+        assertFalse(state.isReportPending(2));
         assertTrue(alpha.asks(5, 5, ALPHA));
         assertEquals(1, holder());
     }
@@ -203,11 +203,11 @@ class CoordinatorArbiterTest
         alpha.asks(5, 5, ALPHA);
         group.carriedOutBy(1, 2, 3);
         assertTrue(alpha.asks(5, 5, ALPHA));
-        alpha.arbiter.needsNone(MARKET, ALPHA, Chains.of(ALPHA, BETA, 5, 5));
+        alpha.arbiter.releasePermit(MARKET, ALPHA, Chains.of(ALPHA, BETA, 5, 5));
         nowNs += 100_000_000;
         alpha.arbiter.doWork();
 
-        assertFalse(alpha.arbiter.mayGoAlone(MARKET, ALPHA, Chains.of(ALPHA, BETA, 5, 5)));
+        assertFalse(alpha.arbiter.tryAcquirePermit(MARKET, ALPHA, Chains.of(ALPHA, BETA, 5, 5)));
     }
 
     @Test
@@ -249,19 +249,19 @@ class CoordinatorArbiterTest
 
         assertEquals(length, other.snapshot(again));
         assertEquals(0, snapshot.compareTo(again));
-        assertEquals(state.rights(), other.rights());
+        assertEquals(state.permits(), other.permits());
         assertEquals(state.appliedPositions(), other.appliedPositions());
     }
 
     @Test
     void shouldTellOfALaterEpochThoughTheAnswerToAnEarlierOneIsOnItsWay()
     {
-        alpha.arbiter.needsNone(MARKET, ALPHA, Chains.of(ALPHA, BETA, 6, 6));
+        alpha.arbiter.releasePermit(MARKET, ALPHA, Chains.of(ALPHA, BETA, 6, 6));
         nowNs += 100_000_000;
         alpha.arbiter.doWork();
         alpha.rests(7, ALPHA, BETA);
 
-        assertEquals(7, state.rights().get("BTC-USD").heldBy().epoch());
+        assertEquals(7, state.permits().get("BTC-USD").replicaSet().epoch());
     }
 
     /** The next leader's clock may be behind. */
@@ -288,7 +288,7 @@ class CoordinatorArbiterTest
 
     private long since()
     {
-        return state.rights().get("BTC-USD").sinceMs();
+        return state.permits().get("BTC-USD").sinceMs();
     }
 
     @Test

@@ -41,9 +41,9 @@ final class InstantCoordinators
         }
 
         @Override
-        public int poll(final AnswerHandler handler)
+        public int poll(final CoordinatorResponseHandler handler)
         {
-            answers.forEach((answer) -> handler.onAnswer(new UnsafeBuffer(answer), 0, answer.length));
+            answers.forEach((answer) -> handler.onResponse(new UnsafeBuffer(answer), 0, answer.length));
             answers.clear();
 
             return 0;

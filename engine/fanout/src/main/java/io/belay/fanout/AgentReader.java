@@ -54,9 +54,9 @@ public final class AgentReader implements NodeFollower
     }
 
     @Override
-    public long patienceNs()
+    public long maxSleepNs()
     {
-        return frames.patienceNs();
+        return frames.maxSleepNs();
     }
 
     @Override

@@ -24,7 +24,7 @@ final class ArchiveLog implements FollowedLog
         markets = new ArrayDeque<>(positions.entrySet());
     }
 
-    boolean isOver()
+    boolean isExhausted()
     {
         return markets.isEmpty();
     }
@@ -33,7 +33,7 @@ final class ArchiveLog implements FollowedLog
     public int poll(final EntryHandler handler, final int limit)
     {
         int count = 0;
-        while (count < limit && !isOver())
+        while (count < limit && !isExhausted())
         {
             final DirectBuffer entry = null == refused ? next() : refused;
             refused = null == entry || handler.onEntry(0, entry, 0, entry.capacity()) ? null : entry;
@@ -104,7 +104,7 @@ final class ArchiveLog implements FollowedLog
     }
 
     @Override
-    public long pulse()
+    public long heartbeatCount()
     {
         return 0;
     }

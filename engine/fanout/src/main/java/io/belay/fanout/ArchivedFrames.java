@@ -16,7 +16,7 @@ import org.agrona.CloseHelper;
 final class ArchivedFrames implements FrameSource
 {
     private static final String NAME = "archive";
-    private static final long NODE_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long NODE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BelayReader.Context context;
     private final Function<BelayReader.Context, FrameSource> opener;
@@ -26,9 +26,9 @@ final class ArchivedFrames implements FrameSource
     private CommittedFrames archived;
     private ArchiveLog log;
     /** The position of each market when it last fell back to the archive. */
-    private final Map<String, ReadPosition> tried = new TreeMap<>();
-    private final HandedFrames handed = new HandedFrames();
-    private boolean isBegun;
+    private final Map<String, ReadPosition> fallbackPositions = new TreeMap<>();
+    private final DeliveryCounter counter = new DeliveryCounter();
+    private boolean hasOpenedNode;
     private long reconnectCount;
 
     ArchivedFrames(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
@@ -49,15 +49,15 @@ final class ArchivedFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
-            onRefusal(ex);
+            onSourceError(ex);
 
             return;
         }
 
         final Map<String, ReadPosition> fresh = new TreeMap<>(node.positions());
-        fresh.values().removeIf((place) -> isBegun || context.isLiveOnly || !ReadPosition.BEGINNING.equals(place));
+        fresh.values().removeIf((position) -> hasOpenedNode || context.isLiveOnly || !ReadPosition.BEGINNING.equals(position));
         fresh.keySet().removeAll(context.jumped); // The archive would lead these markets back to the gap that they skipped.
-        isBegun = true;
+        hasOpenedNode = true;
         if (!fresh.isEmpty())
         {
             openArchive(fresh);
@@ -68,23 +68,23 @@ final class ArchivedFrames implements FrameSource
      * Falls back to the archive for the affected market, or rethrows the error. Other markets stay with the node, because the
      * archive may lack them and their progress would not help this market.
      */
-    private void onRefusal(final ReaderException refusal)
+    private void onSourceError(final ReaderException error)
     {
-        final Map<String, ReadPosition> late = positions();
-        late.keySet().removeIf((market) -> !refusal.market().isEmpty() && !refusal.market().equals(market));
-        if (ReaderException.Code.RETIRED != refusal.code() || tried.entrySet().containsAll(late.entrySet()))
+        final Map<String, ReadPosition> behindRetention = positions();
+        behindRetention.keySet().removeIf((market) -> !error.market().isEmpty() && !error.market().equals(market));
+        if (ReaderException.Code.RETIRED != error.code() || fallbackPositions.entrySet().containsAll(behindRetention.entrySet()))
         {
-            throw refusal;
+            throw error;
         }
 
-        tried.putAll(late);
-        openArchive(late);
+        fallbackPositions.putAll(behindRetention);
+        openArchive(behindRetention);
     }
 
     private void openArchive(final Map<String, ReadPosition> markets)
     {
         close();
-        archived = new CommittedFrames(context.isWhole);
+        archived = new CommittedFrames(context.isWholeEntries);
         markets.forEach(archived::add);
         log = new ArchiveLog(context.archive, markets);
         archived.follow(log);
@@ -93,7 +93,7 @@ final class ArchivedFrames implements FrameSource
     @Override
     public int poll(final FrameHandler handler, final int limit)
     {
-        handed.begin(handler);
+        counter.begin(handler);
         if (null != archived)
         {
             return Interrupts.isPending() ? 0 : pollArchive(limit); // Reading the archive blocks.
@@ -108,16 +108,16 @@ final class ArchivedFrames implements FrameSource
                 return 0;
             }
 
-            return node.poll(handed, limit);
+            return node.poll(counter, limit);
         }
         catch (final ReaderException ex)
         {
             if (null != node || !ex.isTransient()) // Otherwise keep waiting for a node, as every reader does.
             {
-                onRefusal(ex);
+                onSourceError(ex);
             }
 
-            return handed.count();
+            return counter.count();
         }
     }
 
@@ -125,8 +125,8 @@ final class ArchivedFrames implements FrameSource
     {
         try
         {
-            final int count = archived.poll(handed, limit);
-            if (log.isOver() && !archived.hasMore())
+            final int count = archived.poll(counter, limit);
+            if (log.isExhausted() && !archived.hasMore())
             {
                 close();
             }
@@ -136,11 +136,11 @@ final class ArchivedFrames implements FrameSource
         catch (final ReaderException ex)
         {
             close(); // The next poll starts over from the current positions.
-            tried.clear();
-            isBegun = false;
+            fallbackPositions.clear();
+            hasOpenedNode = false;
             if (ReaderException.Code.INTERRUPTED == ex.code())
             {
-                return handed.count();
+                return counter.count();
             }
 
             throw ex;
@@ -156,7 +156,7 @@ final class ArchivedFrames implements FrameSource
         }
         else if (null == archived)
         {
-            LockSupport.parkNanos(Math.min(leftNs, NODE_LOOK_NS));
+            LockSupport.parkNanos(Math.min(leftNs, NODE_RETRY_NS));
         }
     }
 

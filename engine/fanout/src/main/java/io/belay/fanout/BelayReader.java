@@ -140,7 +140,7 @@ public final class BelayReader implements AutoCloseable
 
         final AtomicLong jumpCount = new AtomicLong();
         final Context copy = new Context(context).jumpHandler(context.jumpHandler.andThen((jump) -> jumpCount.incrementAndGet()));
-        final BelayDriver driver = null == copy.server ? null : driverOf(copy);
+        final BelayDriver driver = null == copy.server ? null : launchDriverIfNeeded(copy);
         ReaderDirectory directory = null;
         try
         {
@@ -185,7 +185,7 @@ public final class BelayReader implements AutoCloseable
     }
 
     /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
-    private static BelayDriver driverOf(final Context context)
+    private static BelayDriver launchDriverIfNeeded(final Context context)
     {
         try
         {
@@ -202,10 +202,11 @@ public final class BelayReader implements AutoCloseable
 
     private static FrameSource open(final Context context)
     {
-        return WhenGone.STOP == context.whenGone ? openKept(context) : new JumpingFrames(context, BelayReader::openKept);
+        return WhenGone.STOP == context.whenGone ? openWithArchive(context) :
+            new PositionResetFrames(context, BelayReader::openWithArchive);
     }
 
-    private static FrameSource openKept(final Context context)
+    private static FrameSource openWithArchive(final Context context)
     {
         return null == context.archive ? openNode(context) : new ArchivedFrames(context, BelayReader::openNode);
     }
@@ -424,7 +425,7 @@ public final class BelayReader implements AutoCloseable
         String name = "";
         boolean isLiveOnly;
         /** Whether control entries are delivered too, and the entry at each market's start position is delivered again. */
-        boolean isWhole;
+        boolean isWholeEntries;
         boolean isPolled;
         /** The calling thread's sleeper if the reader is an {@link AgentReader}; otherwise null. */
         Sleeper sleeper;
@@ -451,7 +452,7 @@ public final class BelayReader implements AutoCloseable
             link = other.link;
             name = other.name;
             isLiveOnly = other.isLiveOnly;
-            isWhole = other.isWhole;
+            isWholeEntries = other.isWholeEntries;
             isPolled = other.isPolled;
             archive = other.archive;
             shownPositions = other.shownPositions;
@@ -556,13 +557,13 @@ public final class BelayReader implements AutoCloseable
          * position starts at its oldest retained frame, unless {@link #liveOnly} is set. This does not select the markets to
          * read.
          *
-         * @param behind the last handled frame of each market, by name, from {@link BelayReader#positions} or
+         * @param lastHandled the last handled frame of each market, by name, from {@link BelayReader#positions} or
          *               {@link ReadPosition#before}. The map is copied. The default is empty.
          * @return this context.
          */
-        public Context positions(final Map<String, ReadPosition> behind)
+        public Context positions(final Map<String, ReadPosition> lastHandled)
         {
-            positions = new HashMap<>(Objects.requireNonNull(behind, "positions"));
+            positions = new HashMap<>(Objects.requireNonNull(lastHandled, "positions"));
             return this;
         }
 
@@ -647,7 +648,7 @@ public final class BelayReader implements AutoCloseable
          */
         public Context wholeEntries(final boolean value)
         {
-            isWhole = value;
+            isWholeEntries = value;
             return this;
         }
 

@@ -78,7 +78,7 @@ public final class CommittedFrame
     }
 
     /** Clears the back pressure flag before the next delivery attempt. */
-    void forgetRefusal()
+    void clearRefusal()
     {
         isRefused = false;
     }

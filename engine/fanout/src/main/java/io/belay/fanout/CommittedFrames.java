@@ -24,7 +24,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class CommittedFrames
 {
     /** The number of entries read per requested frame, since some entries are control entries or belong to other markets. */
-    private static final int ENTRIES_A_FRAME = 4;
+    private static final int ENTRIES_PER_FRAME = 4;
     private static final int ENTRIES_MAX = 1 << 16;
     /** The maximum number of bytes read at once, which bounds the memory for buffered entries. */
     private static final int BYTES_MAX = 8 << 20;
@@ -34,16 +34,16 @@ public final class CommittedFrames
     private final List<FollowedMarket> inOrder = new ArrayList<>();
     /** The markets that have undelivered entries, in round-robin order. */
     private final ArrayDeque<FollowedMarket> waiting = new ArrayDeque<>();
-    private final Consumer<FollowedMarket> mark = this::mark;
+    private final Consumer<FollowedMarket> updateWatermarks = this::updateWatermarks;
     private final CommittedFrame frame = new CommittedFrame();
     private final EntryHandler onEntry = new Dispatcher();
-    private final boolean isWhole;
+    private final boolean isWholeEntries;
     private FollowedLog log;
-    private boolean isMarked;
+    private boolean hasSampledWatermarks;
     /** Whether committed frames may still be buffered because of the poll's limit or back pressure. */
     private boolean hasMore;
     private boolean isRefused;
-    private long markedSequence;
+    private long sampledSequence;
     private long readBytes;
 
     /** Creates an instance that delivers frames only. */
@@ -55,12 +55,13 @@ public final class CommittedFrames
     /**
      * Creates an instance that optionally delivers whole entries.
      *
-     * @param isWhole whether to deliver control entries too, and to start each market with its last handled entry. A journal
-     *                needs the control entries, and uses the repeated entry to check that the logs have not diverged.
+     * @param isWholeEntries whether to deliver control entries too, and to start each market with its last handled entry. A
+     *                       journal needs the control entries, and uses the repeated entry to check that the logs have not
+     *                       diverged.
      */
-    public CommittedFrames(final boolean isWhole)
+    public CommittedFrames(final boolean isWholeEntries)
     {
-        this.isWhole = isWhole;
+        this.isWholeEntries = isWholeEntries;
     }
 
     /**
@@ -71,7 +72,7 @@ public final class CommittedFrames
      */
     public void add(final String market, final ReadPosition from)
     {
-        final FollowedMarket followed = new FollowedMarket(market, MarketId.of(market), isWhole);
+        final FollowedMarket followed = new FollowedMarket(market, MarketId.of(market), isWholeEntries);
         followed.begin(from);
         markets.put(followed.marketId, followed);
         inOrder.add(followed);
@@ -85,7 +86,7 @@ public final class CommittedFrames
     public void follow(final FollowedLog next)
     {
         log = next;
-        isMarked = false;
+        hasSampledWatermarks = false;
         hasMore = false;
         isRefused = false;
         waiting.clear();
@@ -105,13 +106,13 @@ public final class CommittedFrames
         int count = hasMore ? deliver(handler, limit) : 0; // Drain first, or the buffers would grow with the journal.
         if (count < limit && !isRefused)
         {
-            final int entries = ENTRIES_A_FRAME * Math.min(limit, ENTRIES_MAX / ENTRIES_A_FRAME);
+            final int entries = ENTRIES_PER_FRAME * Math.min(limit, ENTRIES_MAX / ENTRIES_PER_FRAME);
             read(entries);
-            mark();
-            if (isMarked && markedSequence - log.nextSequence() < entries)
+            updateWatermarks();
+            if (hasSampledWatermarks && sampledSequence - log.nextSequence() < entries)
             {
                 read(entries); // Entries arrived meanwhile. The watermark waits for them, and no wake-up signal will follow.
-                mark();
+                updateWatermarks();
             }
 
             count += deliver(handler, limit - count);
@@ -137,7 +138,7 @@ public final class CommittedFrames
     private int deliver(final FrameHandler handler, final int limit)
     {
         isRefused = false;
-        frame.forgetRefusal();
+        frame.clearRefusal();
         int count = 0;
         for (int left = waiting.size(); left > 0 && count < limit; left--)
         {
@@ -151,8 +152,8 @@ public final class CommittedFrames
             }
 
             waiting.removeFirst();
-            market.isListed = market.isWaiting();
-            if (market.isListed)
+            market.isQueued = market.isWaiting();
+            if (market.isQueued)
             {
                 waiting.addLast(market);
             }
@@ -201,7 +202,7 @@ public final class CommittedFrames
             if (null != market)
             {
                 market.onEntry(buffer, offset, length);
-                list(market);
+                enqueue(market);
             }
 
             return true;
@@ -221,15 +222,15 @@ public final class CommittedFrames
             if (null != market)
             {
                 market.onBatch(batch);
-                list(market);
+                enqueue(market);
             }
         }
 
-        private void list(final FollowedMarket market)
+        private void enqueue(final FollowedMarket market)
         {
-            if (!market.isListed && market.isWaiting())
+            if (!market.isQueued && market.isWaiting())
             {
-                market.isListed = true;
+                market.isQueued = true;
                 waiting.addLast(market);
             }
         }
@@ -239,25 +240,25 @@ public final class CommittedFrames
      * Samples and applies the commit watermarks. A watermark describes the journal as it was when sampled, so it is applied only
      * once the journal has been read up to that point.
      */
-    private void mark()
+    private void updateWatermarks()
     {
-        if (!isMarked && !waiting.isEmpty())
+        if (!hasSampledWatermarks && !waiting.isEmpty())
         {
-            waiting.forEach(mark);
-            markedSequence = log.appendedSequence();
-            isMarked = true;
+            waiting.forEach(updateWatermarks);
+            sampledSequence = log.appendedSequence();
+            hasSampledWatermarks = true;
         }
 
-        if (isMarked && log.nextSequence() > markedSequence)
+        if (hasSampledWatermarks && log.nextSequence() > sampledSequence)
         {
-            waiting.forEach(FollowedMarket::believeMark);
-            isMarked = false;
+            waiting.forEach(FollowedMarket::applyWatermarks);
+            hasSampledWatermarks = false;
         }
     }
 
-    private void mark(final FollowedMarket market)
+    private void updateWatermarks(final FollowedMarket market)
     {
-        market.mark(log.committedPosition(market.marketId), log.committedTxid(market.marketId), log.pulse());
+        market.sampleWatermarks(log.committedPosition(market.marketId), log.committedTxid(market.marketId), log.heartbeatCount());
     }
 
     /** Returns whether the node reports that it owns any of the markets. */
@@ -285,19 +286,19 @@ public final class CommittedFrames
     }
 
     /** Publishes the position in each market, and the reader's heartbeat. */
-    void show(final ReaderRow row, final long nowNs, final Function<String, ReadPosition> stored)
+    void publishStatus(final ReaderStatusWriter row, final long nowNs, final Function<String, ReadPosition> stored)
     {
         boolean isAtHead = true;
         long lastHlc = 0;
         for (int i = 0; i < inOrder.size(); i++)
         {
             final FollowedMarket market = inOrder.get(i);
-            isAtHead &= market.show(
+            isAtHead &= market.publishPosition(
                 row, i, log.committedTxid(market.marketId), null == stored ? null : stored.apply(market.name));
             lastHlc = Math.max(lastHlc, market.lastHlc());
         }
 
-        row.beat(nowNs, isAtHead, lastHlc >>> HLC_COUNTER_BITS);
+        row.heartbeat(nowNs, isAtHead, lastHlc >>> HLC_COUNTER_BITS);
     }
 
     /**

@@ -98,7 +98,7 @@ final class ExtentSearch
             final CycleSummary summary = cycles.get(i).summary();
             if (null == summary || summary.markets().stream().anyMatch(this::passesTime))
             {
-                walk(files, cycles.get(i).firstSequence(), i + 1 < cycles.size() ? cycles.get(i + 1).firstSequence() : NONE);
+                scan(files, cycles.get(i).firstSequence(), i + 1 < cycles.size() ? cycles.get(i + 1).firstSequence() : NONE);
             }
             else
             {
@@ -112,28 +112,29 @@ final class ExtentSearch
         return extents;
     }
 
-    private boolean passesTime(final CycleSummary.Market summed)
+    private boolean passesTime(final CycleSummary.Market marketSummary)
     {
-        final Market market = markets.get(summed.marketId());
+        final Market market = markets.get(marketSummary.marketId());
 
-        return null != market && 0 != hlc && !market.isPastTime && 0 != summed.firstTxid() && summed.lastHlc() >= hlc;
+        return null != market && 0 != hlc && !market.isPastTime && 0 != marketSummary.firstTxid() &&
+            marketSummary.lastHlc() >= hlc;
     }
 
     /** Applies a sealed file's summary. If a later file repeats txids, it has superseded the earlier frames. */
-    private void onSummary(final CycleSummary.Market summed)
+    private void onSummary(final CycleSummary.Market marketSummary)
     {
-        final Market market = markets.get(summed.marketId());
+        final Market market = markets.get(marketSummary.marketId());
         if (null != market)
         {
-            final long firstTxid = 0 == summed.firstTxid() ? NONE : summed.firstTxid();
-            market.oldestTxid = Math.max(Math.min(market.oldestTxid, firstTxid), summed.baseTxid() + 1);
-            market.isPastTime = summed.lastHlc() >= hlc;
-            market.earlierTxid = !market.isPastTime ? summed.lastTxid() :
-                Math.min(market.earlierTxid, Math.min(summed.lastTxid(), firstTxid - 1));
+            final long firstTxid = 0 == marketSummary.firstTxid() ? NONE : marketSummary.firstTxid();
+            market.oldestTxid = Math.max(Math.min(market.oldestTxid, firstTxid), marketSummary.baseTxid() + 1);
+            market.isPastTime = marketSummary.lastHlc() >= hlc;
+            market.earlierTxid = !market.isPastTime ? marketSummary.lastTxid() :
+                Math.min(market.earlierTxid, Math.min(marketSummary.lastTxid(), firstTxid - 1));
         }
     }
 
-    private void walk(final JournalFiles files, final long fromSequence, final long endSequence)
+    private void scan(final JournalFiles files, final long fromSequence, final long endSequence)
     {
         try (JournalReader reader = files.newReader(fromSequence))
         {

@@ -38,7 +38,7 @@ public interface FollowedLog extends AutoCloseable
     /**
      * Returns the node's heartbeat counter, which increases ten times a second while the node is alive.
      */
-    long pulse();
+    long heartbeatCount();
 
     @Override
     void close();

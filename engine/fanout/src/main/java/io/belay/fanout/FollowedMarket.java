@@ -22,32 +22,32 @@ final class FollowedMarket
      * For how many heartbeats a node's log may be shorter than what was already read. Another node may have committed frames that
      * this node has not stored yet.
      */
-    private static final long PATIENCE = 30;
+    private static final long SHORT_LOG_HEARTBEATS_MAX = 30;
 
     final String name;
     final long marketId;
     /** Whether this market is in the delivery queue of {@link CommittedFrames}, which alone uses this field. */
-    boolean isListed;
+    boolean isQueued;
     /** Whether control entries are delivered too, starting with the last entry that was handled. */
-    private final boolean isWhole;
-    private final HeldEntries held = new HeldEntries();
+    private final boolean isWholeEntries;
+    private final UndeliveredEntries buffered = new UndeliveredEntries();
     private long epoch;
     private long position;
     private long txid;
     private long hlc;
     private long lastHlc;
     /** The position of the last entry that was delivered, matched or skipped. Entries up to this position are ignored. */
-    private long passed;
+    private long consumedPosition;
     private boolean isMatched;
-    private boolean isAnywhere;
+    private boolean isPositionUnknown;
     private long handledPosition;
     private long committedPosition;
     private long committedTxid;
-    private long markedPosition;
-    private long markedTxid;
-    private long markedPulse;
+    private long sampledPosition;
+    private long sampledTxid;
+    private long sampledHeartbeat;
     /** The heartbeat count at which the node's log was first seen to be shorter than what was read. */
-    private long shortPulse = NEVER;
+    private long shortSinceHeartbeat = NEVER;
     /** The epoch of the last entry read from this log. The next field is the first position read in that epoch. */
     private long lastEpoch;
     private long lastEpochPosition;
@@ -56,36 +56,36 @@ final class FollowedMarket
     /** The position up to which the clock ceiling entries prove the log to be committed. */
     private long provenPosition;
     /** The last position that was skipped on the evidence of clock ceiling entries alone. */
-    private long provenPassed;
+    private long consumedByProof;
 
-    FollowedMarket(final String name, final long marketId, final boolean isWhole)
+    FollowedMarket(final String name, final long marketId, final boolean isWholeEntries)
     {
         this.name = name;
         this.marketId = marketId;
-        this.isWhole = isWhole;
+        this.isWholeEntries = isWholeEntries;
     }
 
     /** Starts after a frame. That frame is first looked up and compared, because it may belong to a discarded history. */
     void begin(final ReadPosition from)
     {
-        held.clear();
-        shortPulse = NEVER;
-        isListed = false;
+        buffered.clear();
+        shortSinceHeartbeat = NEVER;
+        isQueued = false;
         epoch = from.epoch();
         position = from.position();
         txid = from.txid();
         hlc = from.hlc();
         isMatched = 0 == epoch;
-        isAnywhere = 0 == position;
-        passed = isMatched ? position : position - 1;
+        isPositionUnknown = 0 == position;
+        consumedPosition = isMatched ? position : position - 1;
         handledPosition = 0;
         committedPosition = 0;
         committedTxid = 0;
-        markedPosition = 0;
-        markedTxid = 0;
+        sampledPosition = 0;
+        sampledTxid = 0;
         lastEpoch = 0;
         provenPosition = 0;
-        provenPassed = 0;
+        consumedByProof = 0;
     }
 
     ReadPosition position()
@@ -94,7 +94,7 @@ final class FollowedMarket
     }
 
     /** Publishes this market's position. Returns whether the reader has reached {@code lastTxid}, the last committed frame. */
-    boolean show(final ReaderRow row, final int index, final long lastTxid, final ReadPosition stored)
+    boolean publishPosition(final ReaderStatusWriter row, final int index, final long lastTxid, final ReadPosition stored)
     {
         row.market(index, marketId, null == stored ? position : stored.position(), null == stored ? txid : stored.txid());
 
@@ -113,7 +113,7 @@ final class FollowedMarket
      */
     boolean isWaiting()
     {
-        return !held.isEmpty() || !isMatched;
+        return !buffered.isEmpty() || !isMatched;
     }
 
     /** Processes this market's next entry in the journal. */
@@ -129,7 +129,7 @@ final class FollowedMarket
         {
             lastEpoch = 0;
             provenPosition = 0;
-            held.clear(); // A snapshot covers the buffered entries.
+            buffered.clear(); // A snapshot covers the buffered entries.
         }
         else
         {
@@ -142,9 +142,9 @@ final class FollowedMarket
                 ceilingPosition = Entry.position(buffer, offset);
             }
 
-            if (Entry.position(buffer, offset) > passed)
+            if (Entry.position(buffer, offset) > consumedPosition)
             {
-                held.add(buffer, offset, length, 0);
+                buffered.add(buffer, offset, length, 0);
             }
         }
     }
@@ -154,11 +154,11 @@ final class FollowedMarket
     {
         notePrefix(batch.buffer(), batch.offset());
         final long first = Entry.position(batch.buffer(), batch.offset());
-        if (first > passed)
+        if (first > consumedPosition)
         {
-            held.add(batch.buffer(), batch.offset(), batch.length(), batch.count());
+            buffered.add(batch.buffer(), batch.offset(), batch.length(), batch.count());
         }
-        else if (first + batch.count() - 1 > passed)
+        else if (first + batch.count() - 1 > consumedPosition)
         {
             batch.rewind();
             while (batch.next())
@@ -182,7 +182,7 @@ final class FollowedMarket
 
     private void onSuperseded(final long first)
     {
-        held.cutFrom(first);
+        buffered.truncateFrom(first);
         if (first <= handledPosition)
         {
             throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has diverged at position " + first +
@@ -191,44 +191,44 @@ final class FollowedMarket
         }
 
         provenPosition = Math.min(provenPosition, first - 1);
-        if (first <= provenPassed) // None of these entries was delivered, so there is nothing to undo.
+        if (first <= consumedByProof) // None of these entries was delivered, so there is nothing to undo.
         {
-            passed = first - 1;
-            provenPassed = passed;
+            consumedPosition = first - 1;
+            consumedByProof = consumedPosition;
         }
     }
 
     /** Samples the node's watermarks. They are valid once everything that is in the journal at this moment has been read. */
-    void mark(final long byPosition, final long byTxid, final long pulse)
+    void sampleWatermarks(final long byPosition, final long byTxid, final long heartbeatCount)
     {
-        markedPulse = pulse;
-        markedPosition = byPosition;
-        markedTxid = byTxid;
+        sampledHeartbeat = heartbeatCount;
+        sampledPosition = byPosition;
+        sampledTxid = byTxid;
     }
 
-    void believeMark()
+    void applyWatermarks()
     {
-        committedPosition = Math.max(committedPosition, markedPosition);
-        committedTxid = Math.max(committedTxid, markedTxid);
+        committedPosition = Math.max(committedPosition, sampledPosition);
+        committedTxid = Math.max(committedTxid, sampledTxid);
         // A watermark from before the latest epoch comes from an owner that may not know of the frames that were read.
-        final boolean isShort = !isMatched && markedPosition < position && lastEpoch >= epoch &&
-            markedPosition >= lastEpochPosition && !isWhatWasReadHeld();
-        shortPulse = !isShort ? NEVER : NEVER == shortPulse ? markedPulse : shortPulse;
-        if (isShort && markedPulse - shortPulse >= PATIENCE)
+        final boolean isShort = !isMatched && sampledPosition < position && lastEpoch >= epoch &&
+            sampledPosition >= lastEpochPosition && !isLastReadBuffered();
+        shortSinceHeartbeat = !isShort ? NEVER : NEVER == shortSinceHeartbeat ? sampledHeartbeat : shortSinceHeartbeat;
+        if (isShort && sampledHeartbeat - shortSinceHeartbeat >= SHORT_LOG_HEARTBEATS_MAX)
         {
-            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has only reached position " + markedPosition +
+            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has only reached position " + sampledPosition +
                 ", although position " + position + " was read: the market was recreated on empty disks, or an operator has " +
                 "accepted a loss. Undo what was read, and start over");
         }
     }
 
     /** Returns whether the buffer starts with the last frame read, which the node has stored but may not know to be committed. */
-    private boolean isWhatWasReadHeld()
+    private boolean isLastReadBuffered()
     {
-        return !held.isEmpty() && held.position() == position && isWhatWasRead(held.buffer(), held.offset());
+        return !buffered.isEmpty() && buffered.position() == position && matchesLastRead(buffered.buffer(), buffered.offset());
     }
 
-    private boolean isWhatWasRead(final DirectBuffer buffer, final int offset)
+    private boolean matchesLastRead(final DirectBuffer buffer, final int offset)
     {
         return Entry.epoch(buffer, offset) == epoch && Entry.lastTxid(buffer, offset) == txid &&
             (0 == hlc || Entry.hlc(buffer, offset) == hlc);
@@ -242,39 +242,39 @@ final class FollowedMarket
     int deliver(final FrameHandler handler, final CommittedFrame frame, final int limit)
     {
         int count = 0;
-        while (count < limit && !held.isEmpty())
+        while (count < limit && !buffered.isEmpty())
         {
-            final long next = held.position();
+            final long next = buffered.position();
             final boolean isHandled = isCommitted();
             if (!isHandled && !isProven())
             {
                 break;
             }
 
-            final boolean isDelivered = isNextFrame() || isWanted(held.buffer(), held.offset());
+            final boolean isDelivered = isNextFrame() || isWanted(buffered.buffer(), buffered.offset());
             if (isDelivered)
             {
-                handler.onFrame(held.view(frame, name));
+                handler.onFrame(buffered.view(frame, name));
                 if (frame.isRefused())
                 {
                     return count;
                 }
 
-                epoch = held.epoch();
+                epoch = buffered.epoch();
                 position = next;
-                txid = held.isFrame() ? held.txid() : frame.lastTxid();
-                hlc = held.hlc();
+                txid = buffered.isFrame() ? buffered.txid() : frame.lastTxid();
+                hlc = buffered.hlc();
                 lastHlc = hlc;
                 count++;
             }
 
             isMatched = true;
-            isAnywhere = false;
-            passed = next;
+            isPositionUnknown = false;
+            consumedPosition = next;
             handledPosition = isHandled ? next : Math.max(handledPosition, position);
-            provenPassed = isHandled ? provenPassed : next;
-            final int rest = isDelivered ? Math.min(held.restOfBatch(), limit - count) : 0;
-            held.removeFirst();
+            consumedByProof = isHandled ? consumedByProof : next;
+            final int rest = isDelivered ? Math.min(buffered.restOfBatch(), limit - count) : 0;
+            buffered.removeFirst();
             count += deliverRestOfBatch(handler, frame, rest);
             if (frame.isRefused())
             {
@@ -292,19 +292,19 @@ final class FollowedMarket
         int count = 0;
         for (; count < committed; count++)
         {
-            assert held.position() == position + 1 && held.txid() == txid + 1 : "market " + name + ": position " +
-                held.position() + ", txid " + held.txid() + " does not follow position " + position + ", txid " + txid;
+            assert buffered.position() == position + 1 && buffered.txid() == txid + 1 : "market " + name + ": position " +
+                buffered.position() + ", txid " + buffered.txid() + " does not follow position " + position + ", txid " + txid;
             handler.onFrame(frame.nextInBatch());
             if (frame.isRefused())
             {
                 break;
             }
 
-            passed = ++position;
+            consumedPosition = ++position;
             handledPosition = position;
             txid++;
             lastHlc = ++hlc;
-            held.removeFirst();
+            buffered.removeFirst();
         }
 
         return count;
@@ -313,63 +313,66 @@ final class FollowedMarket
     /** Returns whether the first buffered entry is simply the next frame. This is the common case, and needs no further check. */
     private boolean isNextFrame()
     {
-        return isMatched && held.isFrame() && held.position() == passed + 1 && held.txid() == txid + 1;
+        return isMatched && buffered.isFrame() && buffered.position() == consumedPosition + 1 && buffered.txid() == txid + 1;
     }
 
     /** Returns whether an entry is to be delivered. Throws if the entry does not continue what was read. */
     private boolean isWanted(final DirectBuffer buffer, final int offset)
     {
-        requireNext(held.position(), buffer, offset);
+        requireNext(buffered.position(), buffer, offset);
         final boolean isNew = Entry.txid(buffer, offset) > txid;
 
-        return isWhole ? isNew || 0 != position : isNew && isMatched && Entry.WAL_FRAME == Entry.templateId(buffer, offset);
+        return isWholeEntries ? isNew || 0 != position : isNew && isMatched &&
+            Entry.WAL_FRAME == Entry.templateId(buffer, offset);
     }
 
     private boolean isCommitted()
     {
-        return held.position() <= committedPosition ||
-            (held.isFrame() ? held.txid() - 1 : Entry.txidBefore(held.buffer(), held.offset())) < committedTxid;
+        return buffered.position() <= committedPosition ||
+            (buffered.isFrame() ? buffered.txid() - 1 : Entry.txidBefore(buffered.buffer(), buffered.offset())) < committedTxid;
     }
 
     private boolean isProven()
     {
-        return held.position() <= provenPosition;
+        return buffered.position() <= provenPosition;
     }
 
     private void requireNext(final long next, final DirectBuffer buffer, final int offset)
     {
         final long nextEpoch = Entry.epoch(buffer, offset);
         final long txidBefore = Entry.txidBefore(buffer, offset);
-        if (isAnywhere && 0 != txid && txidBefore > txid)
+        if (isPositionUnknown && 0 != txid && txidBefore > txid)
         {
             throw retired("txid " + (txid + 1), txidBefore + 1);
         }
-        else if (next > passed + 1 && !isAnywhere && isNothingMissed(nextEpoch, buffer, offset))
+        else if (next > consumedPosition + 1 && !isPositionUnknown && isGapEmpty(nextEpoch, buffer, offset))
         {
             isMatched = true;
         }
-        else if (next != passed + 1 && !isAnywhere)
+        else if (next != consumedPosition + 1 && !isPositionUnknown)
         {
-            throw retired("position " + (passed + 1), next);
+            throw retired("position " + (consumedPosition + 1), next);
         }
         else if (isMatched && 0 != position && txidBefore < txid)
         {
             throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has txid " + txidBefore +
-                " at position " + passed + ", not " + txid + " as the reader's start position says. Correct the position, or " +
+                " at position " + consumedPosition + ", not " + txid +
+                " as the reader's start position says. Correct the position, or " +
                 "start over");
         }
 
-        if (!isMatched && !isWhatWasRead(buffer, offset))
+        if (!isMatched && !matchesLastRead(buffer, offset))
         {
             throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has a different entry at position " + next +
                 " than the one that was read: " +
-                words(nextEpoch, Entry.txid(buffer, offset), Entry.hlc(buffer, offset)) + ", not " + words(epoch, txid, hlc) +
+                describe(nextEpoch, Entry.txid(buffer, offset), Entry.hlc(buffer, offset)) + ", not " +
+                describe(epoch, txid, hlc) +
                 ". The market was recreated on empty disks, or an operator has accepted the loss of that entry. Undo what was " +
                 "read, and start over");
         }
     }
 
-    private static String words(final long epoch, final long txid, final long hlc)
+    private static String describe(final long epoch, final long txid, final long hlc)
     {
         return "txid " + txid + " of epoch " + Epoch.toString(epoch) + (0 == hlc ? "" : ", appended at " + HlcText.instant(hlc));
     }
@@ -382,9 +385,9 @@ final class FollowedMarket
     }
 
     /** Returns whether a gap contains no frame of any history, as when retention has deleted an idle market's last frame. */
-    private boolean isNothingMissed(final long nextEpoch, final DirectBuffer buffer, final int offset)
+    private boolean isGapEmpty(final long nextEpoch, final DirectBuffer buffer, final int offset)
     {
-        return (!isWhole || Entry.position(buffer, offset) == position + 1) &&
+        return (!isWholeEntries || Entry.position(buffer, offset) == position + 1) &&
             txid == Entry.txidBefore(buffer, offset) && (0 == epoch || epoch == nextEpoch ||
             (Entry.EPOCH_START == Entry.templateId(buffer, offset) && epoch == new EpochStartDecoder()
                 .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()).previousEpoch()));

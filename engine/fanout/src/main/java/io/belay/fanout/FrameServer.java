@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.DriverNodes;
@@ -28,14 +28,14 @@ public final class FrameServer implements AutoCloseable
 {
     private static final long IDLE_NS = 20_000_000L;
     private static final long BEHIND_NS = 200_000L;
-    private static final int MESSAGES_A_TERM = 8;
+    private static final int MESSAGES_PER_TERM = 8;
 
     private final AeronStreams streams;
     private final Sleeper sleeper;
     private final WakeIdleStrategy idle;
     private final ReadServer server;
     private final String endpoint;
-    private final LifeLocks.Held lock;
+    private final LivenessLocks.LockedFile lock;
 
     private FrameServer(
         final BelayReader.Context context,
@@ -59,24 +59,25 @@ public final class FrameServer implements AutoCloseable
                 wanted.aeronDirectoryName(context.aeronDirectoryName).node(context.node), sleeper),
             SystemNanoClock.INSTANCE,
             errors);
-        server.onElsewhere((name, places) ->
-            ReaderRow.showElsewhere(Path.of(streams.aeron().context().aeronDirectoryName()), name, places));
+        server.onReaderAtOtherServer((name, positions) ->
+            ReaderStatusWriter.publishAtOtherServer(Path.of(streams.aeron().context().aeronDirectoryName()), name, positions));
     }
 
     /** Locks the port. The media driver would otherwise let several servers share it, and each of them would respond. */
-    private static LifeLocks.Held lock(final Path directory, final String endpoint)
+    private static LivenessLocks.LockedFile lock(final Path directory, final String endpoint)
     {
         final String port = endpoint.substring(endpoint.lastIndexOf(':') + 1);
         try
         {
-            final LifeLocks.Held held = ReaderFile.LOCKS.tryHold(directory.resolve("belay-reader-~serve-" + port + ".lock"));
-            if (null == held)
+            final LivenessLocks.LockedFile acquired =
+                ReaderStatusFile.LOCKS.tryLock(directory.resolve("belay-reader-~serve-" + port + ".lock"));
+            if (null == acquired)
             {
                 throw new ReaderException(
                     ReaderException.Code.REFUSED, "another 'belay serve' is already listening on port " + port);
             }
 
-            return held;
+            return acquired;
         }
         catch (final IOException ex)
         {
@@ -86,7 +87,7 @@ public final class FrameServer implements AutoCloseable
 
     private static String channelTo(final String reader, final int length)
     {
-        return Channels.udp(reader, RemoteLink.MTU_BYTES, BitUtil.findNextPositivePowerOfTwo(MESSAGES_A_TERM * length));
+        return Channels.udp(reader, RemoteLink.MTU_BYTES, BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_TERM * length));
     }
 
     /**
@@ -105,14 +106,14 @@ public final class FrameServer implements AutoCloseable
         final Sleeper sleeper = Sleeper.ofAgent(Path.of(directory));
         try
         {
-            tellOfUnknownNode(Path.of(directory), context.node, errors);
+            reportUnknownNode(Path.of(directory), context.node, errors);
 
             return new FrameServer(context, listen, streams, sleeper, errors);
         }
         catch (final RuntimeException ex)
         {
             CloseHelper.quietCloseAll(streams, sleeper);
-            throw ex instanceof ReaderException told ? told : new ReaderException(
+            throw ex instanceof ReaderException readerException ? readerException : new ReaderException(
                 ReaderException.Code.REFUSED, "cannot listen at " + listen + ": " + ex.getMessage(), ex);
         }
     }
@@ -120,7 +121,7 @@ public final class FrameServer implements AutoCloseable
     /**
      * Reports a node that is not running. This is not fatal: the node may start later, although its name may also be mistyped.
      */
-    private static void tellOfUnknownNode(final Path directory, final String node, final ErrorHandler errors)
+    private static void reportUnknownNode(final Path directory, final String node, final ErrorHandler errors)
     {
         if (null != node)
         {
@@ -138,14 +139,14 @@ public final class FrameServer implements AutoCloseable
     /**
      * Serves readers on the calling thread until told to stop.
      *
-     * @param isToEnd checked in every duty cycle; returns true to stop.
+     * @param shouldStop checked in every duty cycle; returns true to stop.
      * @throws ReaderException if the media driver is lost.
      */
-    public void run(final BooleanSupplier isToEnd)
+    public void run(final BooleanSupplier shouldStop)
     {
         try
         {
-            while (!isToEnd.getAsBoolean())
+            while (!shouldStop.getAsBoolean())
             {
                 if (server.doWork() > 0)
                 {

@@ -12,24 +12,25 @@ import io.belay.journal.Watermarks;
 public final class JournalLog implements FollowedLog
 {
     private final Journal journal;
-    private final LongFunction<Watermarks> marks;
-    private final LongSupplier pulse;
+    private final LongFunction<Watermarks> watermarks;
+    private final LongSupplier heartbeatCount;
     private final JournalReader reader;
 
     /**
      * Opens the log.
      *
      * @param journal      the journal to read.
-     * @param marks        returns the watermarks for a market id.
-     * @param pulse        returns the node's heartbeat counter, which increases ten times a second.
+     * @param watermarks        returns the watermarks for a market id.
+     * @param heartbeatCount        returns the node's heartbeat counter, which increases ten times a second.
      * @param fromSequence the sequence of the first entry to read.
      */
     public JournalLog(
-        final Journal journal, final LongFunction<Watermarks> marks, final LongSupplier pulse, final long fromSequence)
+        final Journal journal, final LongFunction<Watermarks> watermarks, final LongSupplier heartbeatCount,
+        final long fromSequence)
     {
-        this.pulse = pulse;
+        this.heartbeatCount = heartbeatCount;
         this.journal = journal;
-        this.marks = marks;
+        this.watermarks = watermarks;
         reader = journal.newReader(fromSequence);
     }
 
@@ -55,19 +56,19 @@ public final class JournalLog implements FollowedLog
     @Override
     public long committedPosition(final long marketId)
     {
-        return marks.apply(marketId).committedPosition();
+        return watermarks.apply(marketId).committedPosition();
     }
 
     @Override
     public long committedTxid(final long marketId)
     {
-        return marks.apply(marketId).committedTxid();
+        return watermarks.apply(marketId).committedTxid();
     }
 
     @Override
-    public long pulse()
+    public long heartbeatCount()
     {
-        return pulse.getAsLong();
+        return heartbeatCount.getAsLong();
     }
 
     @Override

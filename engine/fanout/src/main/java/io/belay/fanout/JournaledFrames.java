@@ -47,19 +47,19 @@ public final class JournaledFrames implements FrameSource
         final Function<Map<String, ReadPosition>, FrameSource> opener)
     {
         this.journal = journal;
-        source = opener.apply(ends(handled));
+        source = opener.apply(endPositions(handled));
         long from = journal.durableSequence() + 1;
         for (final Map.Entry<String, ReadPosition> market : source.positions().entrySet())
         {
-            final ReadPosition place = handled.getOrDefault(market.getKey(), market.getValue());
-            frames.add(market.getKey(), place);
+            final ReadPosition position = handled.getOrDefault(market.getKey(), market.getValue());
+            frames.add(market.getKey(), position);
             from = Math.min(
-                from, journal.sequenceNotAfter(MarketId.of(market.getKey()), Math.max(1, place.position())));
+                from, journal.sequenceNotAfter(MarketId.of(market.getKey()), Math.max(1, position.position())));
         }
 
-        final Watermarks marks = new Watermarks();
-        marks.commit(Long.MAX_VALUE); // This journal receives only committed entries.
-        log = new JournalLog(journal, (marketId) -> marks, () -> 0, from);
+        final Watermarks watermarks = new Watermarks();
+        watermarks.commit(Long.MAX_VALUE); // This journal receives only committed entries.
+        log = new JournalLog(journal, (marketId) -> watermarks, () -> 0, from);
         frames.follow(log);
     }
 
@@ -69,32 +69,32 @@ public final class JournaledFrames implements FrameSource
         listener = next;
     }
 
-    private Map<String, ReadPosition> ends(final Map<String, ReadPosition> handled)
+    private Map<String, ReadPosition> endPositions(final Map<String, ReadPosition> handled)
     {
-        final Map<String, ReadPosition> ends = new HashMap<>(handled);
-        ends.replaceAll((market, place) ->
+        final Map<String, ReadPosition> endPositions = new HashMap<>(handled);
+        endPositions.replaceAll((market, position) ->
         {
-            final MarketHistory own = journal.markets().getOrCreate(MarketId.of(market));
+            final MarketHistory history = journal.markets().getOrCreate(MarketId.of(market));
 
-            return 0 == own.lastPosition() ? place :
-                new ReadPosition(own.lastEpoch(), own.lastPosition(), Math.max(lastTxid(own), place.txid()));
+            return 0 == history.lastPosition() ? position :
+                new ReadPosition(history.lastEpoch(), history.lastPosition(), Math.max(lastTxid(history), position.txid()));
         });
 
-        return ends;
+        return endPositions;
     }
 
     /** Returns a market's last txid. A history that starts after a snapshot may not contain any frame yet. */
-    private static long lastTxid(final MarketHistory own)
+    private static long lastTxid(final MarketHistory history)
     {
-        final EpochChain chain = own.chain();
+        final EpochChain chain = history.chain();
 
-        return chain.isEmpty() ? own.lastTxid() : Math.max(own.lastTxid(), chain.firstTxid(chain.size() - 1) - 1);
+        return chain.isEmpty() ? history.lastTxid() : Math.max(history.lastTxid(), chain.firstTxid(chain.size() - 1) - 1);
     }
 
     @Override
     public int poll(final FrameHandler handler, final int limit)
     {
-        ReaderException refusal = null;
+        ReaderException error = null;
         try
         {
             source.poll(onEntry, BATCH);
@@ -102,7 +102,7 @@ public final class JournaledFrames implements FrameSource
         catch (final ReaderException ex)
         {
             // The error will recur, so first deliver the frames that precede it.
-            refusal = ReaderException.Code.INTERRUPTED == ex.code() ? null : ex;
+            error = ReaderException.Code.INTERRUPTED == ex.code() ? null : ex;
         }
 
         try
@@ -111,13 +111,13 @@ public final class JournaledFrames implements FrameSource
         }
         catch (final JournalException ex)
         {
-            throw inWords(ex);
+            throw toReaderException(ex);
         }
 
         final int count = frames.poll(handler, limit);
-        if (null != refusal && 0 == count && !isHandingOver())
+        if (null != error && 0 == count && !hasUndelivered())
         {
-            throw refusal;
+            throw error;
         }
 
         return count;
@@ -126,12 +126,13 @@ public final class JournaledFrames implements FrameSource
     /** Appends an entry to the journal. A market's last stored entry is received again first, and must match. */
     private void store(final CommittedFrame frame)
     {
-        final MarketHistory own = journal.markets().getOrCreate(frame.marketId());
-        final long ahead = frame.position() - own.lastPosition();
-        if ((0 == ahead && frame.hlc() != own.lastHlc()) || (ahead > 1 && 0 != own.lastPosition()))
+        final MarketHistory history = journal.markets().getOrCreate(frame.marketId());
+        final long ahead = frame.position() - history.lastPosition();
+        if ((0 == ahead && frame.hlc() != history.lastHlc()) || (ahead > 1 && 0 != history.lastPosition()))
         {
             throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + frame.market() + "' does not continue " +
-                "the reader's own journal after position " + own.lastPosition() + ": the journal is from another cluster, or " +
+                "the reader's own journal after position " + history.lastPosition() +
+                ": the journal is from another cluster, or " +
                 "an operator has accepted its loss. Keep that journal, and start a new one in an empty directory");
         }
 
@@ -164,18 +165,18 @@ public final class JournaledFrames implements FrameSource
         }
         catch (final JournalException ex)
         {
-            throw inWords(ex);
+            throw toReaderException(ex);
         }
     }
 
-    static ReaderException inWords(final JournalException ex)
+    static ReaderException toReaderException(final JournalException ex)
     {
         return new ReaderException(
             ex instanceof CorruptJournalException ? ReaderException.Code.DAMAGED : ReaderException.Code.NO_JOURNAL,
             ex.getMessage(), ex);
     }
 
-    private boolean isHandingOver()
+    private boolean hasUndelivered()
     {
         return log.nextSequence() <= journal.durableSequence();
     }
@@ -183,7 +184,7 @@ public final class JournaledFrames implements FrameSource
     @Override
     public void idle(final long leftNs)
     {
-        if (!isHandingOver())
+        if (!hasUndelivered())
         {
             source.idle(leftNs);
         }
@@ -198,7 +199,7 @@ public final class JournaledFrames implements FrameSource
     @Override
     public boolean isBehind()
     {
-        return isHandingOver() || source.isBehind();
+        return hasUndelivered() || source.isBehind();
     }
 
     @Override

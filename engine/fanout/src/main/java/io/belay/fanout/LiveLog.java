@@ -52,7 +52,7 @@ final class LiveLog
     private static final int WAKES_BY_MARKET_OFFSET = 24;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
     private static final int APPENDED_OFFSET = 64;
-    private static final int PULSE_OFFSET = 128;
+    private static final int HEARTBEAT_OFFSET = 128;
     private static final int READERS_OFFSET = 192;
     private static final int NAME_OFFSET = 256;
     private static final int HEADER_LENGTH = 8192;
@@ -61,7 +61,7 @@ final class LiveLog
     private static final int ROW_NAME_OFFSET = 24;
 
     /** Wrapped in place of unmapped memory, so that a late access throws instead of crashing the JVM. */
-    static final byte[] NOTHING = {};
+    static final byte[] EMPTY = {};
 
     final AtomicBuffer buffer;
 
@@ -71,12 +71,12 @@ final class LiveLog
     }
 
     /** Returns the id under which a reader publishes its own journal. It is negative, whereas node ids start at 1. */
-    static int copyId(final long journalId)
+    static int dropCopyId(final long journalId)
     {
         return (int)journalId | Integer.MIN_VALUE;
     }
 
-    boolean isCopy()
+    boolean isDropCopy()
     {
         return nodeId() < 0;
     }
@@ -117,13 +117,13 @@ final class LiveLog
         buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
         final int next = putText(NAME_OFFSET, nodeName);
         putText(next, journal + REJECTION_SUFFIX);
-        showRejection(false);
+        publishRejection(false);
     }
 
     /** Changes only the length of the path, so a concurrent reader sees it either with or without the suffix. */
-    void showRejection(final boolean isShown)
+    void publishRejection(final boolean isRejected)
     {
-        final String path = journal() + (isShown ? REJECTION_SUFFIX : "");
+        final String path = journal() + (isRejected ? REJECTION_SUFFIX : "");
         buffer.putInt(journalOffset(), path.getBytes(StandardCharsets.UTF_8).length, LITTLE_ENDIAN);
     }
 
@@ -132,7 +132,7 @@ final class LiveLog
     {
         if (buffer.byteBuffer() instanceof MappedByteBuffer mapping)
         {
-            buffer.wrap(NOTHING);
+            buffer.wrap(EMPTY);
             IoUtil.unmap(mapping);
         }
     }
@@ -211,18 +211,18 @@ final class LiveLog
     }
 
     /** Increments the node's heartbeat counter. */
-    void beat()
+    void heartbeat()
     {
-        buffer.putLongRelease(PULSE_OFFSET, buffer.getLong(PULSE_OFFSET) + 1);
+        buffer.putLongRelease(HEARTBEAT_OFFSET, buffer.getLong(HEARTBEAT_OFFSET) + 1);
     }
 
-    long pulse()
+    long heartbeatCount()
     {
-        return buffer.getLongVolatile(PULSE_OFFSET);
+        return buffer.getLongVolatile(HEARTBEAT_OFFSET);
     }
 
     /** Signals that a reader is alive; the node writes to the ring only while one is. A read-only reader cannot signal. */
-    void ask()
+    void signalPresence()
     {
         if (isWritable())
         {
@@ -230,24 +230,24 @@ final class LiveLog
         }
     }
 
-    void wakesByMarket()
+    void enableWakeUpsByMarket()
     {
         buffer.putInt(WAKES_BY_MARKET_OFFSET, 1, LITTLE_ENDIAN);
     }
 
     /** Requests wake-ups for one market. Returns false if the node's version lacks support, or the mapping is read-only. */
-    boolean askToBeWoken(final int row)
+    boolean requestWakeUps(final int row)
     {
-        final boolean isHeard = 1 == buffer.getInt(WAKES_BY_MARKET_OFFSET, LITTLE_ENDIAN) && isWritable();
-        if (isHeard)
+        final boolean isSupported = 1 == buffer.getInt(WAKES_BY_MARKET_OFFSET, LITTLE_ENDIAN) && isWritable();
+        if (isSupported)
         {
             buffer.putByteVolatile(lastByteOf(row), (byte)1);
         }
 
-        return isHeard;
+        return isSupported;
     }
 
-    boolean isToWake(final int row)
+    boolean wantsWakeUps(final int row)
     {
         return 0 != buffer.getByteVolatile(lastByteOf(row));
     }
@@ -262,7 +262,7 @@ final class LiveLog
         return null == buffer.byteBuffer() || !buffer.byteBuffer().isReadOnly();
     }
 
-    long asked()
+    long readerSignals()
     {
         return buffer.getLongVolatile(READERS_OFFSET);
     }

@@ -25,13 +25,13 @@ import org.agrona.concurrent.broadcast.BroadcastTransmitter;
 public final class LiveLogWriter implements EntryHandler
 {
     /** After this many heartbeats without a signal from a reader, entries are no longer copied into the ring. */
-    private static final int PATIENCE = 50;
+    private static final int IDLE_HEARTBEATS_MAX = 50;
 
     private final LiveLog log;
     private final BroadcastTransmitter ring;
     private Sleeper owner;
-    private long askedSeen;
-    private int quietLooks = PATIENCE;
+    private long lastReaderSignals;
+    private int idleHeartbeats = IDLE_HEARTBEATS_MAX;
 
     /**
      * Initialises the file. Readers ignore it until {@link #open} is called.
@@ -87,7 +87,7 @@ public final class LiveLogWriter implements EntryHandler
      *
      * @param instance the random number that identifies the node's run.
      */
-    public static Sleeper.Route routeToAwake(final long instance)
+    public static Sleeper.Route nearCommitRoute(final long instance)
     {
         return Sleeper.Route.toThreads(~(int)instance, (int)(instance >>> Integer.SIZE));
     }
@@ -106,7 +106,7 @@ public final class LiveLogWriter implements EntryHandler
     public void wakeByMarket(final Sleeper sleeper)
     {
         owner = sleeper;
-        log.wakesByMarket();
+        log.enableWakeUpsByMarket();
     }
 
     /**
@@ -132,7 +132,7 @@ public final class LiveLogWriter implements EntryHandler
     @Override
     public boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (quietLooks < PATIENCE && length <= ring.maxMsgLength())
+        if (idleHeartbeats < IDLE_HEARTBEATS_MAX && length <= ring.maxMsgLength())
         {
             ring.transmit(LiveLog.type(sequence), buffer, offset, length);
         }
@@ -146,7 +146,7 @@ public final class LiveLogWriter implements EntryHandler
     @Override
     public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
     {
-        if (quietLooks < PATIENCE)
+        if (idleHeartbeats < IDLE_HEARTBEATS_MAX)
         {
             EntryHandler.super.onBatch(firstSequence, batch, count);
         }
@@ -159,7 +159,7 @@ public final class LiveLogWriter implements EntryHandler
     /** Returns a number that changes whenever a reader that cannot read stored batches signals this node. Thread-safe. */
     public int oldReaderSignals()
     {
-        return (int)log.asked();
+        return (int)log.readerSignals();
     }
 
     /**
@@ -186,12 +186,12 @@ public final class LiveLogWriter implements EntryHandler
                 link(link, lock);
             }
 
-            log.showRejection(true);
+            log.publishRejection(true);
             VarHandle.fullFence();
         }
         else
         {
-            log.showRejection(false);
+            log.publishRejection(false);
             Files.deleteIfExists(link);
             Files.deleteIfExists(directory);
         }
@@ -211,24 +211,24 @@ public final class LiveLogWriter implements EntryHandler
     }
 
     /** Publishes a heartbeat and checks for signals from readers. Called ten times a second on the journal's thread. */
-    public void beat()
+    public void heartbeat()
     {
-        log.beat();
-        final long asked = log.asked();
-        quietLooks = asked == askedSeen ? Math.min(PATIENCE, quietLooks + 1) : 0;
-        askedSeen = asked;
+        log.heartbeat();
+        final long readerSignals = log.readerSignals();
+        idleHeartbeats = readerSignals == lastReaderSignals ? Math.min(IDLE_HEARTBEATS_MAX, idleHeartbeats + 1) : 0;
+        lastReaderSignals = readerSignals;
     }
 
     /**
      * Returns a mirror that publishes one market's commit watermarks.
      *
      * @param index         the index of the market's row.
-     * @param onNearMark    runs on the owner's thread when a commit is imminent.
-     * @param onOwnerMark   runs on the owner's thread after a commit.
-     * @param onReplicaMark runs on the journal's thread when it learns of a commit in a market that another node owns.
+     * @param nearCommitAction    runs on the owner's thread when a commit is imminent.
+     * @param ownerCommitAction   runs on the owner's thread after a commit.
+     * @param replicaCommitAction runs on the journal's thread when it learns of a commit in a market that another node owns.
      */
     public Watermarks.Mirror mirror(
-        final int index, final Runnable onNearMark, final Runnable onOwnerMark, final Runnable onReplicaMark)
+        final int index, final Runnable nearCommitAction, final Runnable ownerCommitAction, final Runnable replicaCommitAction)
     {
         final int row = log.row(index);
         final Sleeper.Route route = route(log.instance(), log.marketId(row));
@@ -238,7 +238,7 @@ public final class LiveLogWriter implements EntryHandler
             @Override
             public void onNearCommit()
             {
-                onNearMark.run();
+                nearCommitAction.run();
                 wake();
             }
 
@@ -246,13 +246,13 @@ public final class LiveLogWriter implements EntryHandler
             public void onCommitted(final long position)
             {
                 log.committedPosition(row, position);
-                onOwnerMark.run();
+                ownerCommitAction.run();
                 wake();
             }
 
             private void wake()
             {
-                if (null != owner && log.isToWake(row))
+                if (null != owner && log.wantsWakeUps(row))
                 {
                     owner.wrote(route);
                 }
@@ -264,7 +264,7 @@ public final class LiveLogWriter implements EntryHandler
                 log.committedTxid(row, txid);
                 if (0 == log.committedPosition(row)) // Otherwise the owner's thread has already woken the readers.
                 {
-                    onReplicaMark.run();
+                    replicaCommitAction.run();
                 }
             }
         };

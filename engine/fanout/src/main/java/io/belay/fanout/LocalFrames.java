@@ -16,17 +16,17 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /** Reads frames from a node on this machine. If that node dies, continues at another one as soon as one is available. */
 final class LocalFrames implements FrameSource
 {
-    private static final long LOOK_INTERVAL_NS = 1_000_000_000L;
-    private static final long SHOW_INTERVAL_NS = 100_000_000L;
-    private static final long SILENT_NS = 2_000_000_000L;
+    private static final long LIVENESS_CHECK_INTERVAL_NS = 1_000_000_000L;
+    private static final long STATUS_INTERVAL_NS = 100_000_000L;
+    private static final long HEARTBEAT_TIMEOUT_NS = 2_000_000_000L;
     private static final long BEHIND_PARK_NS = 200_000;
     /** After receiving frames, a reader pauses this long for each other reader, so that frames accumulate into larger polls. */
-    private static final long REST_NS = 500_000;
+    private static final long PAUSE_PER_READER_NS = 500_000;
 
     /**
      * How long a reader spins for the commit of entries it has read. A commit rarely takes longer once one replica has fsynced.
      */
-    private static final long COMMIT_NS = 300_000;
+    private static final long COMMIT_SPIN_NS = 300_000;
 
     private final BelayReader.Context context;
     private final Sleeper shared;
@@ -37,18 +37,18 @@ final class LocalFrames implements FrameSource
     private LiveLog live;
     private Path nodeDirectory;
     private LocalLog log;
-    private ReaderRow row;
+    private ReaderStatusWriter row;
     private Sleeper.Route route;
-    private Sleeper.Route awake;
-    private long restNs;
+    private Sleeper.Route nearCommitRoute;
+    private long pauseNs;
     private boolean hasRead;
     private long readSequence;
     private long commitDueNs;
-    private long shownNs;
+    private long statusPublishedNs;
     private boolean hasFrames;
-    private long pulse;
-    private long pulseNs;
-    private long lookedNs;
+    private long lastHeartbeat;
+    private long lastHeartbeatNs;
+    private long checkedNs;
     private long reconnectCount;
 
     /**
@@ -61,7 +61,7 @@ final class LocalFrames implements FrameSource
     {
         this.context = context;
         this.shared = shared;
-        frames = new CommittedFrames(context.isWhole);
+        frames = new CommittedFrames(context.isWholeEntries);
         nodes = new LocalNodes(
             Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, context.markets,
             null == context.journal ? null : ReaderDirectory.journalIn(context.journal));
@@ -80,22 +80,22 @@ final class LocalFrames implements FrameSource
     {
         live = chosen;
         nodeDirectory = live.journal().getParent();
-        pulse = live.pulse();
-        pulseNs = System.nanoTime();
-        lookedNs = pulseNs;
-        live.ask();
+        lastHeartbeat = live.heartbeatCount();
+        lastHeartbeatNs = System.nanoTime();
+        checkedNs = lastHeartbeatNs;
+        live.signalPresence();
         if (null == shared)
         {
             CloseHelper.close(sleeper); // The old sleeper may belong to a previous media driver.
             sleeper = Sleeper.ofAgent(nodes.driverDirectory());
             idle = idleStrategy(sleeper);
-            awake = LiveLogWriter.routeToAwake(live.instance());
+            nearCommitRoute = LiveLogWriter.nearCommitRoute(live.instance());
         }
 
         route = LiveLogWriter.route(live.instance());
         if (null == shared && !context.isPolled)
         {
-            sleeper.reads(awake);
+            sleeper.reads(nearCommitRoute);
             sleeper.reads(route);
         }
         else if (null != shared && null == context.sleeper)
@@ -121,7 +121,7 @@ final class LocalFrames implements FrameSource
             if (context.markets.isEmpty() || context.markets.contains(market))
             {
                 begin(row, market, known.get(market));
-                askToBeWoken(row);
+                requestWakeUps(row);
             }
         }
 
@@ -133,20 +133,20 @@ final class LocalFrames implements FrameSource
         }
 
         CloseHelper.close(row);
-        row = ReaderRow.take(nodes.driverDirectory(), context.name, live.nodeId(), frames.marketCount());
+        row = ReaderStatusWriter.create(nodes.driverDirectory(), context.name, live.nodeId(), frames.marketCount());
         row.reconnects(reconnectCount);
-        show(pulseNs);
+        publishStatus(lastHeartbeatNs);
         row.publish();
     }
 
-    private void askToBeWoken(final int marketRow)
+    private void requestWakeUps(final int marketRow)
     {
         if (null == context.sleeper)
         {
             return;
         }
 
-        if (live.askToBeWoken(marketRow))
+        if (live.requestWakeUps(marketRow))
         {
             final Sleeper.Route own = LiveLogWriter.route(live.instance(), live.marketId(marketRow));
             // On behalf of the node, which does not register a route for each of thousands of markets.
@@ -159,11 +159,12 @@ final class LocalFrames implements FrameSource
         }
     }
 
-    private void show(final long nowNs)
+    private void publishStatus(final long nowNs)
     {
-        shownNs = nowNs;
-        frames.show(row, nowNs, context.shownPositions);
-        restNs = null == shared && !context.isPolled ? REST_NS * (sleeper.readerCount(route, awake) - 1) : 0;
+        statusPublishedNs = nowNs;
+        frames.publishStatus(row, nowNs, context.shownPositions);
+        pauseNs = null == shared &&
+            !context.isPolled ? PAUSE_PER_READER_NS * (sleeper.readerCount(route, nearCommitRoute) - 1) : 0;
     }
 
     /** Returns an idle strategy that blocks if the node's threads block, and otherwise polls frequently. */
@@ -198,7 +199,7 @@ final class LocalFrames implements FrameSource
         if (0 == from.position() && (isLive || 0 != from.txid()))
         {
             // A node that has just started may not know the committed txid; starting in the last file is then sufficient.
-            log.includeBehind(live.marketId(row), 0 == from.txid() ? Long.MAX_VALUE : from.txid());
+            log.includeAfter(live.marketId(row), 0 == from.txid() ? Long.MAX_VALUE : from.txid());
         }
         else
         {
@@ -211,7 +212,7 @@ final class LocalFrames implements FrameSource
     {
         try
         {
-            if (null == log && !find())
+            if (null == log && !reconnect())
             {
                 return 0;
             }
@@ -219,32 +220,32 @@ final class LocalFrames implements FrameSource
             final int count = frames.poll(handler, limit);
             hasRead |= count > 0;
             row.count(count);
-            lookAround(count > 0);
+            runPeriodicTasks(count > 0);
 
             return count;
         }
         catch (final ReaderException ex)
         {
-            final ReaderException told = ReaderException.Code.RETIRED == ex.code() ?
-                NewestSnapshots.named(ex, nodeDirectory, frames.positions()) : ex;
+            final ReaderException reported = ReaderException.Code.RETIRED == ex.code() ?
+                SnapshotHints.addTo(ex, nodeDirectory, frames.positions()) : ex;
             if (ReaderException.Code.INTERRUPTED != ex.code())
             {
-                row.error(told.getMessage());
+                row.error(reported.getMessage());
             }
 
-            throw told;
+            throw reported;
         }
     }
 
     @Override
     public void idle(final long leftNs)
     {
-        if (hasRead && restNs > 0)
+        if (hasRead && pauseNs > 0)
         {
             // Waking several readers for every frame would take CPU time away from the node.
-            LockSupport.parkNanos(Math.min(leftNs, restNs));
+            LockSupport.parkNanos(Math.min(leftNs, pauseNs));
         }
-        else if (0 == restNs && System.nanoTime() - commitDueNs < 0)
+        else if (0 == pauseNs && System.nanoTime() - commitDueNs < 0)
         {
             YieldingIdleStrategy.INSTANCE.idle();
         }
@@ -264,7 +265,7 @@ final class LocalFrames implements FrameSource
     }
 
     /** Returns the maximum time in nanoseconds that a caller with its own sleeper may sleep. */
-    long patienceNs()
+    long maxSleepNs()
     {
         return isBehind() ? BEHIND_PARK_NS : Long.MAX_VALUE;
     }
@@ -286,36 +287,36 @@ final class LocalFrames implements FrameSource
     }
 
     /** Runs the periodic tasks: publishes the reader's status, and checks whether an idle node has died or restarted. */
-    private void lookAround(final boolean isBusy)
+    private void runPeriodicTasks(final boolean isBusy)
     {
         final long nowNs = System.nanoTime();
         if (isBusy || log.nextSequence() != readSequence)
         {
             readSequence = log.nextSequence();
-            commitDueNs = frames.isWaiting() ? nowNs + COMMIT_NS : nowNs;
+            commitDueNs = frames.isWaiting() ? nowNs + COMMIT_SPIN_NS : nowNs;
         }
 
-        if (nowNs - shownNs >= SHOW_INTERVAL_NS || (isBusy && !hasFrames))
+        if (nowNs - statusPublishedNs >= STATUS_INTERVAL_NS || (isBusy && !hasFrames))
         {
             hasFrames |= isBusy; // Publish the first frames at once, or nothing is retained for a reader that is killed now.
-            show(nowNs);
+            publishStatus(nowNs);
         }
 
-        if (nowNs - lookedNs < LOOK_INTERVAL_NS)
+        if (nowNs - checkedNs < LIVENESS_CHECK_INTERVAL_NS)
         {
             return;
         }
 
-        lookedNs = nowNs;
-        live.ask();
-        final long beat = live.pulse();
-        if (isBusy || beat != pulse)
+        checkedNs = nowNs;
+        live.signalPresence();
+        final long heartbeat = live.heartbeatCount();
+        if (isBusy || heartbeat != lastHeartbeat)
         {
-            pulse = beat;
-            pulseNs = nowNs;
+            lastHeartbeat = heartbeat;
+            lastHeartbeatNs = nowNs;
         }
 
-        if (!isBusy && (nowNs - pulseNs > SILENT_NS || !nodes.isCurrent(live)))
+        if (!isBusy && (nowNs - lastHeartbeatNs > HEARTBEAT_TIMEOUT_NS || !nodes.isCurrent(live)))
         {
             log.close();
             log = null;
@@ -323,15 +324,15 @@ final class LocalFrames implements FrameSource
     }
 
     /** Tries to connect to another node, or to the same node after a restart. Returns false if none is available yet. */
-    private boolean find()
+    private boolean reconnect()
     {
         final long nowNs = System.nanoTime();
-        if (nowNs - lookedNs < LOOK_INTERVAL_NS / 10)
+        if (nowNs - checkedNs < LIVENESS_CHECK_INTERVAL_NS / 10)
         {
             return false;
         }
 
-        lookedNs = nowNs;
+        checkedNs = nowNs;
         try
         {
             final LiveLog next = nodes.choose();
@@ -376,7 +377,7 @@ final class LocalFrames implements FrameSource
     {
         if (null != log && null != row)
         {
-            show(System.nanoTime()); // Publish the final positions.
+            publishStatus(System.nanoTime()); // Publish the final positions.
         }
 
         CloseHelper.closeAll(log, row, sleeper);

@@ -29,7 +29,7 @@ final class LocalLog implements FollowedLog
     private long nextSequence;
     private boolean hasRecord;
     private boolean hasSeenCorruption;
-    private long pulseAtCorruption;
+    private long heartbeatAtCorruption;
 
     /** Opens the log at its end. Takes ownership of {@code live}, which {@link #close} unmaps. */
     LocalLog(final LiveLog live) throws IOException
@@ -56,7 +56,7 @@ final class LocalLog implements FollowedLog
      * Moves the start back, if necessary, so that it includes the frame after a txid. A file whose last txid is not greater can
      * be skipped: each of its frames either precedes that frame or has been superseded.
      */
-    void includeBehind(final long marketId, final long txid)
+    void includeAfter(final long marketId, final long txid)
     {
         long from = files.firstSequence();
         for (final Cycle cycle : files.cycles())
@@ -97,9 +97,9 @@ final class LocalLog implements FollowedLog
     }
 
     @Override
-    public long pulse()
+    public long heartbeatCount()
     {
-        return live.pulse();
+        return live.heartbeatCount();
     }
 
     /** Returns whether the journal contains entries that have not been read. */
@@ -166,7 +166,7 @@ final class LocalLog implements FollowedLog
      */
     private int readFiles(final EntryHandler handler, final int limit)
     {
-        if (hasSeenCorruption && live.pulse() == pulseAtCorruption)
+        if (hasSeenCorruption && live.heartbeatCount() == heartbeatAtCorruption)
         {
             return 0;
         }
@@ -190,7 +190,7 @@ final class LocalLog implements FollowedLog
             }
 
             hasSeenCorruption = true;
-            pulseAtCorruption = live.pulse();
+            heartbeatAtCorruption = live.heartbeatCount();
         }
 
         nextSequence = reader.nextSequence();
@@ -211,7 +211,7 @@ final class LocalLog implements FollowedLog
     public void close()
     {
         closeReader();
-        ringBuffer.wrap(LiveLog.NOTHING);
+        ringBuffer.wrap(LiveLog.EMPTY);
         live.unmap(); // A reader may outlive many restarts of its node, so mappings must not accumulate.
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.belay.journal.JournalFiles;
-import io.belay.journal.Permission;
+import io.belay.journal.ReadPermission;
 import io.belay.support.thread.Interrupts;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -36,8 +36,8 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         LiveLog chosen = null;
         try
         {
-            final boolean isNodeThere = all.stream().anyMatch((log) -> !log.isCopy());
-            chosen = choose(all.stream().filter(LocalNodes::isAlive).toList(), isNodeThere);
+            final boolean hasAnyNode = all.stream().anyMatch((log) -> !log.isDropCopy());
+            chosen = choose(all.stream().filter(LocalNodes::isAlive).toList(), hasAnyNode);
 
             return chosen;
         }
@@ -53,16 +53,16 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         }
     }
 
-    private boolean isWanted(final LiveLog log, final boolean isNodeThere)
+    private boolean isWanted(final LiveLog log, final boolean hasAnyNode)
     {
-        return null == nodeName ? !log.isCopy() || (!isNodeThere && null == ownJournal) :
+        return null == nodeName ? !log.isDropCopy() || (!hasAnyNode && null == ownJournal) :
             nodeName.equals(log.nodeName()) && !log.journal().equals(ownJournal);
     }
 
-    private LiveLog choose(final List<LiveLog> alive, final boolean isNodeThere)
+    private LiveLog choose(final List<LiveLog> alive, final boolean hasAnyNode)
     {
-        final List<LiveLog> wanted = alive.stream().filter((log) -> isWanted(log, isNodeThere)).toList();
-        final List<LiveLog> nodes = wanted.stream().filter((log) -> !log.isCopy()).toList();
+        final List<LiveLog> wanted = alive.stream().filter((log) -> isWanted(log, hasAnyNode)).toList();
+        final List<LiveLog> nodes = wanted.stream().filter((log) -> !log.isDropCopy()).toList();
         final List<LiveLog> named = nodes.isEmpty() ? wanted : nodes;
         if (named.isEmpty())
         {
@@ -110,7 +110,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         }
         catch (final AccessDeniedException ex)
         {
-            throw new ReaderException(ReaderException.Code.NO_NODE, Permission.refusal(Path.of(ex.getFile())), ex);
+            throw new ReaderException(ReaderException.Code.NO_NODE, ReadPermission.deniedMessage(Path.of(ex.getFile())), ex);
         }
         catch (final IOException ex)
         {
@@ -175,10 +175,10 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
     private static void requireAccess(final LiveLog log)
     {
         final Path lock = JournalFiles.lockFile(log.journal());
-        if (Permission.isMissing(lock))
+        if (ReadPermission.isDenied(lock))
         {
             throw new ReaderException(ReaderException.Code.NO_NODE, "node '" + log.nodeName() + "' cannot be read: " +
-                Permission.refusal(lock) + ". Run the node with umask 0027 to give its group access to the journal");
+                ReadPermission.deniedMessage(lock) + ". Run the node with umask 0027 to give its group access to the journal");
         }
     }
 
@@ -218,9 +218,9 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
 
     private List<String> missing(final LiveLog log)
     {
-        final List<String> kept = namesOf(log);
+        final List<String> available = namesOf(log);
 
-        return markets.stream().filter((market) -> !kept.contains(market)).toList();
+        return markets.stream().filter((market) -> !available.contains(market)).toList();
     }
 
     private static List<String> namesOf(final LiveLog log)

@@ -22,7 +22,7 @@ public final class NodeDirectories
         {
             final List<LiveLog> logs = new LocalNodes(driverDirectory, null, List.of(), null).logs();
             final List<Path> directories =
-                logs.stream().filter((log) -> !log.isCopy()).map((log) -> log.journal().getParent()).toList();
+                logs.stream().filter((log) -> !log.isDropCopy()).map((log) -> log.journal().getParent()).toList();
             logs.forEach(LiveLog::unmap);
 
             return directories;

@@ -16,7 +16,7 @@ public interface NodeFollower extends AutoCloseable
     /**
      * Returns the maximum time in nanoseconds that the thread may sleep after a poll that delivered nothing.
      */
-    long patienceNs();
+    long maxSleepNs();
 
     /**
      * Returns whether every frame that the node knows to be committed has been delivered; false while there is no node.

@@ -22,7 +22,7 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     public static final ReadPosition BEGINNING = new ReadPosition(0, 0, 0);
 
     /** The default {@code toString} format of a record, which earlier versions produced. */
-    private static final String FORM_OF_RECORD = "^ReadPosition\\[epoch=(.*), position=(.*), txid=(.*)]$";
+    private static final String RECORD_FORMAT = "^ReadPosition\\[epoch=(.*), position=(.*), txid=(.*)]$";
 
     /**
      * Creates a position without a timestamp, for programs that store only these three components.
@@ -63,7 +63,7 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
      */
     public static ReadPosition parse(final String text)
     {
-        final String[] fields = text.strip().replaceFirst(FORM_OF_RECORD, "$1 $2 $3").split("\\s+", -1);
+        final String[] fields = text.strip().replaceFirst(RECORD_FORMAT, "$1 $2 $3").split("\\s+", -1);
         try
         {
             return new ReadPosition(Long.parseLong(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]),

@@ -39,7 +39,7 @@ public final class ReadServer implements Agent
     /** How many readers beyond the limit can be sent a rejection at the same time. Further readers get no response, and retry. */
     static final int REFUSALS_MAX = 64;
     /** The session timeout. A reader sends a heartbeat every 100 ms. */
-    private static final long SILENT_NS = 5_000_000_000L;
+    private static final long SESSION_TIMEOUT_NS = 5_000_000_000L;
     private static final int REQUESTS_MAX = 16;
 
     private final InboundStream requests;
@@ -57,9 +57,9 @@ public final class ReadServer implements Agent
     private int messageLength = MESSAGE_LENGTH_MIN;
 
     /** The session and positions of the last ReadPlaces message, which supplies the timestamps for the next request. */
-    private long toldSession;
-    private List<ReadPosition> toldPlaces = List.of();
-    private BiConsumer<String, Map<String, ReadPosition>> elsewhere = (name, places) -> {};
+    private long reportedSession;
+    private List<ReadPosition> reportedPositions = List.of();
+    private BiConsumer<String, Map<String, ReadPosition>> otherServerHandler = (name, positions) -> {};
 
     /** Opens a stream to a reader without blocking. */
     @FunctionalInterface
@@ -96,14 +96,14 @@ public final class ReadServer implements Agent
         this.sources = sources;
         this.clock = clock;
         this.errors = errors;
-        sessions = new SessionTable<>(SESSIONS_MAX + REFUSALS_MAX, SILENT_NS,
+        sessions = new SessionTable<>(SESSIONS_MAX + REFUSALS_MAX, SESSION_TIMEOUT_NS,
             (reason, cause) -> errors.onError(new IllegalArgumentException("a reader " + reason, cause)));
     }
 
     /** Sets the handler for the name and positions of a reader that is currently using another server. */
-    void onElsewhere(final BiConsumer<String, Map<String, ReadPosition>> handler)
+    void onReaderAtOtherServer(final BiConsumer<String, Map<String, ReadPosition>> handler)
     {
-        elsewhere = handler;
+        otherServerHandler = handler;
     }
 
     @Override
@@ -115,9 +115,9 @@ public final class ReadServer implements Agent
         {
             final ReadSession session = sessions.get(i);
             work += session.step(nowNs);
-            if (session.tooLong() > messageLength)
+            if (session.oversizedLength() > messageLength)
             {
-                messageLength = session.tooLong();
+                messageLength = session.oversizedLength();
                 session.end(ReadCode.CLOSING, "the next frame is too long for this stream: reconnect", nowNs);
             }
         }
@@ -140,7 +140,7 @@ public final class ReadServer implements Agent
         }
         else if (ReadPlacesDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
-            onPlaces(new ReadPlacesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            onPositions(new ReadPlacesDecoder().wrapAndApplyHeader(buffer, offset, header));
         }
         else if (ReadAliveDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
@@ -148,46 +148,47 @@ public final class ReadServer implements Agent
                 sessions.find(new ReadAliveDecoder().wrapAndApplyHeader(buffer, offset, header).session());
             if (null != session)
             {
-                session.onHeard(clock.nanoTime());
+                session.onReceived(clock.nanoTime());
             }
         }
 
         return true;
     }
 
-    private void onPlaces(final ReadPlacesDecoder said)
+    private void onPositions(final ReadPlacesDecoder message)
     {
-        final long session = said.session();
-        final List<ReadPosition> places = new ArrayList<>();
-        said.places().forEach((place) -> places.add(new ReadPosition(0, place.position(), place.txid(), place.hlc())));
-        final String name = said.name();
-        final byte[] lines = new byte[said.marketsLength()];
-        said.getMarkets(lines, 0, lines.length);
-        final List<String> markets = MarketLines.decode(lines);
+        final long session = message.session();
+        final List<ReadPosition> positions = new ArrayList<>();
+        message.places()
+            .forEach((position) -> positions.add(new ReadPosition(0, position.position(), position.txid(), position.hlc())));
+        final String name = message.name();
+        final byte[] lines = new byte[message.marketsLength()];
+        message.getMarkets(lines, 0, lines.length);
+        final List<String> markets = MarketNameListCodec.decode(lines);
         if (0 != session)
         {
-            toldSession = session;
-            toldPlaces = places;
+            reportedSession = session;
+            reportedPositions = positions;
         }
-        else if (markets.size() == places.size() && named(name).isEmpty())
+        else if (markets.size() == positions.size() && sessionsNamed(name).isEmpty())
         {
             final Map<String, ReadPosition> byMarket = new HashMap<>();
-            for (int i = 0; i < places.size(); i++)
+            for (int i = 0; i < positions.size(); i++)
             {
-                byMarket.put(markets.get(i), places.get(i));
+                byMarket.put(markets.get(i), positions.get(i));
             }
 
-            elsewhere.accept(name, byMarket);
+            otherServerHandler.accept(name, byMarket);
         }
     }
 
     /** Returns the timestamp that the reader has reported for one of its positions, or 0. */
     private long hlc(final long session, final int index)
     {
-        return session == toldSession && index < toldPlaces.size() ? toldPlaces.get(index).hlc() : 0;
+        return session == reportedSession && index < reportedPositions.size() ? reportedPositions.get(index).hlc() : 0;
     }
 
-    private List<ReadSession> named(final String name)
+    private List<ReadSession> sessionsNamed(final String name)
     {
         return IntStream.range(0, sessions.size()).mapToObj(sessions::get).filter((other) -> name.equals(other.name)).toList();
     }
@@ -198,20 +199,20 @@ public final class ReadServer implements Agent
         final ReadSession known = sessions.find(request.session());
         if (null != known)
         {
-            known.onHeard(nowNs); // A reader repeats its request until it receives the response.
+            known.onReceived(nowNs); // A reader repeats its request until it receives the response.
 
             return;
         }
 
         final long id = request.session();
         final BelayReader.Context context = new BelayReader.Context().liveOnly(BooleanType.T == request.liveOnly());
-        context.isWhole = BooleanType.T == request.whole();
+        context.isWholeEntries = BooleanType.T == request.whole();
         final boolean isAll = BooleanType.T == request.all();
-        final List<ReadPosition> places = new ArrayList<>();
-        for (final ReadRequestDecoder.PositionsDecoder place : request.positions())
+        final List<ReadPosition> positions = new ArrayList<>();
+        for (final ReadRequestDecoder.PositionsDecoder position : request.positions())
         {
-            places.add(BooleanType.T == place.known() ?
-                new ReadPosition(place.epoch(), place.position(), place.txid(), hlc(id, places.size())) : null);
+            positions.add(BooleanType.T == position.known() ?
+                new ReadPosition(position.epoch(), position.position(), position.txid(), hlc(id, positions.size())) : null);
         }
 
         final String endpoint = request.endpoint();
@@ -229,7 +230,7 @@ public final class ReadServer implements Agent
             id, endpoint, false, nowNs, (to) -> new ReadSession(name, streams.open(to, messageLength), errors, nowNs));
         if (null != session)
         {
-            begin(session, context, isAll, MarketLines.decode(lines), places, nowNs);
+            begin(session, context, isAll, MarketNameListCodec.decode(lines), positions, nowNs);
         }
     }
 
@@ -238,7 +239,7 @@ public final class ReadServer implements Agent
         final BelayReader.Context context,
         final boolean isAll,
         final List<String> names,
-        final List<ReadPosition> places,
+        final List<ReadPosition> positions,
         final long nowNs)
     {
         if (sessions.size() > SESSIONS_MAX)
@@ -248,9 +249,10 @@ public final class ReadServer implements Agent
             return;
         }
 
-        if (names.size() != places.size())
+        if (names.size() != positions.size())
         {
-            session.end(ReadCode.BAD_REQUEST, "the request has " + names.size() + " markets but " + places.size() + " positions",
+            session.end(ReadCode.BAD_REQUEST, "the request has " + names.size() + " markets but " + positions.size() +
+                " positions",
                 nowNs);
 
             return;
@@ -258,7 +260,7 @@ public final class ReadServer implements Agent
 
         if (!session.name.isEmpty())
         {
-            named(session.name).stream().filter((other) -> other != session).forEach((other) ->
+            sessionsNamed(session.name).stream().filter((other) -> other != session).forEach((other) ->
                 other.end(ReadCode.REPLACED, "another reader has connected as '" + session.name + "', from " +
                 session.endpoint() + ": give each reader a unique name", nowNs));
         }
@@ -266,9 +268,9 @@ public final class ReadServer implements Agent
         final Map<String, ReadPosition> known = new HashMap<>();
         for (int i = 0; i < names.size(); i++)
         {
-            if (null != places.get(i))
+            if (null != positions.get(i))
             {
-                known.put(names.get(i), places.get(i));
+                known.put(names.get(i), positions.get(i));
             }
         }
 

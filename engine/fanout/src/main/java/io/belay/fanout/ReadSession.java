@@ -24,18 +24,18 @@ final class ReadSession extends ServerSession
 {
     /** The maximum number of frames per step, after which the other sessions get their turn. */
     private static final int BATCH = 256;
-    private static final long END_NS = 2_000_000_000L;
+    private static final long END_TIMEOUT_NS = 2_000_000_000L;
 
     final String name;
     private final FrameHandler handler = this::send;
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(256);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ErrorHandler errors;
-    private Supplier<FrameSource> wanted;
+    private Supplier<FrameSource> sourceOpener;
     private FrameSource frames;
-    private long aliveNs;
+    private long heartbeatNs;
     private long frameCount;
-    private int tooLong;
+    private int oversizedLength;
     private boolean isStarted;
     private boolean isFull;
     private ReadCode endCode;
@@ -47,13 +47,13 @@ final class ReadSession extends ServerSession
         super(stream);
         this.name = name;
         this.errors = errors;
-        aliveNs = nowNs;
+        heartbeatNs = nowNs;
     }
 
     /** Sets the frame source. The next step opens it, and reports any failure to the reader. */
     void follow(final Supplier<FrameSource> source)
     {
-        wanted = source;
+        sourceOpener = source;
     }
 
     /** Ends the session. The reason is sent to the reader as soon as its stream accepts it. */
@@ -71,12 +71,12 @@ final class ReadSession extends ServerSession
 
     /** Returns whether the session can be removed: the reader has been notified of its end, or has timed out. */
     @Override
-    protected boolean isOver(final long nowNs, final boolean isTimedOut)
+    protected boolean isExpired(final long nowNs, final boolean isTimedOut)
     {
-        return null == endCode ? isTimedOut : tellEnd() || nowNs - endNs > END_NS;
+        return null == endCode ? isTimedOut : sendEnd() || nowNs - endNs > END_TIMEOUT_NS;
     }
 
-    private boolean tellEnd()
+    private boolean sendEnd()
     {
         final byte[] text = endText.getBytes(StandardCharsets.UTF_8);
         final ReadEndEncoder end = new ReadEndEncoder().wrapAndApplyHeader(staging, 0, header);
@@ -94,19 +94,19 @@ final class ReadSession extends ServerSession
 
     int step(final long nowNs)
     {
-        if (null != endCode || null == wanted)
+        if (null != endCode || null == sourceOpener)
         {
             return 0;
         }
 
         try
         {
-            frames = null == frames ? wanted.get() : frames;
+            frames = null == frames ? sourceOpener.get() : frames;
             isStarted = isStarted || start();
             final int count = isStarted ? frames.poll(handler, BATCH) : 0;
-            if (isStarted && nowNs - aliveNs >= RemoteFrames.ALIVE_INTERVAL_NS && live())
+            if (isStarted && nowNs - heartbeatNs >= RemoteFrames.HEARTBEAT_INTERVAL_NS && sendHeartbeat())
             {
-                aliveNs = nowNs;
+                heartbeatNs = nowNs;
             }
 
             return count;
@@ -130,16 +130,16 @@ final class ReadSession extends ServerSession
         final ReadStartEncoder start = new ReadStartEncoder().wrapAndApplyHeader(staging, 0, header);
         start.session(id());
         final ReadStartEncoder.PositionsEncoder positions = start.positionsCount(from.size());
-        from.values().forEach((place) ->
-            positions.next().epoch(place.epoch()).position(place.position()).txid(place.txid()));
-        final byte[] lines = MarketLines.encode(from.keySet());
+        from.values().forEach((position) ->
+            positions.next().epoch(position.epoch()).position(position.position()).txid(position.txid()));
+        final byte[] lines = MarketNameListCodec.encode(from.keySet());
         final byte[] node = frames.nodeName().getBytes(StandardCharsets.UTF_8);
         start.putNodeName(node, 0, node.length).putMarkets(lines, 0, lines.length);
 
         return replies().offer(staging, 0, start.limit());
     }
 
-    private boolean live()
+    private boolean sendHeartbeat()
     {
         final byte[] node = frames.nodeName().getBytes(StandardCharsets.UTF_8);
         final ReadAliveEncoder alive = new ReadAliveEncoder().wrapAndApplyHeader(staging, 0, header);
@@ -153,7 +153,7 @@ final class ReadSession extends ServerSession
         final int length = frame.entry().capacity();
         if (length > replies().messageLengthMax())
         {
-            tooLong = length;
+            oversizedLength = length;
             frame.refuse();
         }
         else if (replies().offer(frame.entry(), 0, length))
@@ -175,9 +175,9 @@ final class ReadSession extends ServerSession
     }
 
     /** Returns the length of a frame that is too long for this stream, or 0 if there is none. */
-    int tooLong()
+    int oversizedLength()
     {
-        return tooLong;
+        return oversizedLength;
     }
 
     @Override

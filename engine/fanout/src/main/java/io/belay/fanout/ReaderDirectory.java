@@ -13,8 +13,8 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.KeptNames;
-import io.belay.journal.Permission;
+import io.belay.journal.MarketNamesFile;
+import io.belay.journal.ReadPermission;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
 import org.agrona.CloseHelper;
@@ -36,7 +36,7 @@ public final class ReaderDirectory implements AutoCloseable
     private final ResumeFile file;
     private final Map<String, ReadPosition> handled;
     private final Runnable housekeeping;
-    private CopyLog copy;
+    private DropCopyPublisher publisher;
 
     private ReaderDirectory(final Path path, final ChronicleJournal journal, final ResumeFile file)
     {
@@ -55,12 +55,12 @@ public final class ReaderDirectory implements AutoCloseable
     /** Opens and locks a directory for one reader, creating it if necessary. */
     static ReaderDirectory open(final Path path)
     {
-        if (Permission.isMissing(path))
+        if (ReadPermission.isDenied(path))
         {
-            throw new ReaderException(ReaderException.Code.NO_JOURNAL, Permission.refusal(path));
+            throw new ReaderException(ReaderException.Code.NO_JOURNAL, ReadPermission.deniedMessage(path));
         }
 
-        if (isOfOthers(path))
+        if (hasForeignContent(path))
         {
             throw new ReaderException(ReaderException.Code.NO_JOURNAL, path + " belongs to a node or contains other files, and " +
                 "was not modified. Specify a directory that is empty or contains this reader's journal");
@@ -79,12 +79,12 @@ public final class ReaderDirectory implements AutoCloseable
         catch (final RuntimeException ex)
         {
             CloseHelper.quietCloseAll(file, journal);
-            throw ex instanceof JournalException refusal ? JournaledFrames.inWords(refusal) : ex;
+            throw ex instanceof JournalException journalException ? JournaledFrames.toReaderException(journalException) : ex;
         }
     }
 
     /** Returns whether a directory contains anything other than a reader's journal. A new disk's lost+found is ignored. */
-    private static boolean isOfOthers(final Path path)
+    private static boolean hasForeignContent(final Path path)
     {
         if (!Files.isDirectory(path) || hasOwnJournal(path))
         {
@@ -104,7 +104,7 @@ public final class ReaderDirectory implements AutoCloseable
     /**
      * Returns whether a directory, which need not exist, contains a reader's own journal.
      */
-    public static boolean isReaders(final Path path)
+    public static boolean isReaderDirectory(final Path path)
     {
         return hasOwnJournal(path) && Files.exists(path.resolve(POSITION));
     }
@@ -119,18 +119,19 @@ public final class ReaderDirectory implements AutoCloseable
     FrameSource follow(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
     {
         handled.putAll(context.positions);
-        context.isWhole = true;
+        context.isWholeEntries = true;
         final JournaledFrames frames =
-            new JournaledFrames(journal, handled, (ends) -> opener.apply(context.positions(ends)));
+            new JournaledFrames(journal, handled, (endPositions) -> opener.apply(context.positions(endPositions)));
         try
         {
             store(frames.positions()); // Record the start, so that a restart misses no frame even if none is handled now.
-            KeptNames.keep(path, handled.keySet());
+            MarketNamesFile.save(path, handled.keySet());
             if (!context.name.isEmpty())
             {
-                copy = new CopyLog(Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.name, journal,
+                publisher = new DropCopyPublisher(Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.name,
+                    journal,
                     journalIn(path), List.copyOf(frames.positions().keySet()));
-                frames.listener(copy);
+                frames.listener(publisher);
             }
 
             return frames;
@@ -159,15 +160,15 @@ public final class ReaderDirectory implements AutoCloseable
     void doHousekeeping()
     {
         Interrupts.runCleared(housekeeping); // With the interrupt flag set, every step would fail and restart.
-        if (null != copy)
+        if (null != publisher)
         {
-            copy.beat();
+            publisher.heartbeat();
         }
     }
 
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(copy, journal, file);
+        CloseHelper.quietCloseAll(publisher, journal, file);
     }
 }

@@ -80,22 +80,22 @@ public final class ReaderException extends RuntimeException
         return Code.NO_NODE == code || Code.INTERRUPTED == code;
     }
 
-    /** Creates an error about one market. The message starts with the market's name, which {@link #told} relies on. */
-    static ReaderException of(final Code code, final String market, final String words)
+    /** Creates an error about one market. The message starts with the market's name, which {@link #fromServer} relies on. */
+    static ReaderException of(final Code code, final String market, final String detail)
     {
-        return new ReaderException(code, market, beginning(market) + words, null);
+        return new ReaderException(code, market, prefix(market) + detail, null);
     }
 
     /**
      * Creates an error from a server's response. For servers of every version, only the message's prefix identifies the market.
      */
-    static ReaderException told(final Code code, final String text, final Collection<String> markets)
+    static ReaderException fromServer(final Code code, final String text, final Collection<String> markets)
     {
-        return new ReaderException(code, markets.stream().filter((market) -> text.startsWith(beginning(market)))
+        return new ReaderException(code, markets.stream().filter((market) -> text.startsWith(prefix(market)))
             .max(Comparator.comparingInt(String::length)).orElse(""), text, null);
     }
 
-    private static String beginning(final String market)
+    private static String prefix(final String market)
     {
         return "market '" + market + "' ";
     }
@@ -111,7 +111,7 @@ public final class ReaderException extends RuntimeException
     }
 
     /** Returns the market whose position is unavailable because of retention or a diverged log; empty if unknown. */
-    String goneMarket()
+    String affectedMarket()
     {
         return market;
     }

@@ -38,23 +38,23 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class RemoteFrames
 {
-    static final long ALIVE_INTERVAL_NS = 100_000_000L;
+    static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
     /** The server timeout. CPU limits can pause a server for tenths of a second, and a new session makes it reopen files. */
-    static final long SILENT_NS = 1_000_000_000L;
-    private static final long ASK_INTERVAL_NS = 250_000_000L;
-    private static final long PATIENCE_NS = 3_000_000_000L;
+    static final long SERVER_TIMEOUT_NS = 1_000_000_000L;
+    private static final long REQUEST_INTERVAL_NS = 250_000_000L;
+    private static final long START_TIMEOUT_NS = 3_000_000_000L;
     /** The interval at which a named reader reports its positions to the servers that it is not using. */
-    static final long ELSEWHERE_NS = 10_000_000_000L;
-    private static final long ELSEWHERE = 0;
+    static final long POSITION_REPORT_INTERVAL_NS = 10_000_000_000L;
+    private static final long NO_SESSION = 0;
 
     private final BelayReader.Context context;
     private final List<ServerConnection> servers;
     private final NanoClock clock;
     private final LongSupplier sessionIds;
-    private final Long2ObjectHashMap<Place> places = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<MarketCursor> cursors = new Long2ObjectHashMap<>();
     private final CommittedFrame frame = new CommittedFrame();
     private final MessageHandler onMessage = this::onMessage;
-    private final RetryTimer retry = new RetryTimer(ASK_INTERVAL_NS);
+    private final RetryTimer retry = new RetryTimer(REQUEST_INTERVAL_NS);
     private final Crc32c crc = new Crc32c();
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder headerOut = new MessageHeaderEncoder();
@@ -66,19 +66,19 @@ public final class RemoteFrames
     private ReaderException end;
     private String nodeName = "";
     private boolean isStarted;
-    private boolean hasHeard;
+    private boolean hasReceived;
     private int source;
     private long session;
     private long sessionNs;
-    private long heardNs;
-    private long aliveNs;
-    private long elsewhereNs;
+    private long lastReceivedNs;
+    private long heartbeatNs;
+    private long positionReportNs;
     private long frameCount;
     private long sessionFrameCount;
     private long startCount;
 
     /** The current position in one market. */
-    private static final class Place
+    private static final class MarketCursor
     {
         private final String name;
         private long epoch;
@@ -86,7 +86,7 @@ public final class RemoteFrames
         private long txid;
         private long hlc;
 
-        Place(final String name, final ReadPosition at)
+        MarketCursor(final String name, final ReadPosition at)
         {
             this.name = name;
             epoch = at.epoch();
@@ -120,11 +120,11 @@ public final class RemoteFrames
         server = servers.get(0);
         this.clock = clock;
         this.sessionIds = sessionIds;
-        elsewhereNs = clock.nanoTime();
-        begin(elsewhereNs);
+        positionReportNs = clock.nanoTime();
+        startSession(positionReportNs);
     }
 
-    private void begin(final long nowNs)
+    private void startSession(final long nowNs)
     {
         isStarted = false;
         nodeName = "";
@@ -133,10 +133,10 @@ public final class RemoteFrames
         retry.reset();
     }
 
-    private void beginElsewhere(final long nowNs)
+    private void switchServer(final long nowNs)
     {
         server = servers.get((servers.indexOf(server) + 1) % servers.size());
-        begin(nowNs);
+        startSession(nowNs);
     }
 
     /**
@@ -151,79 +151,80 @@ public final class RemoteFrames
     {
         handler = frameHandler;
         final long before = frameCount;
-        hasHeard = false;
+        hasReceived = false;
         server.replies().poll(onMessage, limit);
-        heardNs = hasHeard ? clock.nanoTime() : heardNs; // Read the clock again, since the handler may have been slow.
+        // Read the clock again, since the handler may have been slow.
+        lastReceivedNs = hasReceived ? clock.nanoTime() : lastReceivedNs;
         if (null != end)
         {
             final ReaderException ended = end;
             end = null;
-            begin(clock.nanoTime());
+            startSession(clock.nanoTime());
             throw ended;
         }
 
-        talk(clock.nanoTime());
+        sendDueMessages(clock.nanoTime());
 
         return (int)(frameCount - before);
     }
 
-    private void talk(final long nowNs)
+    private void sendDueMessages(final long nowNs)
     {
-        if (isStarted ? nowNs - heardNs > SILENT_NS : nowNs - sessionNs > PATIENCE_NS)
+        if (isStarted ? nowNs - lastReceivedNs > SERVER_TIMEOUT_NS : nowNs - sessionNs > START_TIMEOUT_NS)
         {
-            beginElsewhere(nowNs);
+            switchServer(nowNs);
         }
 
-        if (!isStarted && retry.isDue(nowNs) && ask())
+        if (!isStarted && retry.isDue(nowNs) && sendRequest())
         {
             retry.onSent(nowNs);
         }
-        else if (isStarted && nowNs - aliveNs >= ALIVE_INTERVAL_NS)
+        else if (isStarted && nowNs - heartbeatNs >= HEARTBEAT_INTERVAL_NS)
         {
             aliveOut.wrapAndApplyHeader(staging, 0, headerOut).session(session).frames(frameCount).putNodeName(staging, 0, 0);
-            aliveNs = server.requests().offer(staging, 0, aliveOut.limit()) ? nowNs : aliveNs;
+            heartbeatNs = server.requests().offer(staging, 0, aliveOut.limit()) ? nowNs : heartbeatNs;
         }
 
-        if (isStarted && !context.name.isEmpty() && nowNs - elsewhereNs >= ELSEWHERE_NS)
+        if (isStarted && !context.name.isEmpty() && nowNs - positionReportNs >= POSITION_REPORT_INTERVAL_NS)
         {
-            elsewhereNs = nowNs;
+            positionReportNs = nowNs;
             final Map<String, ReadPosition> known = positions();
             servers.stream().filter((other) -> !other.equals(server))
-                .forEach((other) -> tellPlaces(other, ELSEWHERE, List.copyOf(known.keySet()), known));
+                .forEach((other) -> sendPositions(other, NO_SESSION, List.copyOf(known.keySet()), known));
         }
     }
 
-    private boolean tellPlaces(
+    private boolean sendPositions(
         final ServerConnection to, final long ofSession, final List<String> names, final Map<String, ReadPosition> known)
     {
-        final ReadPlacesEncoder told = new ReadPlacesEncoder().wrapAndApplyHeader(staging, 0, headerOut).session(ofSession);
-        final ReadPlacesEncoder.PlacesEncoder next = told.placesCount(names.size());
+        final ReadPlacesEncoder encoder = new ReadPlacesEncoder().wrapAndApplyHeader(staging, 0, headerOut).session(ofSession);
+        final ReadPlacesEncoder.PlacesEncoder next = encoder.placesCount(names.size());
         for (final String name : names)
         {
-            final ReadPosition place = known.getOrDefault(name, ReadPosition.BEGINNING);
-            next.next().position(place.position()).txid(place.txid()).hlc(place.hlc());
+            final ReadPosition current = known.getOrDefault(name, ReadPosition.BEGINNING);
+            next.next().position(current.position()).txid(current.txid()).hlc(current.hlc());
         }
 
         final byte[] ownName = context.name.getBytes(StandardCharsets.UTF_8);
-        final byte[] lines = MarketLines.encode(names);
-        told.putName(ownName, 0, ownName.length).putMarkets(lines, 0, lines.length);
+        final byte[] lines = MarketNameListCodec.encode(names);
+        encoder.putName(ownName, 0, ownName.length).putMarkets(lines, 0, lines.length);
 
-        return to.requests().offer(staging, 0, told.limit());
+        return to.requests().offer(staging, 0, encoder.limit());
     }
 
     /** Returns the current positions, or the start positions before the first session. */
     private Map<String, ReadPosition> known()
     {
-        return places.isEmpty() ? context.positions : positions();
+        return cursors.isEmpty() ? context.positions : positions();
     }
 
-    private boolean ask()
+    private boolean sendRequest()
     {
         final Map<String, ReadPosition> known = known();
         final List<String> markets =
-            places.isEmpty() ? context.markets : places.values().stream().map((place) -> place.name).toList();
+            cursors.isEmpty() ? context.markets : cursors.values().stream().map((current) -> current.name).toList();
         final List<String> names = markets.isEmpty() ? List.copyOf(known.keySet()) : markets;
-        if (known.values().stream().anyMatch((place) -> 0 != place.hlc()) && !tellPlaces(server, session, names, known))
+        if (known.values().stream().anyMatch((current) -> 0 != current.hlc()) && !sendPositions(server, session, names, known))
         {
             return false;
         }
@@ -232,19 +233,19 @@ public final class RemoteFrames
         request.session(session)
             .liveOnly(context.isLiveOnly ? BooleanType.T : BooleanType.F)
             .all(markets.isEmpty() ? BooleanType.T : BooleanType.F)
-            .whole(context.isWhole ? BooleanType.T : BooleanType.F);
+            .whole(context.isWholeEntries ? BooleanType.T : BooleanType.F);
         final ReadRequestEncoder.PositionsEncoder positions = request.positionsCount(names.size());
         for (final String name : names)
         {
-            final ReadPosition place = known.get(name);
-            final ReadPosition from = null == place ? ReadPosition.BEGINNING : place;
+            final ReadPosition current = known.get(name);
+            final ReadPosition from = null == current ? ReadPosition.BEGINNING : current;
             positions.next().epoch(from.epoch()).position(from.position()).txid(from.txid())
-                .known(null == place ? BooleanType.F : BooleanType.T);
+                .known(null == current ? BooleanType.F : BooleanType.T);
         }
 
         final byte[] ownEndpoint = server.replyEndpoint().getBytes(StandardCharsets.UTF_8);
         final byte[] ownName = context.name.getBytes(StandardCharsets.UTF_8);
-        final byte[] lines = MarketLines.encode(names);
+        final byte[] lines = MarketNameListCodec.encode(names);
         request.putEndpoint(ownEndpoint, 0, ownEndpoint.length)
             .putName(ownName, 0, ownName.length)
             .putMarkets(lines, 0, lines.length);
@@ -262,7 +263,7 @@ public final class RemoteFrames
         final int templateId = Entry.templateId(buffer, offset);
         if (isStarted && sourceId == source)
         {
-            hasHeard = true;
+            hasReceived = true;
             if (Entry.isEntry(templateId))
             {
                 return onFrame(buffer, offset, length);
@@ -291,7 +292,7 @@ public final class RemoteFrames
     {
         if (alive.frames() != sessionFrameCount)
         {
-            begin(clock.nanoTime());
+            startSession(clock.nanoTime());
         }
         else
         {
@@ -308,72 +309,72 @@ public final class RemoteFrames
         }
 
         final List<ReadPosition> from = new ArrayList<>();
-        start.positions().forEach((place) -> from.add(new ReadPosition(place.epoch(), place.position(), place.txid())));
+        start.positions().forEach((current) -> from.add(new ReadPosition(current.epoch(), current.position(), current.txid())));
         nodeName = start.nodeName();
         final byte[] lines = new byte[start.marketsLength()];
         start.getMarkets(lines, 0, lines.length);
-        final List<String> names = MarketLines.decode(lines);
+        final List<String> names = MarketNameListCodec.decode(lines);
         final Map<String, ReadPosition> known = known();
         for (int i = 0; i < Math.min(names.size(), from.size()); i++)
         {
             final ReadPosition before = known.getOrDefault(names.get(i), ReadPosition.BEGINNING);
             final boolean isSame = before.position() == from.get(i).position() && before.txid() == from.get(i).txid();
-            places.put(MarketId.of(names.get(i)), new Place(names.get(i), isSame ? before : from.get(i)));
+            cursors.put(MarketId.of(names.get(i)), new MarketCursor(names.get(i), isSame ? before : from.get(i)));
         }
 
         isStarted = true;
         sessionFrameCount = 0;
         source = sourceId;
         startCount++;
-        hasHeard = true;
+        hasReceived = true;
     }
 
     /** Delivers a frame. Returns false if the handler refuses it, so that the stream delivers it again. */
     private boolean onFrame(final DirectBuffer buffer, final int offset, final int length)
     {
-        final Place place = places.get(Entry.marketId(buffer, offset));
-        if (null == place)
+        final MarketCursor current = cursors.get(Entry.marketId(buffer, offset));
+        if (null == current)
         {
             sessionFrameCount++;
 
             return true;
         }
 
-        if (!crc.matches(buffer, offset, length) || !isNext(place, buffer, offset))
+        if (!crc.matches(buffer, offset, length) || !isNext(current, buffer, offset))
         {
-            begin(clock.nanoTime()); // A frame is missing or corrupt, so request everything after the last good one.
+            startSession(clock.nanoTime()); // A frame is missing or corrupt, so request everything after the last good one.
 
             return true;
         }
 
-        handler.onFrame(frame.wrap(place.name, buffer, offset, length));
+        handler.onFrame(frame.wrap(current.name, buffer, offset, length));
         if (frame.isRefused())
         {
             return false;
         }
 
-        place.epoch = Entry.epoch(buffer, offset);
-        place.position = Entry.position(buffer, offset);
-        place.txid = frame.lastTxid();
-        place.hlc = Entry.hlc(buffer, offset);
+        current.epoch = Entry.epoch(buffer, offset);
+        current.position = Entry.position(buffer, offset);
+        current.txid = frame.lastTxid();
+        current.hlc = Entry.hlc(buffer, offset);
         frameCount++;
         sessionFrameCount++;
 
         return true;
     }
 
-    private boolean isNext(final Place place, final DirectBuffer buffer, final int offset)
+    private boolean isNext(final MarketCursor current, final DirectBuffer buffer, final int offset)
     {
-        if (0 == place.position)
+        if (0 == current.position)
         {
-            return 0 == place.txid || Entry.txidBefore(buffer, offset) == place.txid;
+            return 0 == current.txid || Entry.txidBefore(buffer, offset) == current.txid;
         }
 
-        final long ahead = Entry.position(buffer, offset) - place.position;
+        final long ahead = Entry.position(buffer, offset) - current.position;
 
         // A live-only reader starts at a position whose txid the node may not know yet.
-        return context.isWhole ? 0 == ahead || 1 == ahead :
-            Entry.txid(buffer, offset) == place.txid + 1 || 0 == place.epoch;
+        return context.isWholeEntries ? 0 == ahead || 1 == ahead :
+            Entry.txid(buffer, offset) == current.txid + 1 || 0 == current.epoch;
     }
 
     private void onEnd(final DirectBuffer buffer, final int offset)
@@ -385,14 +386,14 @@ public final class RemoteFrames
         }
 
         final ReadCode code = decoder.code();
-        final boolean isPassing = ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && startCount > 0);
-        if (isPassing)
+        final boolean isTransient = ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && startCount > 0);
+        if (isTransient)
         {
-            beginElsewhere(clock.nanoTime());
+            switchServer(clock.nanoTime());
         }
         else
         {
-            end = ReaderException.told(ReadCodes.of(code), decoder.text(), known().keySet());
+            end = ReaderException.fromServer(ReadCodes.of(code), decoder.text(), known().keySet());
         }
     }
 
@@ -402,7 +403,7 @@ public final class RemoteFrames
     public Map<String, ReadPosition> positions()
     {
         final Map<String, ReadPosition> positions = new TreeMap<>();
-        places.values().forEach((place) -> positions.put(place.name, place.position()));
+        cursors.values().forEach((current) -> positions.put(current.name, current.position()));
 
         return positions;
     }

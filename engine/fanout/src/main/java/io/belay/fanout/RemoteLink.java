@@ -8,10 +8,10 @@ import java.util.concurrent.ThreadLocalRandom;
 
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.CachingNameResolver;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
-import io.belay.transport.PatientNames;
 import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
@@ -47,16 +47,17 @@ final class RemoteLink implements FrameSource
         idle = LocalFrames.idleStrategy(sleeper);
         final Streams thread = streams.ofCaller(sleeper);
         frames = new RemoteFrames(
-            context, servers.stream().map((server) -> line(thread, server)).toList(), SystemNanoClock.INSTANCE,
+            context, servers.stream().map((server) -> connectTo(thread, server)).toList(), SystemNanoClock.INSTANCE,
             () -> ThreadLocalRandom.current().nextLong());
     }
 
-    private static ServerConnection line(final Streams thread, final String server)
+    private static ServerConnection connectTo(final Streams thread, final String server)
     {
         try
         {
             return Connector.connect(thread, server, FRAME_STREAM_ID, SourceListener.NONE, () ->
-                PatientNames.open(() -> thread.outbound(Channels.udp(server, MTU_BYTES, REQUEST_TERM_BYTES), REQUEST_STREAM_ID)));
+                CachingNameResolver.openWithRetries(
+                () -> thread.outbound(Channels.udp(server, MTU_BYTES, REQUEST_TERM_BYTES), REQUEST_STREAM_ID)));
         }
         catch (final IOException | IllegalArgumentException ex)
         {
@@ -86,7 +87,7 @@ final class RemoteLink implements FrameSource
                 throw ReaderException.interrupted(ex);
             }
 
-            throw ex instanceof ReaderException told ? told : new ReaderException(
+            throw ex instanceof ReaderException readerException ? readerException : new ReaderException(
                 ReaderException.Code.REFUSED, "server " + context.server + " cannot be contacted: " + ex.getMessage(), ex);
         }
     }

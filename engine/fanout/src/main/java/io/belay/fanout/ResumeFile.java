@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.belay.journal.OutputFile;
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import io.belay.support.thread.Interrupts;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
@@ -24,18 +24,18 @@ public final class ResumeFile implements AutoCloseable
 {
     private static final String FIRST_LINE = "belay read 2";
     /** The header of format 1, whose lines have no timestamp. */
-    private static final String FIRST_LINE_OF_1 = "belay read 1";
+    private static final String FIRST_LINE_V1 = "belay read 1";
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-    private static final String FORM = "EPOCH POSITION TXID MARKET";
+    private static final String LINE_FORMAT = "EPOCH POSITION TXID MARKET";
     private static final String WRITER = "reader";
-    private static final LifeLocks LOCKS = new LifeLocks();
+    private static final LivenessLocks LOCKS = new LivenessLocks();
 
     private final OutputFile file;
-    private final LifeLocks.Held lock;
+    private final LivenessLocks.LockedFile lock;
     /** The positions of all markets ever read with this file, including those that are not being read now. */
     private final Map<String, ReadPosition> positions;
 
-    private ResumeFile(final OutputFile file, final LifeLocks.Held lock, final Map<String, ReadPosition> positions)
+    private ResumeFile(final OutputFile file, final LivenessLocks.LockedFile lock, final Map<String, ReadPosition> positions)
     {
         this.file = file;
         this.lock = lock;
@@ -52,26 +52,26 @@ public final class ResumeFile implements AutoCloseable
     public static ResumeFile open(final Path path)
     {
         final OutputFile file;
-        final LifeLocks.Held lock;
+        final LivenessLocks.LockedFile lock;
         try
         {
             file = OutputFile.of(path);
-            if (!file.isOrdinary())
+            if (!file.isRegularFile())
             {
-                throw refusal(path, "is a device or a pipe, which cannot store positions: specify a regular file", null);
+                throw error(path, "is a device or a pipe, which cannot store positions: specify a regular file", null);
             }
 
             read(file.file()); // Validate first, so that no lock file is left next to an unrelated file.
-            lock = LOCKS.tryHold(file.file().resolveSibling(file.file().getFileName() + ".lock"));
+            lock = LOCKS.tryLock(file.file().resolveSibling(file.file().getFileName() + ".lock"));
         }
         catch (final IOException ex)
         {
-            throw refusal(path, "cannot be written: " + ex + ". Specify a file in a directory that this user may write to", ex);
+            throw error(path, "cannot be written: " + ex + ". Specify a file in a directory that this user may write to", ex);
         }
 
         if (null == lock)
         {
-            throw refusal(path, "is in use by another reader: each needs a file of its own", null);
+            throw error(path, "is in use by another reader: each needs a file of its own", null);
         }
 
         try
@@ -86,7 +86,7 @@ public final class ResumeFile implements AutoCloseable
         }
     }
 
-    private static ReaderException refusal(final Path path, final String why, final Exception cause)
+    private static ReaderException error(final Path path, final String why, final Exception cause)
     {
         return new ReaderException(ReaderException.Code.NO_POSITIONS, "the positions file " + path + " " + why, cause);
     }
@@ -113,7 +113,7 @@ public final class ResumeFile implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw refusal(path, "cannot be read: " + ex + ". Specify another file", ex);
+            throw error(path, "cannot be read: " + ex + ". Specify another file", ex);
         }
 
         final Map<String, ReadPosition> positions = new TreeMap<>();
@@ -137,9 +137,9 @@ public final class ResumeFile implements AutoCloseable
 
     private static void requireKnown(final Path path, final String kind)
     {
-        if (!FIRST_LINE.equals(kind) && !FIRST_LINE_OF_1.equals(kind))
+        if (!FIRST_LINE.equals(kind) && !FIRST_LINE_V1.equals(kind))
         {
-            throw refusal(path, "has an unknown format, or is from a later version: its first line is not '" + FIRST_LINE +
+            throw error(path, "has an unknown format, or is from a later version: its first line is not '" + FIRST_LINE +
                 "'. It was not modified; specify another file", null);
         }
     }
@@ -157,7 +157,7 @@ public final class ResumeFile implements AutoCloseable
         }
         catch (final IllegalArgumentException | ArrayIndexOutOfBoundsException ex)
         {
-            throw refusal(path, "is corrupt: line " + number + " is not '" + FORM + "' but '" + line +
+            throw error(path, "is corrupt: line " + number + " is not '" + LINE_FORMAT + "' but '" + line +
                 "'. It was not modified; fix it, or specify another file", ex);
         }
     }

@@ -9,8 +9,8 @@
  * <p>
  * {@link io.belay.fanout.LiveLogWriter} is the node's side. A reader takes the entries of the node's journal without gaps
  * ({@link io.belay.fanout.LocalLog}), separates them by market ({@link io.belay.fanout.CommittedFrames}), and buffers each entry
- * until it is known to be committed ({@link io.belay.fanout.FollowedMarket}). {@link io.belay.fanout.JumpingFrames} reopens this
- * pipeline for a reader that resets its position when that position is no longer available.
+ * until it is known to be committed ({@link io.belay.fanout.FollowedMarket}). {@link io.belay.fanout.PositionResetFrames} reopens
+ * this pipeline for a reader that resets its position when that position is no longer available.
  * <p>
  * <b>The node writes each entry once, into a broadcast ring that overwrites old entries,</b> and each commit into a table. The
  * node's cost therefore does not depend on the number of readers, and no reader exerts back pressure. A reader that has been

@@ -48,7 +48,7 @@ class AgentReaderTest
     void open() throws IOException
     {
         journal = ChronicleJournal.open(JournalConfig.of(directory.resolve("alpha")), SystemEpochClock.INSTANCE);
-        final MappedByteBuffer mapping = SharedFile.make(LiveLogWriter.file(directory, 1), LiveLogWriter.length(MARKETS));
+        final MappedByteBuffer mapping = SharedFile.createMapped(LiveLogWriter.file(directory, 1), LiveLogWriter.length(MARKETS));
         writer = new LiveLogWriter(mapping, 1, "alpha", 77, directory.resolve("alpha"), MARKETS);
         live = new LiveLog(new UnsafeBuffer(mapping));
         append(entries.epochStart(1));
@@ -111,19 +111,19 @@ class AgentReaderTest
     {
         new AgentReader(context(), sleeper).close();
 
-        assertFalse(live.askToBeWoken(live.row(0)));
-        assertFalse(live.isToWake(live.row(0)));
+        assertFalse(live.requestWakeUps(live.row(0)));
+        assertFalse(live.wantsWakeUps(live.row(0)));
     }
 
     @Test
     void shouldLeaveTheLongestNameWholeWhenAskingForItsMarket()
     {
         writer.wakeByMarket(owner);
-        assertFalse(live.isToWake(live.row(1)));
+        assertFalse(live.wantsWakeUps(live.row(1)));
 
-        assertTrue(live.askToBeWoken(live.row(1)));
+        assertTrue(live.requestWakeUps(live.row(1)));
         assertEquals(MARKETS.get(1), live.marketName(live.row(1)));
-        assertFalse(live.isToWake(live.row(0)));
+        assertFalse(live.wantsWakeUps(live.row(0)));
     }
 
     @Test
@@ -131,7 +131,7 @@ class AgentReaderTest
     {
         writer.wakeByMarket(owner);
         new AgentReader(context(), sleeper).close();
-        assertTrue(live.askToBeWoken(live.row(1))); // As another reader does.
+        assertTrue(live.requestWakeUps(live.row(1))); // As another reader does.
 
         assertFalse(wakes(() -> marks(1).onCommitted(1)));
         assertFalse(wakes(() -> owner.wrote(LiveLogWriter.route(77))));
@@ -160,7 +160,7 @@ class AgentReaderTest
             assertEquals(List.of(1L, 2L), read(reader, 9));
             assertTrue(reader.isAtHead());
             assertFalse(reader.isAtOwner());
-            assertEquals(Long.MAX_VALUE, reader.patienceNs());
+            assertEquals(Long.MAX_VALUE, reader.maxSleepNs());
 
             marks(1).onCommitted(1);
             assertFalse(reader.isAtOwner());

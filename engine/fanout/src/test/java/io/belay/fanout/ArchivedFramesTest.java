@@ -139,7 +139,8 @@ class ArchivedFramesTest
     private List<Jump> connectToJump(final ReadPosition from)
     {
         final List<Jump> jumps = new ArrayList<>();
-        frames = new JumpingFrames(context.positions(Map.of(MARKET, from)).whenGone(WhenGone.OLDEST).jumpHandler(jumps::add),
+        frames = new PositionResetFrames(context.positions(Map.of(MARKET, from)).whenGone(WhenGone.OLDEST)
+            .jumpHandler(jumps::add),
             (wanted) -> new ArchivedFrames(wanted, this::openNode));
 
         return jumps;

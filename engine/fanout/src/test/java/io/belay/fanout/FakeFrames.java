@@ -15,7 +15,7 @@ final class FakeFrames implements FrameSource
 
     FakeFrames(final FakeLog log, final List<String> markets, final BelayReader.Context wanted)
     {
-        frames = new CommittedFrames(wanted.isWhole);
+        frames = new CommittedFrames(wanted.isWholeEntries);
         markets.forEach((market) -> frames.add(market, wanted.positions.getOrDefault(market, ReadPosition.BEGINNING)));
         frames.follow(log.again());
     }

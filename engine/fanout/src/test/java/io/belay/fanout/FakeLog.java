@@ -103,7 +103,7 @@ final class FakeLog implements FollowedLog
     }
 
     @Override
-    public long pulse()
+    public long heartbeatCount()
     {
         return 0;
     }

@@ -50,8 +50,8 @@ class FollowedMarketTest
 
     private void commit(final long position)
     {
-        followed.mark(position, 0, pulse);
-        followed.believeMark();
+        followed.sampleWatermarks(position, 0, pulse);
+        followed.applyWatermarks();
     }
 
     private ReaderException refusal()
@@ -136,8 +136,8 @@ class FollowedMarketTest
             again.onEntry(same.frame(text).buffer(), 0, same.length());
         }
 
-        again.mark(3, 0, pulse);
-        again.believeMark();
+        again.sampleWatermarks(3, 0, pulse);
+        again.applyWatermarks();
         final List<Long> txids = new ArrayList<>();
         again.deliver((frame) -> txids.add(frame.txid()), view, 100);
         assertEquals(List.of(2L), txids);
@@ -171,8 +171,8 @@ class FollowedMarketTest
         again.onEntry(anew.frame("b").buffer(), 0, anew.length());
         again.onEntry(anew.frame("c").buffer(), 0, anew.length());
         assertEquals(new ReadPosition(last.epoch(), 2, 1), new ReadPosition(anew.epoch(), 2, 1));
-        again.mark(3, 0, pulse);
-        again.believeMark();
+        again.sampleWatermarks(3, 0, pulse);
+        again.applyWatermarks();
         final ReaderException ex =
             assertThrows(ReaderException.class, () -> again.deliver((frame) -> fail("it was never read"), view, 100));
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, ex.code());
@@ -181,8 +181,8 @@ class FollowedMarketTest
         again.begin(new ReadPosition(last.epoch(), last.position(), last.txid()));
         again.onEntry(anew.at(1, 0, anew.epoch(), anew.hlc()).frame("b").buffer(), 0, anew.length());
         again.onEntry(anew.frame("c").buffer(), 0, anew.length());
-        again.mark(3, 0, pulse);
-        again.believeMark();
+        again.sampleWatermarks(3, 0, pulse);
+        again.applyWatermarks();
         assertEquals(1, again.deliver((frame) -> assertEquals(2, frame.txid()), view, 100));
     }
 

@@ -57,7 +57,7 @@ class JournaledFramesTest
     private static BelayReader.Context wanted(final Map<String, ReadPosition> from)
     {
         final BelayReader.Context wanted = new BelayReader.Context().positions(from);
-        wanted.isWhole = true;
+        wanted.isWholeEntries = true;
 
         return wanted;
     }

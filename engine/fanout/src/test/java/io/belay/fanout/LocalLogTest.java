@@ -53,8 +53,8 @@ class LocalLogTest
         show(77);
         final LiveLog live = new LocalNodes(directory, null, MARKETS, null).choose();
         log = new LocalLog(live);
-        live.ask();
-        writer.beat(); // Which sees that somebody reads.
+        live.signalPresence();
+        writer.heartbeat(); // Which sees that somebody reads.
         log.include(entries.marketId(), 1);
     }
 
@@ -157,7 +157,7 @@ class LocalLogTest
         readAll();
         assertEquals(upTo(1), sequences);
 
-        writer.beat();
+        writer.heartbeat();
         assertThrows(CorruptJournalException.class, this::readAll);
         assertEquals(upTo(1), sequences);
     }
@@ -223,7 +223,7 @@ class LocalLogTest
         {
             try (LocalLog behind = new LocalLog(new LocalNodes(directory, null, MARKETS, null).choose()))
             {
-                behind.includeBehind(entries.marketId(), txid);
+                behind.includeAfter(entries.marketId(), txid);
                 final long ahead = txid + 2 - behind.nextSequence(); // The first sequence is the start of an epoch.
                 assertTrue(ahead >= 0 && ahead <= 16, () -> "begins " + ahead + " entries early");
             }

@@ -26,13 +26,13 @@ class LocalNodesTest
     @TempDir
     private Path directory;
     private ChronicleJournal journal;
-    private CopyLog copy;
+    private DropCopyPublisher copy;
 
     @BeforeEach
     void open()
     {
         journal = journal("copy");
-        copy = new CopyLog(directory, "copy", journal, directory.resolve("copy"), MARKETS);
+        copy = new DropCopyPublisher(directory, "copy", journal, directory.resolve("copy"), MARKETS);
     }
 
     @AfterEach
@@ -49,7 +49,8 @@ class LocalNodesTest
 
     private void showNode() throws IOException
     {
-        new LiveLogWriter(SharedFile.make(LiveLogWriter.file(directory, 1), LiveLogWriter.length(MARKETS)), 1, "alpha", 77,
+        new LiveLogWriter(SharedFile.createMapped(LiveLogWriter.file(directory, 1), LiveLogWriter.length(MARKETS)), 1, "alpha",
+            77,
             directory.resolve("alpha"), MARKETS).open(0);
     }
 
@@ -100,12 +101,12 @@ class LocalNodesTest
     void shouldTakeTheNodeWhenACopyHasItsName() throws IOException
     {
         copy.close();
-        copy = new CopyLog(directory, "alpha", journal, directory.resolve("copy"), MARKETS);
+        copy = new DropCopyPublisher(directory, "alpha", journal, directory.resolve("copy"), MARKETS);
         showNode();
         try (ChronicleJournal alive = journal("alpha"))
         {
             final LocalNodes nodes = new LocalNodes(directory, "alpha", MARKETS, null);
-            assertFalse(nodes.choose().isCopy(), alive::toString);
+            assertFalse(nodes.choose().isDropCopy(), alive::toString);
         }
     }
 

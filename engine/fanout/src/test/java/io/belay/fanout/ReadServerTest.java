@@ -368,7 +368,7 @@ class ReadServerTest
         final Map<String, Map<String, ReadPosition>> told = new LinkedHashMap<>();
         final ReadServer left = new ReadServer(
             network.inbound(ELSEWHERE, STREAM, SourceListener.NONE), this::open, this::open, () -> nowNs, errors::add);
-        left.onElsewhere(told::put);
+        left.onReaderAtOtherServer(told::put);
         answers = network.inbound(READER + "10.0.0.9:1", STREAM, SourceListener.NONE);
         final RemoteFrames reader = new RemoteFrames(new BelayReader.Context().name("risk"),
             List.of(at(REQUESTS, "10.0.0.9:1"), at(ELSEWHERE, "10.0.0.9:1")), () -> nowNs, () -> nextSession++);

@@ -83,7 +83,7 @@ class ReaderAllocationTest
         }
 
         @Override
-        public long pulse()
+        public long heartbeatCount()
         {
             return sequence;
         }
@@ -111,7 +111,7 @@ class ReaderAllocationTest
         final FrameHandler handler = this::onFrame;
 
         long least = Long.MAX_VALUE;
-        try (ReaderRow row = ReaderRow.take(directory, "risk", 1, frames.marketCount()))
+        try (ReaderStatusWriter row = ReaderStatusWriter.create(directory, "risk", 1, frames.marketCount()))
         {
             for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first ones compile, and make room.
             {
@@ -119,7 +119,7 @@ class ReaderAllocationTest
                 for (int i = 0; i < FRAMES; i++)
                 {
                     row.count(frames.poll(handler, 4));
-                    frames.show(row, i, null);
+                    frames.publishStatus(row, i, null);
                 }
 
                 least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);

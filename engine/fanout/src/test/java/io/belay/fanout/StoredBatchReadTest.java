@@ -31,8 +31,8 @@ class StoredBatchReadTest
         List<Object> poll(final long committed, final int limit, final long refusedTxid)
         {
             final List<Object> seen = new ArrayList<>();
-            market.mark(committed, 0, 0);
-            market.believeMark();
+            market.sampleWatermarks(committed, 0, 0);
+            market.applyWatermarks();
             seen.add(market.deliver((frame) ->
             {
                 assertTrue(frame.position() <= committed);

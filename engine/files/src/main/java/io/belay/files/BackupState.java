@@ -40,11 +40,11 @@ final class BackupState
         volatile String error = "";
         /** Unix time in milliseconds at which the uploader stopped reading this market, or 0 while it is reading. */
         volatile long unreadSinceMs;
-        volatile CheckResult checked = CheckResult.unknown("not checked yet");
+        volatile CheckResult lastCheck = CheckResult.unknown("not checked yet");
         /** Unix time in milliseconds of the last observation that every frame committed by the node had been uploaded. */
         private volatile long caughtUpMs;
 
-        boolean isBehind()
+        boolean isLagging()
         {
             return 0 != progress.pendingSinceMs() || !error.isEmpty();
         }
@@ -56,7 +56,7 @@ final class BackupState
      *
      * @param node the status of each market, read after {@code nowMs}; empty if the node's status is unavailable.
      */
-    Map<String, RecoveryPoint> recoveryPoints(final long nowMs, final Map<String, NodeHere.MarketStatus> node)
+    Map<String, RecoveryPoint> recoveryPoints(final long nowMs, final Map<String, BackedUpNode.MarketStatus> node)
     {
         final Map<String, RecoveryPoint> points = new TreeMap<>();
         markets.forEach((name, market) ->
@@ -67,7 +67,7 @@ final class BackupState
                 market.caughtUpMs = nowMs;
             }
 
-            final RecoveryPoint point = market.checked.with(progress);
+            final RecoveryPoint point = market.lastCheck.with(progress);
             final long knownMs = Math.max(readMs, market.caughtUpMs);
             final long pendingSinceMs = LongStream.of(point.pendingSinceMs(), market.unreadSinceMs,
                 nowMs - knownMs >= UNREAD_MS_MIN ? knownMs : 0).filter((ms) -> ms > 0).min().orElse(0);

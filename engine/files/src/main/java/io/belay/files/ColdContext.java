@@ -11,7 +11,7 @@ import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.FileSpool;
 import io.belay.files.cold.GuardedStore;
 import io.belay.files.segment.ObjectName;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
 
@@ -21,11 +21,12 @@ import org.agrona.IoUtil;
  * @param config          the configuration of the process.
  * @param node            the node whose markets are uploaded.
  * @param driverDirectory the directory of that node's media driver.
- * @param pace            the rate limiter shared by all transfers.
+ * @param rateLimiter            the rate limiter shared by all transfers.
  * @param state           the state of the backup.
  * @param log             receives messages for the operator; called from any thread.
  */
-record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pace pace, BackupState state, Consumer<String> log)
+record ColdContext(FilesConfig config, BackedUpNode node, String driverDirectory, RateLimiter rateLimiter, BackupState state,
+    Consumer<String> log)
 {
     BelayReader.Context reader()
     {
@@ -35,18 +36,19 @@ record ColdContext(FilesConfig config, NodeHere node, String driverDirectory, Pa
     /** Creates an upload target that spools into the named subdirectory, and deletes that subdirectory's previous content. */
     ColdTarget newTarget(final SegmentStore store, final String spoolName) throws IOException
     {
-        final Path spools = new FilesFolder(config.folder()).spools().resolve(spoolName);
+        final Path spools = new FilesDirectory(config.directory()).spools().resolve(spoolName);
         IoUtil.delete(spools.toFile(), true);
         Files.createDirectories(spools);
         final AtomicLong count = new AtomicLong();
 
         return new ColdTarget(config.cold(), store,
-            () -> new FileSpool(spools.resolve(Long.toString(count.incrementAndGet())), pace), node.snapshots(), pace);
+            () -> new FileSpool(spools.resolve(Long.toString(count.incrementAndGet())), rateLimiter), node.snapshots(),
+            rateLimiter);
     }
 
     GuardedStore guard(final SegmentStore store)
     {
-        return new GuardedStore(store, config.cold().deletes(), state.corrupt, log);
+        return new GuardedStore(store, config.cold().mayDelete(), state.corrupt, log);
     }
 
     /** Records that an object is corrupt. Returns false if that was already known. */

@@ -13,16 +13,16 @@ import java.util.concurrent.TimeUnit;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
-import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.ForeignStoreException;
 import io.belay.files.cold.GuardedStore;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.UploadProgress;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.Markets;
 import io.belay.journal.StoredSnapshot;
 import io.belay.wire.Entry;
@@ -41,15 +41,15 @@ final class ColdRepair
      * The longest wait for the next entry. The entries of a gap are committed and in the journal files, but the reader may have
      * to skip many entries of other markets between them.
      */
-    private static final long SILENCE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final long READ_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ColdContext context;
     private final GuardedStore store;
-    private final Pace reading;
+    private final RateLimiter readLimiter;
     /** For each market, the gaps whose entries the node no longer has. */
-    private final Map<String, Set<MarketCheck.Hole>> lost = new HashMap<>();
-    private final Set<String> failing = new HashSet<>();
+    private final Map<String, Set<MarketCheck.MissingRange>> unrepairableGaps = new HashMap<>();
+    private final Set<String> failingMarkets = new HashSet<>();
     /** The markets in the node's journal, read at most once per round of checks. */
     private Markets journal;
     private ColdTarget target;
@@ -58,7 +58,7 @@ final class ColdRepair
     {
         this.context = context;
         this.store = store;
-        reading = context.config().newReadingPace();
+        readLimiter = context.config().newReadLimiter();
     }
 
     void endRound()
@@ -73,13 +73,13 @@ final class ColdRepair
      * @return whether anything may have been uploaded.
      * @throws ForeignStoreException if the cold tier now belongs to another cluster. Other failures are logged.
      */
-    boolean repair(final Duty duty, final String market, final MarketCheck check, final UploadProgress progress)
+    boolean repair(final SupervisedWorker worker, final String market, final MarketCheck check, final UploadProgress progress)
         throws ForeignStoreException
     {
         try
         {
-            final boolean isChanged = progress.storedPosition() > 0 && upload(duty, market, check, progress.storedPosition());
-            failing.remove(market);
+            final boolean isChanged = progress.storedPosition() > 0 && upload(worker, market, check, progress.storedPosition());
+            failingMarkets.remove(market);
 
             return isChanged;
         }
@@ -89,50 +89,50 @@ final class ColdRepair
         }
         catch (final IOException | RuntimeException ex)
         {
-            if (failing.add(market))
+            if (failingMarkets.add(market))
             {
-                context.log().accept("market '" + market + "' could not be repaired; retrying: " + Duty.describe(ex));
+                context.log().accept("market '" + market + "' could not be repaired; retrying: " + SupervisedWorker.describe(ex));
             }
 
             return false;
         }
     }
 
-    private boolean upload(final Duty duty, final String market, final MarketCheck check, final long storedPosition)
+    private boolean upload(final SupervisedWorker worker, final String market, final MarketCheck check, final long storedPosition)
         throws IOException
     {
-        final List<MarketCheck.Hole> holes = new ArrayList<>(check.holes(storedPosition));
-        final Set<MarketCheck.Hole> known = lost.computeIfAbsent(market, (unused) -> new HashSet<>());
-        known.retainAll(holes);
-        holes.removeIf((hole) -> known.contains(hole) || hole.last() > storedPosition);
-        final boolean lacksOthers = lacksOriginOrSnapshot(market, check.names(), storedPosition);
-        for (final MarketCheck.Hole hole : holes)
+        final List<MarketCheck.MissingRange> gaps = new ArrayList<>(check.missingRanges(storedPosition));
+        final Set<MarketCheck.MissingRange> known = unrepairableGaps.computeIfAbsent(market, (unused) -> new HashSet<>());
+        known.retainAll(gaps);
+        gaps.removeIf((gap) -> known.contains(gap) || gap.last() > storedPosition);
+        final boolean needsOriginOrSnapshot = lacksOriginOrSnapshot(market, check.names(), storedPosition);
+        for (final MarketCheck.MissingRange gap : gaps)
         {
-            if (fill(duty, market, hole))
+            if (fillGap(worker, market, gap))
             {
-                context.log().accept("market '" + market + "': uploaded positions " + (hole.after().position() + 1) + " to " +
-                    hole.last() + " again, which " + store + " had lost");
+                context.log().accept("market '" + market + "': uploaded positions " + (gap.after().position() + 1) + " to " +
+                    gap.last() + " again, which " + store + " had lost");
             }
-            else if (!duty.isToEnd())
+            else if (!worker.isStopping())
             {
-                known.add(hole);
+                known.add(gap);
             }
         }
 
-        if (lacksOthers)
+        if (needsOriginOrSnapshot)
         {
-            try (ColdMarket writer = writer(market, ReadPosition.BEGINNING))
+            try (ColdMarketWriter writer = writer(market, ReadPosition.BEGINNING))
             {
                 writer.repairOriginAndSnapshot(check.names(), storedPosition);
             }
         }
 
-        for (final ObjectName name : check.replaced())
+        for (final ObjectName name : check.redundantCorruptObjects())
         {
             deleteIfCorrupt(name);
         }
 
-        return lacksOthers || !holes.isEmpty();
+        return needsOriginOrSnapshot || !gaps.isEmpty();
     }
 
     /**
@@ -143,13 +143,13 @@ final class ColdRepair
     {
         try
         {
-            if (context.config().cold().deletes())
+            if (context.config().cold().mayDelete())
             {
                 ObjectCheck.readAll(store, name);
                 context.state().corrupt.remove(name.toString());
             }
         }
-        catch (final DamagedObjectException ex)
+        catch (final CorruptObjectException ex)
         {
             store.delete(name.toString());
         }
@@ -169,11 +169,12 @@ final class ColdRepair
      * Uploads the entries of a gap. Returns false if the node lacks some of them. The remaining entries are still uploaded,
      * because a snapshot may make them usable.
      */
-    private boolean fill(final Duty duty, final String market, final MarketCheck.Hole hole) throws IOException
+    private boolean fillGap(final SupervisedWorker worker, final String market,
+        final MarketCheck.MissingRange gap) throws IOException
     {
         try
         {
-            return copy(duty, market, hole.after(), hole.last()) == hole.after().position() + 1;
+            return uploadRange(worker, market, gap.after(), gap.last()) == gap.after().position() + 1;
         }
         catch (final ReaderException ex)
         {
@@ -182,7 +183,7 @@ final class ColdRepair
                 throw ex;
             }
 
-            copy(duty, market, ReadPosition.BEGINNING, hole.last());
+            uploadRange(worker, market, ReadPosition.BEGINNING, gap.last());
 
             return false;
         }
@@ -191,24 +192,25 @@ final class ColdRepair
     /**
      * Uploads the entries after {@code after} up to position {@code last}. Returns the first position uploaded, or 0 if none was.
      */
-    private long copy(final Duty duty, final String market, final ReadPosition after, final long last) throws IOException
+    private long uploadRange(final SupervisedWorker worker, final String market, final ReadPosition after,
+        final long last) throws IOException
     {
         final List<DirectBuffer> entries = new ArrayList<>();
         long first = 0;
-        try (ColdMarket writer = writer(market, after);
+        try (ColdMarketWriter writer = writer(market, after);
             BelayReader reader = BelayReader.connect(
                 context.reader().markets(market).positions(Map.of(market, after)).wholeEntries(true)))
         {
-            long heardNs = System.nanoTime();
+            long lastEntryNs = System.nanoTime();
             for (long position = 0; position < last; entries.clear())
             {
                 reader.await((frame) -> entries.add(copyOf(frame.entry())), BATCH, POLL_NS);
                 for (final DirectBuffer entry : entries)
                 {
-                    heardNs = System.nanoTime();
+                    lastEntryNs = System.nanoTime();
                     position = Entry.position(entry, 0);
-                    reading.take(entry.capacity());
-                    if (position > after.position() && position <= last && !writer.onEntry(entry, heardNs))
+                    readLimiter.acquire(entry.capacity());
+                    if (position > after.position() && position <= last && !writer.onEntry(entry, lastEntryNs))
                     {
                         throw new IOException("the node's history of the market changed during the repair");
                     }
@@ -216,7 +218,7 @@ final class ColdRepair
                     first = 0 == first && position > after.position() && position <= last ? position : first;
                 }
 
-                if (duty.isToEnd() || System.nanoTime() - heardNs > SILENCE_NS_MAX)
+                if (worker.isStopping() || System.nanoTime() - lastEntryNs > READ_TIMEOUT_NS)
                 {
                     throw new InterruptedIOException("the node did not deliver position " + (position + 1));
                 }
@@ -238,11 +240,11 @@ final class ColdRepair
         return new UnsafeBuffer(bytes);
     }
 
-    private ColdMarket writer(final String market, final ReadPosition after) throws IOException
+    private ColdMarketWriter writer(final String market, final ReadPosition after) throws IOException
     {
         target = null == target ? context.newTarget(store, "repair") : target;
         journal = null == journal ? context.node().markets() : journal;
-        final ColdMarket writer = new ColdMarket(target, market);
+        final ColdMarketWriter writer = new ColdMarketWriter(target, market);
         writer.resumeAfter(journal.get(MarketId.of(market)), after);
 
         return writer;

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import io.belay.fanout.Archive;
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdArchive;
-import io.belay.files.store.FolderStore;
+import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.SegmentStore;
 
 /**
@@ -37,19 +37,19 @@ import io.belay.files.store.SegmentStore;
  */
 public final class ColdTier
 {
-    private final String place;
+    private final String location;
     private final Supplier<SegmentStore> s3;
 
-    private ColdTier(final String place, final Supplier<SegmentStore> s3)
+    private ColdTier(final String location, final Supplier<SegmentStore> s3)
     {
-        this.place = place;
+        this.location = location;
         this.s3 = s3;
     }
 
     /**
      * Creates a cold tier location with the three most common S3 settings. Behaves like {@link #of(String, Map, Map)} otherwise.
      *
-     * @param place       {@code s3://bucket/prefix}, or the path of a directory.
+     * @param location       {@code s3://bucket/prefix}, or the path of a directory.
      * @param endpoint    the URL of the S3 server. If empty or null, the endpoint from the environment is used, or else AWS.
      * @param region      the S3 region. If empty or null, the region from the environment is used, or else {@code us-east-1}.
      * @param keysFile    a file with the S3 access keys. If null, the credentials from the environment are used.
@@ -59,13 +59,13 @@ public final class ColdTier
      *         AWS SDK cannot be loaded. The message states the remedy.
      */
     public static ColdTier of(
-        final String place,
+        final String location,
         final String endpoint,
         final String region,
         final Path keysFile,
         final Map<String, String> environment)
     {
-        return of(place, Map.of(
+        return of(location, Map.of(
             "belay.files.s3.endpoint", Objects.toString(endpoint, ""),
             "belay.files.s3.region", Objects.toString(region, ""),
             "belay.files.s3.keys.file", Objects.toString(keysFile, "")), environment);
@@ -81,7 +81,7 @@ public final class ColdTier
      *     System.getenv());
      * }</pre>
      *
-     * @param place       {@code s3://bucket/prefix}, or the path of a directory.
+     * @param location       {@code s3://bucket/prefix}, or the path of a directory.
      * @param settings    the values of the {@code belay.files.s3.*} settings, by their full keys. A setting takes precedence over
      *                    the environment, which takes precedence over the AWS profile. The role of an EC2 instance or a container
      *                    is used only if {@code belay.files.s3.role} is set.
@@ -91,33 +91,33 @@ public final class ColdTier
      * @throws IllegalArgumentException if the location or the S3 configuration is invalid, no credentials are configured, or the
      *         AWS SDK cannot be loaded. The message states the remedy.
      */
-    public static ColdTier of(final String place, final Map<String, String> settings, final Map<String, String> environment)
+    public static ColdTier of(final String location, final Map<String, String> settings, final Map<String, String> environment)
     {
-        if (place.startsWith("s3:"))
+        if (location.startsWith("s3:"))
         {
-            return new ColdTier(place, S3Loader.stores(place, settings, environment));
+            return new ColdTier(location, S3Loader.stores(location, settings, environment));
         }
 
-        if (place.isBlank() || place.contains("://"))
+        if (location.isBlank() || location.contains("://"))
         {
             throw new IllegalArgumentException("a cold tier must be a directory or s3://bucket/prefix");
         }
 
-        return new ColdTier(place, null);
+        return new ColdTier(location, null);
     }
 
     /**
      * Creates an archive to pass to {@link BelayReader.Context#archive}. S3 access is configured by the {@code AWS_*} environment
      * variables and the AWS profile. Sends no request.
      *
-     * @param place {@code s3://bucket/prefix} or the path of a directory, as in the {@code belay.files.cold} setting.
+     * @param location {@code s3://bucket/prefix} or the path of a directory, as in the {@code belay.files.cold} setting.
      * @return a new archive for use by a single reader.
      * @throws IllegalArgumentException if the location or the S3 configuration is invalid, no credentials are configured, or the
      *         AWS SDK cannot be loaded.
      */
-    public static Archive archive(final String place)
+    public static Archive archive(final String location)
     {
-        return of(place, Map.of(), System.getenv()).archive();
+        return of(location, Map.of(), System.getenv()).archive();
     }
 
     /**
@@ -139,13 +139,13 @@ public final class ColdTier
      */
     public SegmentStore open()
     {
-        return null == s3 ? folder() : s3.get();
+        return null == s3 ? directoryStore() : s3.get();
     }
 
     /** Returns a new object store on the directory, or null if the cold tier is in S3. */
-    FolderStore folder()
+    DirectoryObjectStore directoryStore()
     {
-        return null == s3 ? new FolderStore(Path.of(place)) : null;
+        return null == s3 ? new DirectoryObjectStore(Path.of(location)) : null;
     }
 
     /**
@@ -156,6 +156,6 @@ public final class ColdTier
     @Override
     public String toString()
     {
-        return place;
+        return location;
     }
 }

@@ -11,8 +11,8 @@ import java.util.stream.LongStream;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.Rebuild;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.pull.AnnouncedBackup;
-import io.belay.files.store.Pace;
+import io.belay.files.pull.PublishedFilesBackup;
+import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
 
@@ -23,9 +23,9 @@ final class ColdWriter implements AutoCloseable
     private static final int NAMED_MARKETS_MAX = 10;
 
     private final ColdContext context;
-    private final AnnouncedBackup announced;
+    private final PublishedFilesBackup filesBackup;
     private final SegmentStore checkStore;
-    private final List<Duty> duties;
+    private final List<SupervisedWorker> workers;
 
     /**
      * Creates the workers without starting them.
@@ -34,28 +34,28 @@ final class ColdWriter implements AutoCloseable
      */
     ColdWriter(
         final FilesConfig config,
-        final NodeHere node,
+        final BackedUpNode node,
         final String driverDirectory,
         final SegmentStore store,
-        final Pace pace,
-        final AnnouncedBackup announced,
+        final RateLimiter rateLimiter,
+        final PublishedFilesBackup filesBackup,
         final Consumer<String> log)
     {
-        IoUtil.delete(new FilesFolder(config.folder()).spools().toFile(), true);
+        IoUtil.delete(new FilesDirectory(config.directory()).spools().toFile(), true);
         context = new ColdContext(
-            config, node, driverDirectory, pace, new BackupState(), (text) -> log.accept("cold tier: " + text));
-        this.announced = announced;
+            config, node, driverDirectory, rateLimiter, new BackupState(), (text) -> log.accept("cold tier: " + text));
+        this.filesBackup = filesBackup;
         checkStore = config.coldTier().open();
-        duties = List.of(
-            new Duty("cold tier", new ColdSession(context, store), log),
-            new Duty("cold tier check", new CheckSession(context, checkStore), log),
-            new Duty("cold tier status", this::publish, log));
+        workers = List.of(
+            new SupervisedWorker("cold tier", new ColdUploadSession(context, store), log),
+            new SupervisedWorker("cold tier check", new ColdCheckSession(context, checkStore), log),
+            new SupervisedWorker("cold tier status", this::publish, log));
     }
 
     /** Returns the workers. The caller starts and stops them. */
-    List<Duty> duties()
+    List<SupervisedWorker> workers()
     {
-        return duties;
+        return workers;
     }
 
     /** Returns whether the cold tier is known to belong to this cluster. */
@@ -64,13 +64,13 @@ final class ColdWriter implements AutoCloseable
         return context.state().mayWrite;
     }
 
-    private void publish(final Duty duty) throws IOException
+    private void publish(final SupervisedWorker worker) throws IOException
     {
-        while (!duty.isToEnd())
+        while (!worker.isStopping())
         {
             write(true);
-            duty.onWell();
-            duty.rest(PUBLISH_NS);
+            worker.onHealthy();
+            worker.sleep(PUBLISH_NS);
         }
     }
 
@@ -82,10 +82,10 @@ final class ColdWriter implements AutoCloseable
     {
         final long nowMs = System.currentTimeMillis();
         final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs, nodeStatus());
-        points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, announced.status()));
+        points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, filesBackup.status()));
         if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
         {
-            new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().restNs()), isRunning,
+            new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().intervalNs()), isRunning,
                 context.state().problem, points).write(context.node().directory());
         }
     }
@@ -94,7 +94,7 @@ final class ColdWriter implements AutoCloseable
      * Returns the node's status by market, or an empty map if it is unavailable. In that case everything that the uploader has
      * not read counts as pending.
      */
-    private Map<String, NodeHere.MarketStatus> nodeStatus()
+    private Map<String, BackedUpNode.MarketStatus> nodeStatus()
     {
         try
         {
@@ -110,7 +110,7 @@ final class ColdWriter implements AutoCloseable
      * Merges the backup status of the published files into the recovery point of the files market, which is backed up only if
      * those files are.
      */
-    private static RecoveryPoint withFiles(final RecoveryPoint market, final AnnouncedBackup.Status files)
+    private static RecoveryPoint withFiles(final RecoveryPoint market, final PublishedFilesBackup.Status files)
     {
         return new RecoveryPoint(
             RecoveryPoint.State.OK == market.state() && !files.isKnown() ? RecoveryPoint.State.UNKNOWN : market.state(),
@@ -129,14 +129,14 @@ final class ColdWriter implements AutoCloseable
     {
         final BackupState state = context.state();
         final boolean isReadToEnd = System.currentTimeMillis() - state.readMs < BackupState.UNREAD_MS_MIN;
-        final List<String> behind = state.markets.entrySet().stream()
-            .filter((market) -> !isReadToEnd || market.getValue().isBehind())
+        final List<String> lagging = state.markets.entrySet().stream()
+            .filter((market) -> !isReadToEnd || market.getValue().isLagging())
             .map((market) -> "'" + market.getKey() + "' after txid " + market.getValue().progress.txid()).toList();
-        if (!behind.isEmpty())
+        if (!lagging.isEmpty())
         {
             context.log().accept("WARNING stopped before all entries were known to be uploaded: " +
-                String.join(", ", behind.subList(0, Math.min(behind.size(), NAMED_MARKETS_MAX))) +
-                (behind.size() > NAMED_MARKETS_MAX ? " and " + (behind.size() - NAMED_MARKETS_MAX) + " more markets" : "") +
+                String.join(", ", lagging.subList(0, Math.min(lagging.size(), NAMED_MARKETS_MAX))) +
+                (lagging.size() > NAMED_MARKETS_MAX ? " and " + (lagging.size() - NAMED_MARKETS_MAX) + " more markets" : "") +
                 ". The next start uploads them if the node still has them");
         }
 
@@ -146,7 +146,7 @@ final class ColdWriter implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            context.log().accept("cannot write the status file: " + Duty.describe(ex));
+            context.log().accept("cannot write the status file: " + SupervisedWorker.describe(ex));
         }
 
         checkStore.close();

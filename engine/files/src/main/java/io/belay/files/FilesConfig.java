@@ -5,14 +5,14 @@ import java.util.Map;
 
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdConfig;
-import io.belay.files.pull.PullConfig;
-import io.belay.files.store.Pace;
+import io.belay.files.pull.DownloadConfig;
+import io.belay.files.store.RateLimiter;
 
 /**
  * The configuration of {@code belay files run} on one machine.
  *
  * @param name           the name of the local node. On a machine without a node, any name or empty.
- * @param folder         the directory for published files and for the state of the process.
+ * @param directory         the directory for published files and for the state of the process.
  * @param market         the files market, whose frames publish files; empty for none.
  * @param from           the read servers to use if there is no local node; otherwise empty.
  * @param addresses      the listen address of each files process by name, including this one.
@@ -22,11 +22,11 @@ import io.belay.files.store.Pace;
  * @param bytesPerSecond the combined transfer rate limit of all threads; 0 for no limit.
  * @param mtuBytes       the maximum length of the datagrams that the file server sends.
  * @param pull           the settings for downloading published files.
- * @param pullFrom       the cold tier from which published files are downloaded if no peer has them; null for none.
+ * @param downloadFrom       the cold tier from which published files are downloaded if no peer has them; null for none.
  */
 public record FilesConfig(
     String name,
-    Path folder,
+    Path directory,
     String market,
     String from,
     Map<String, String> addresses,
@@ -34,15 +34,16 @@ public record FilesConfig(
     ColdConfig cold,
     long bytesPerSecond,
     int mtuBytes,
-    PullConfig pull,
-    ColdTier pullFrom)
+    DownloadConfig pull,
+    ColdTier downloadFrom)
 {
-    private static final int READ_RATES = 4;
+    private static final int READ_RATE_FACTOR = 4;
 
     /** Returns a configuration that downloads from the cold tier, but neither writes to it nor serves it. */
     public FilesConfig withReadOnlyColdTier()
     {
-        return new FilesConfig(name, folder, market, from, addresses, null, cold, bytesPerSecond, mtuBytes, pull, pullFrom);
+        return new FilesConfig(name, directory, market, from, addresses, null, cold, bytesPerSecond, mtuBytes, pull,
+            downloadFrom);
     }
 
     /** Returns the listen address of this process, or null if it does not serve files. */
@@ -55,9 +56,9 @@ public record FilesConfig(
      * Returns a new rate limiter for reading local data. Reading is cheaper than compressing or uploading, so the limit is four
      * times the transfer rate.
      */
-    Pace newReadingPace()
+    RateLimiter newReadLimiter()
     {
-        return new Pace(Math.min(bytesPerSecond, Long.MAX_VALUE / READ_RATES) * READ_RATES);
+        return new RateLimiter(Math.min(bytesPerSecond, Long.MAX_VALUE / READ_RATE_FACTOR) * READ_RATE_FACTOR);
     }
 
     /** Returns the reader name under which the cold tier uploader reads the given node. */

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.belay.files.pull.AnnouncedBackup;
-import io.belay.files.store.Pace;
+import io.belay.files.pull.PublishedFilesBackup;
+import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import org.agrona.CloseHelper;
 
 /**
@@ -18,12 +18,12 @@ import org.agrona.CloseHelper;
  */
 public final class FilesProcess implements AutoCloseable
 {
-    private static final long END_MS = 10_000;
+    private static final long STOP_TIMEOUT_MS = 10_000;
 
-    private final List<Duty> duties = new ArrayList<>();
-    private final LifeLocks.Held lock;
+    private final List<SupervisedWorker> workers = new ArrayList<>();
+    private final LivenessLocks.LockedFile lock;
     private final SegmentStore store;
-    private final AnnouncedBackup announced = new AnnouncedBackup();
+    private final PublishedFilesBackup filesBackup = new PublishedFilesBackup();
     private ColdWriter coldWriter;
 
     /**
@@ -32,13 +32,14 @@ public final class FilesProcess implements AutoCloseable
      * @param config          the configuration of this machine.
      * @param node            the node whose markets are backed up to the cold tier; null to back up nothing.
      * @param driverDirectory the directory of this machine's media driver.
-     * @param words           receives log messages; called from any thread.
+     * @param log           receives log messages; called from any thread.
      * @throws IOException if another process has locked the files directory, or the cold tier is unusable.
      */
-    public FilesProcess(final FilesConfig config, final NodeHere node, final String driverDirectory, final Consumer<String> words)
+    public FilesProcess(final FilesConfig config, final BackedUpNode node, final String driverDirectory,
+        final Consumer<String> log)
         throws IOException
     {
-        lock = new FilesFolder(config.folder()).take();
+        lock = new FilesDirectory(config.directory()).lock();
         store = null == config.coldTier() ? null : config.coldTier().open();
         try
         {
@@ -57,29 +58,31 @@ public final class FilesProcess implements AutoCloseable
             throw ex;
         }
 
-        final Pace pace = new Pace(config.bytesPerSecond());
+        final RateLimiter rateLimiter = new RateLimiter(config.bytesPerSecond());
         if (null != store && null != node)
         {
-            coldWriter = new ColdWriter(config, node, driverDirectory, store, pace, announced, words);
-            duties.addAll(coldWriter.duties());
+            coldWriter = new ColdWriter(config, node, driverDirectory, store, rateLimiter, filesBackup, log);
+            workers.addAll(coldWriter.workers());
         }
 
         if (!config.market().isEmpty())
         {
-            duties.add(new Duty("puller", new PullSession(config, node, driverDirectory, pace, announced), words));
+            workers.add(new SupervisedWorker("puller",
+                new DownloadSession(config, node, driverDirectory, rateLimiter, filesBackup), log));
         }
 
         if (null != coldWriter && !config.market().isEmpty())
         {
-            duties.add(new Duty("uploader", new UploadSession(config, announced, pace, coldWriter::mayWrite), words));
+            workers.add(new SupervisedWorker("uploader",
+                new FileUploadSession(config, filesBackup, rateLimiter, coldWriter::mayWrite), log));
         }
 
         if (null != config.address())
         {
-            duties.add(new Duty("server", new ServeSession(config, driverDirectory, pace), words));
+            workers.add(new SupervisedWorker("server", new FileServerSession(config, driverDirectory, rateLimiter), log));
         }
 
-        duties.forEach(Duty::start);
+        workers.forEach(SupervisedWorker::start);
     }
 
     /**
@@ -89,9 +92,9 @@ public final class FilesProcess implements AutoCloseable
      */
     public void check() throws IOException
     {
-        for (final Duty duty : duties)
+        for (final SupervisedWorker worker : workers)
         {
-            duty.check();
+            worker.checkAlive();
         }
     }
 
@@ -99,9 +102,10 @@ public final class FilesProcess implements AutoCloseable
     @Override
     public void close()
     {
-        duties.forEach(Duty::end);
-        final long deadlineMs = System.currentTimeMillis() + END_MS;
-        duties.forEach((duty) -> duty.awaitEnd(Math.max(1, Math.min(END_MS, deadlineMs - System.currentTimeMillis()))));
+        workers.forEach(SupervisedWorker::stop);
+        final long deadlineMs = System.currentTimeMillis() + STOP_TIMEOUT_MS;
+        workers.forEach(
+            (worker) -> worker.awaitStop(Math.max(1, Math.min(STOP_TIMEOUT_MS, deadlineMs - System.currentTimeMillis()))));
         CloseHelper.quietCloseAll(coldWriter, store, lock);
     }
 }

@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.belay.fanout.ReadPosition;
-import io.belay.files.peer.Fetch;
 import io.belay.files.peer.Peer;
-import io.belay.files.peer.PeerStream;
+import io.belay.files.peer.PeerDownload;
+import io.belay.files.peer.PeerInputStream;
 import io.belay.files.peer.PeerStreams;
-import io.belay.files.peer.Wanted;
+import io.belay.files.peer.RequestedContent;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.Manifest;
-import io.belay.files.pull.Puller;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
@@ -39,15 +39,15 @@ final class KnownAnnouncements implements AutoCloseable
     final Manifest manifest = new Manifest();
 
     private final Path logFile;
-    private final FilesFolder folder;
+    private final FilesDirectory directory;
     private final AnnouncementLog log;
     private long count;
 
-    KnownAnnouncements(final Path folder) throws IOException
+    KnownAnnouncements(final Path directory) throws IOException
     {
-        this.folder = new FilesFolder(folder);
-        logFile = AnnouncementLog.fileIn(folder);
-        log = new AnnouncementLog(folder, (entry) ->
+        this.directory = new FilesDirectory(directory);
+        logFile = AnnouncementLog.fileIn(directory);
+        log = new AnnouncementLog(directory, (entry) ->
         {
             count++;
             Optional.ofNullable(Announcement.of(entry)).ifPresent(manifest::apply);
@@ -69,13 +69,13 @@ final class KnownAnnouncements implements AutoCloseable
      * Applies a new frame and appends it to the log. The downloader is notified first, because a removal that is already in the
      * log is never applied again.
      */
-    void add(final DirectBuffer frame, final Puller puller)
+    void add(final DirectBuffer frame, final FileDownloader downloader)
     {
         if (Entry.txid(frame, 0) > log.position().txid())
         {
             if (Entry.frameBytesLength(frame, 0) > 0) // An empty frame only provides the txid for a snapshot.
             {
-                puller.onAnnouncement(Announcement.of(frame));
+                downloader.onAnnouncement(Announcement.of(frame));
             }
 
             append(frame);
@@ -101,26 +101,26 @@ final class KnownAnnouncements implements AutoCloseable
      *
      * @return whether the log was replaced.
      */
-    boolean adopt(final Peer peer, final PeerStreams streams, final Puller puller) throws IOException
+    boolean restoreFromPeer(final Peer peer, final PeerStreams streams, final FileDownloader downloader) throws IOException
     {
-        final Fetch fetch = new Fetch(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
-        try (InputStream in = new PeerStream(peer, fetch, Wanted.ANNOUNCEMENTS, streams::awaitAnswer))
+        final PeerDownload peerDownload = new PeerDownload(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
+        try (InputStream in = new PeerInputStream(peer, peerDownload, RequestedContent.ANNOUNCEMENTS, streams::awaitResponse))
         {
-            Files.copy(in, folder.scratch(), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(in, directory.scratch(), StandardCopyOption.REPLACE_EXISTING);
         }
         catch (final IOException ex)
         {
             return false; // Another peer may have the log.
         }
 
-        return adoptScratch(count, puller);
+        return restoreFromScratch(count, downloader);
     }
 
     /**
-     * Works like {@link #adopt}, but takes the log from the market's newest snapshot in a node's directory. The frames after the
-     * snapshot are then read again.
+     * Works like {@link #restoreFromPeer}, but takes the log from the market's newest snapshot in a node's directory. The frames
+     * after the snapshot are then read again.
      */
-    boolean adoptSnapshot(final Path nodeDirectory, final String market, final Puller puller) throws IOException
+    boolean restoreFromSnapshot(final Path nodeDirectory, final String market, final FileDownloader downloader) throws IOException
     {
         final SnapshotFiles snapshots = new SnapshotFiles(nodeDirectory.resolve(SnapshotFiles.FOLDER));
         final StoredSnapshot snapshot;
@@ -132,7 +132,7 @@ final class KnownAnnouncements implements AutoCloseable
                 return false;
             }
 
-            snapshots.copy(snapshot, folder.scratch());
+            snapshots.copy(snapshot, directory.scratch());
         }
         catch (final SnapshotException | NoSuchFileException ex)
         {
@@ -145,29 +145,29 @@ final class KnownAnnouncements implements AutoCloseable
             AnnouncementLog.read(in, (frame) -> covered.addAndGet(Entry.txid(frame, 0) <= snapshot.txid() ? 1 : 0));
         }
 
-        return adoptScratch(covered.get(), puller);
+        return restoreFromScratch(covered.get(), downloader);
     }
 
-    private boolean adoptScratch(final long countToExceed, final Puller puller) throws IOException
+    private boolean restoreFromScratch(final long countToExceed, final FileDownloader downloader) throws IOException
     {
-        final MutableLong theirs = new MutableLong();
-        readScratch((frame) -> theirs.increment());
-        final boolean hasMore = theirs.get() > countToExceed;
+        final MutableLong scratchCount = new MutableLong();
+        readScratch((frame) -> scratchCount.increment());
+        final boolean hasMore = scratchCount.get() > countToExceed;
         if (hasMore)
         {
-            readScratch((frame) -> add(frame, puller));
+            readScratch((frame) -> add(frame, downloader));
             clear();
             readScratch(this::append);
         }
 
-        Files.delete(folder.scratch());
+        Files.delete(directory.scratch());
 
         return hasMore;
     }
 
     private void readScratch(final Consumer<DirectBuffer> frames) throws IOException
     {
-        try (InputStream in = Files.newInputStream(folder.scratch()))
+        try (InputStream in = Files.newInputStream(directory.scratch()))
         {
             AnnouncementLog.read(in, frames);
         }

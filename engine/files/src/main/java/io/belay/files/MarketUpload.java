@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 import io.belay.fanout.ReadPosition;
-import io.belay.files.cold.ColdMarket;
+import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.UploadProgress;
 import io.belay.journal.MarketHistory;
@@ -22,11 +22,11 @@ final class MarketUpload implements AutoCloseable
     private final BackupState.Market state;
     private final Consumer<String> log;
     /** The writer, or null until the market's objects have been listed. */
-    private ColdMarket writer;
+    private ColdMarketWriter writer;
     private boolean isReading;
     /** True if the node's retention has deleted the next entry, and no entry after that gap has been uploaded yet. */
     private boolean isRetired;
-    private long pauseNs = Duty.PAUSE_NS_MIN;
+    private long pauseNs = SupervisedWorker.PAUSE_NS_MIN;
     private long retryNs = System.nanoTime();
     private long loggedNs;
 
@@ -50,7 +50,7 @@ final class MarketUpload implements AutoCloseable
 
     void resume(final MarketHistory node) throws IOException
     {
-        final ColdMarket resumed = new ColdMarket(target, name);
+        final ColdMarketWriter resumed = new ColdMarketWriter(target, name);
         try
         {
             resumed.resume(node, isRetired, System.nanoTime());
@@ -98,7 +98,7 @@ final class MarketUpload implements AutoCloseable
     }
 
     /** Returns the position of the first entry that the node must retain, together with the last uploaded txid. */
-    ReadPosition hold()
+    ReadPosition retentionPosition()
     {
         final UploadProgress progress = state.progress;
 
@@ -112,7 +112,7 @@ final class MarketUpload implements AutoCloseable
             if (isReading && !writer.onEntry(entry, System.nanoTime()))
             {
                 close();
-                retryNs = System.nanoTime() + Duty.PAUSE_NS_MIN;
+                retryNs = System.nanoTime() + SupervisedWorker.PAUSE_NS_MIN;
             }
         }
         catch (final IOException ex)
@@ -136,15 +136,15 @@ final class MarketUpload implements AutoCloseable
     }
 
     /**
-     * Uploads what is due, or everything if {@code isAll} is set. The owner uploads its first entries immediately, so that a
+     * Uploads what is due, or everything if {@code isFlush} is set. The owner uploads its first entries immediately, so that a
      * recovery point exists.
      */
-    void write(final boolean isOwner, final boolean isAll) throws IOException
+    void write(final boolean isOwner, final boolean isFlush) throws IOException
     {
         final long before = writer.storedPosition();
         try
         {
-            if (isAll || (isOwner && 0 == before))
+            if (isFlush || (isOwner && 0 == before))
             {
                 writer.flush(System.nanoTime());
             }
@@ -163,7 +163,7 @@ final class MarketUpload implements AutoCloseable
         {
             log.accept("uploads of market '" + name + "' have resumed");
             state.error = "";
-            pauseNs = Duty.PAUSE_NS_MIN;
+            pauseNs = SupervisedWorker.PAUSE_NS_MIN;
         }
     }
 
@@ -182,8 +182,8 @@ final class MarketUpload implements AutoCloseable
     void onFailure(final Exception failure)
     {
         final long nowNs = System.nanoTime();
-        final String text = Duty.describe(failure);
-        if (state.error.isEmpty() || nowNs - loggedNs >= Duty.REMINDER_NS)
+        final String text = SupervisedWorker.describe(failure);
+        if (state.error.isEmpty() || nowNs - loggedNs >= SupervisedWorker.LOG_REPEAT_NS)
         {
             log.accept("market '" + name + "' cannot be uploaded; retrying: " + text);
             loggedNs = nowNs;
@@ -191,7 +191,7 @@ final class MarketUpload implements AutoCloseable
 
         state.error = text;
         retryNs = nowNs + pauseNs;
-        pauseNs = Math.min(2 * pauseNs, Duty.PAUSE_NS_MAX);
+        pauseNs = Math.min(2 * pauseNs, SupervisedWorker.PAUSE_NS_MAX);
     }
 
     /** Discards the entries that have not been uploaded. The node still retains them. */

@@ -22,7 +22,7 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
     public static final String MEMBER = PREFIX + "member";
     private static final String DIRECTORY = PREFIX + "directory";
     /** The default directory of an embedded coordinator, relative to the node directory. */
-    private static final String INSIDE = "coordinator";
+    private static final String EMBEDDED_DIRECTORY = "coordinator";
 
     /**
      * Reads and validates the settings of a coordinator. Settings of a node may also be present, and are ignored.
@@ -40,9 +40,9 @@ public record CoordinatorConfig(GroupMembers members, String name, Path director
     }
 
     /** Returns the configuration of the coordinator embedded in a node, or null if the node runs none. */
-    static CoordinatorConfig inside(final Settings settings, final Path nodeDirectory)
+    static CoordinatorConfig embedded(final Settings settings, final Path nodeDirectory)
     {
-        return settings.text(MEMBER, "").isEmpty() ? null : read(settings, nodeDirectory.resolve(INSIDE));
+        return settings.text(MEMBER, "").isEmpty() ? null : read(settings, nodeDirectory.resolve(EMBEDDED_DIRECTORY));
     }
 
     private static CoordinatorConfig read(final Settings settings, final Path fallback)

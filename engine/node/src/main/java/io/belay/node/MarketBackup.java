@@ -42,7 +42,7 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
         /**
          * Returns whether this state describes the cold tier's contents, so that another node's uploads cannot compensate for it.
          */
-        public boolean isOfContents()
+        public boolean describesContents()
         {
             return BROKEN == this || CONFLICT == this;
         }

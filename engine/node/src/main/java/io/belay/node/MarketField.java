@@ -2,14 +2,14 @@ package io.belay.node;
 
 import java.util.function.Function;
 
-import io.belay.node.Figure.Unit;
+import io.belay.node.MetricDefinition.Unit;
 
 /**
  * The status fields of a market, in the order in which they appear in JSON output. {@link NodeStatus.Market} has an accessor for
  * most of them.
  * <p>
  * A field's code is its index in a row of the {@link MarketTable}; released codes never change. Fields with the code
- * {@link MarketTable#NO_PLACE} are derived from other fields. The text output automatically has a column for each field that is
+ * {@link MarketTable#DERIVED} are derived from other fields. The text output automatically has a column for each field that is
  * declared after {@link #CONFIGURED_OWNER_NODE}.
  */
 public enum MarketField
@@ -26,13 +26,13 @@ public enum MarketField
     DURABLE_POSITION(
         4, "durablePosition", Unit.COUNT, "last position fsynced by the local journal", NodeStatus.Market::durablePosition),
     STANDBY_POSITION(5, "standbyPosition", Unit.COUNT, "last position that the standby has acknowledged as fsynced"),
-    OWN_LAG(MarketTable.NO_PLACE, "ownLag", Unit.COUNT, "entries not yet acknowledged by the owner's local journal",
+    OWN_LAG(MarketTable.DERIVED, "ownLag", Unit.COUNT, "entries not yet acknowledged by the owner's local journal",
         NodeStatus.Market::ownLag),
     OWN_LAG_BYTES(10, "ownLagBytes", Unit.COUNT, "frame bytes not yet acknowledged by the owner's local journal"),
     OWN_LAG_NS(11, "ownLagNs", Unit.NS, "age of the oldest entry not yet acknowledged by the owner's local journal"),
     SNAPSHOT_TXID(16, "snapshotTxid", Unit.COUNT, "txid of the newest snapshot stored on the node; 0 if there is none"),
     SNAPSHOT_BYTES(17, "snapshotBytes", Unit.COUNT, "size of the newest snapshot stored on the node"),
-    STANDBY_LAG(MarketTable.NO_PLACE, "standbyLag", Unit.COUNT, "entries not yet acknowledged by the standby",
+    STANDBY_LAG(MarketTable.DERIVED, "standbyLag", Unit.COUNT, "entries not yet acknowledged by the standby",
         (market) -> market.isLagKnown() ? market.standbyLag() : null),
     STANDBY_LAG_BYTES(12, "standbyLagBytes", Unit.COUNT, "frame bytes not yet acknowledged by the standby",
         (market) -> market.isLagKnown() ? market.standbyLagBytes() : null),
@@ -42,7 +42,7 @@ public enum MarketField
     ACK_P99_NS(15, "ackP99Ns", Unit.NS, "99th percentile of the acknowledgement latency at the owner in the last second"),
     FAILOVER_AFTER_NS(19, "failoverAfterNs", Unit.NS,
         "configured time after which this node takes over from an unresponsive owner; 0 if automatic failover is off"),
-    HEIR(MarketTable.NO_PLACE, "heir", Unit.TEXT,
+    HEIR(MarketTable.DERIVED, "heir", Unit.TEXT,
         "failover candidate: the node that takes over automatically from an unresponsive owner",
         NodeStatus.Market::heir),
     /** Which node may run the market degraded; see {@link MayGoAlone}. */
@@ -64,25 +64,25 @@ public enum MarketField
 
     public final int code;
     @SuppressWarnings("ImmutableEnumChecker") // The function is stateless.
-    final Figure<NodeStatus.Market> figure;
+    final MetricDefinition<NodeStatus.Market> metric;
 
     /** Creates a field that is only an input to other values, and has no metric of its own. */
     MarketField(final int code)
     {
         this.code = code;
-        figure = null;
+        metric = null;
     }
 
     MarketField(final int code, final String name, final Unit unit, final String help)
     {
         this.code = code;
-        figure = new Figure<>(name, unit, help, (market) -> unit.of(market.values().getOrDefault(this, 0L)));
+        metric = new MetricDefinition<>(name, unit, help, (market) -> unit.of(market.values().getOrDefault(this, 0L)));
     }
 
     MarketField(
         final int code, final String name, final Unit unit, final String help, final Function<NodeStatus.Market, Object> value)
     {
         this.code = code;
-        figure = new Figure<>(name, unit, help, value);
+        metric = new MetricDefinition<>(name, unit, help, value);
     }
 }

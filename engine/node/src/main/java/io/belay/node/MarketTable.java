@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.belay.journal.Permission;
-import io.belay.node.status.NewMapping;
+import io.belay.journal.ReadPermission;
+import io.belay.node.status.StatusFileMapper;
 import io.belay.replication.log.OwnerState;
 import io.belay.transport.SharedFile;
 import io.belay.wire.Epoch;
@@ -59,8 +59,8 @@ public final class MarketTable
     /** The state code of a standby whose replication session is open, but which is not yet following the owner. */
     public static final int STANDBY_OPENED = 1;
     /** The code of a derived field. Its offset lies beyond the end of the table, so an attempt to set the field fails. */
-    public static final int NO_PLACE = Integer.MAX_VALUE / Long.BYTES;
-    private static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> NO_PLACE != field.code).count();
+    public static final int DERIVED = Integer.MAX_VALUE / Long.BYTES;
+    private static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> DERIVED != field.code).count();
     private static final int ID_OFFSET = FIELDS * Long.BYTES;
     private static final int NAME_LENGTH_OFFSET = ID_OFFSET + Long.BYTES;
     private static final int NAME_OFFSET = NAME_LENGTH_OFFSET + Integer.BYTES;
@@ -80,7 +80,7 @@ public final class MarketTable
      */
     public record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names, Map<String, Long> sequences)
     {
-        public static final Contents NOTHING = new Contents(List.of(), Map.of(), Map.of());
+        public static final Contents EMPTY = new Contents(List.of(), Map.of(), Map.of());
     }
 
     /** The row of one market. Only one thread at a time may write to it. */
@@ -136,27 +136,27 @@ public final class MarketTable
      * Creates an empty table, replacing the table of an earlier run.
      *
      * @param names  the names of the markets that may be added.
-     * @param others the names of the nodes by id, and of the coordinators by -1, -2 and so on.
+     * @param peerNames the names of the nodes by id, and of the coordinators by -1, -2 and so on.
      */
     public static MarketTable create(
         final String aeronDirectory,
         final int nodeId,
         final long instance,
         final List<String> names,
-        final Map<Integer, String> others)
+        final Map<Integer, String> peerNames)
     {
         final File file = file(aeronDirectory, nodeId);
         final int longest = names.stream().mapToInt((name) -> name.getBytes(StandardCharsets.UTF_8).length)
             .max().orElse(0);
         final int rowLength = BitUtil.align(NAME_OFFSET + longest, BitUtil.CACHE_LINE_LENGTH);
         final int namesOffset = HEADER_LENGTH + names.size() * rowLength;
-        final int shadowsOffset = BitUtil.align(namesOffset + Integer.BYTES + others.values().stream()
+        final int shadowsOffset = BitUtil.align(namesOffset + Integer.BYTES + peerNames.values().stream()
             .mapToInt((name) -> 2 * Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length).sum(), Long.BYTES);
         final UnsafeBuffer buffer =
-            new UnsafeBuffer(NewMapping.of(file, shadowsOffset + (long)names.size() * (SEQUENCE_OFFSET + Long.BYTES)));
+            new UnsafeBuffer(StatusFileMapper.create(file, shadowsOffset + (long)names.size() * (SEQUENCE_OFFSET + Long.BYTES)));
         buffer.putInt(SHADOWS_OFFSET, shadowsOffset, LITTLE_ENDIAN);
         buffer.putInt(NAMES_OFFSET, namesOffset, LITTLE_ENDIAN);
-        putNames(buffer, namesOffset, others);
+        putNames(buffer, namesOffset, peerNames);
         buffer.putInt(ROW_LENGTH_OFFSET, rowLength, LITTLE_ENDIAN);
         buffer.putInt(FIELDS_OFFSET, FIELDS, LITTLE_ENDIAN);
         buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
@@ -210,18 +210,18 @@ public final class MarketTable
         final MappedByteBuffer mapping = SharedFile.map(file(aeronDirectory, nodeId).toPath(), HEADER_LENGTH);
         if (null == mapping)
         {
-            Permission.require(file(aeronDirectory, nodeId).toPath()); // An unreadable table is not an empty one.
+            ReadPermission.require(file(aeronDirectory, nodeId).toPath()); // An unreadable table is not an empty one.
 
-            return Contents.NOTHING;
+            return Contents.EMPTY;
         }
 
         try
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(mapping);
-            final boolean isSeen =
+            final boolean isCurrent =
                 VERSION == buffer.getIntVolatile(0) && instance == buffer.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
 
-            return isSeen ? contents(buffer) : Contents.NOTHING;
+            return isCurrent ? contents(buffer) : Contents.EMPTY;
         }
         finally
         {

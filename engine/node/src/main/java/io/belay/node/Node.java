@@ -20,23 +20,23 @@ import io.belay.fanout.ReaderDirectory;
 import io.belay.files.cold.RebuildDirectory;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalException;
-import io.belay.journal.KeptNames;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.WriteMode;
 import io.belay.node.runtime.ConfiguredNode;
-import io.belay.node.runtime.DriverWait;
+import io.belay.node.runtime.DriverWaitLogger;
+import io.belay.node.runtime.DuplicateNodeCheck;
 import io.belay.node.runtime.LinkDriver;
-import io.belay.node.runtime.Namesakes;
+import io.belay.node.runtime.LinkMonitor;
 import io.belay.node.runtime.NodeDriver;
-import io.belay.node.runtime.NodeFailures;
+import io.belay.node.runtime.NodeEventLog;
+import io.belay.node.runtime.NodeFailureHandler;
 import io.belay.node.runtime.NodeGauges;
-import io.belay.node.runtime.NodeHistory;
-import io.belay.node.runtime.NodeLink;
 import io.belay.node.runtime.NodeWiring;
-import io.belay.node.status.ForceTimes;
+import io.belay.node.status.AgentHeartbeats;
+import io.belay.node.status.FsyncTimes;
 import io.belay.node.status.MarketRoles;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeMarkFile;
-import io.belay.node.status.NodePulse;
 import io.belay.replication.MarketDefinition;
 import io.belay.transport.AeronStreams;
 import org.agrona.CloseHelper;
@@ -80,21 +80,21 @@ public final class Node implements AutoCloseable
     private static final Set<Path> FAILED_JOURNALS = ConcurrentHashMap.newKeySet();
 
     /** The timeout of a graceful shutdown: half of the two seconds that a supervisor allows a process for exiting. */
-    private static final long LEAVE_NS = 1_000_000_000;
+    private static final long GRACEFUL_SHUTDOWN_TIMEOUT_NS = 1_000_000_000;
 
     private final NodeConfig config;
     private final PrintStream err;
     private final Consumer<NodeFailure> onFailure;
-    private final NodeHistory history;
+    private final NodeEventLog eventLog;
     private final NodeCoordinator coordinator;
-    private final boolean isCoordinatorOwn;
+    private final boolean ownsCoordinator;
     private final EpochClock epochClock = SystemEpochClock.INSTANCE;
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private List<MarketRoles> roles = List.of();
     private String aeronDirectory;
-    private NodeFailures failures;
+    private NodeFailureHandler failures;
     private NodeWiring wiring;
-    private boolean isInHistory;
+    private boolean isStartLogged;
     private boolean hasLeft;
     private boolean hasPrivateDriver;
     private long journalId;
@@ -104,18 +104,18 @@ public final class Node implements AutoCloseable
         final PrintStream err,
         final Consumer<NodeFailure> onFailure,
         final NodeCoordinator coordinator,
-        final boolean isCoordinatorOwn)
+        final boolean ownsCoordinator)
     {
         this.config = config;
         this.err = err;
-        history = new NodeHistory(config, err);
+        eventLog = new NodeEventLog(config, err);
         this.onFailure = (failure) ->
         {
-            history.onFailure(failure.withoutRestart());
+            eventLog.onFailure(failure.withoutRestart());
             onFailure.accept(failure);
         };
         this.coordinator = coordinator;
-        this.isCoordinatorOwn = isCoordinatorOwn;
+        this.ownsCoordinator = ownsCoordinator;
     }
 
     /**
@@ -143,12 +143,12 @@ public final class Node implements AutoCloseable
      * the media driver. The journal is open during the wait. Use this method to restart a node that was closed after it lost its
      * driver.
      *
-     * @param config    the configuration of the node.
-     * @param err       the stream for warnings and errors. The node does not close it.
-     * @param onFailure called at most once, on a dedicated thread, if the node fails and must be closed.
-     * @param isToGoOn  called every few milliseconds while no driver responds, with the nanoseconds waited so far; returns
-     *                  whether to keep waiting. If it returns true for {@code Long.MAX_VALUE}, the node does not log that it is
-     *                  waiting, and leaves that to the caller.
+     * @param config            the configuration of the node.
+     * @param err               the stream for warnings and errors. The node does not close it.
+     * @param onFailure         called at most once, on a dedicated thread, if the node fails and must be closed.
+     * @param shouldKeepWaiting called every few milliseconds while no driver responds, with the nanoseconds waited so far;
+     *                          returns whether to keep waiting. If it returns true for {@code Long.MAX_VALUE}, the node does not
+     *                          log that it is waiting, and leaves that to the caller.
      * @return the running node, which the caller must close. It accepts appends for a market as soon as the market is live.
      * @throws NodeRefusedException if the node cannot start, or if the caller stops waiting for the driver.
      * @throws JournalException if the journal cannot be opened.
@@ -158,9 +158,9 @@ public final class Node implements AutoCloseable
         final NodeConfig config,
         final PrintStream err,
         final Consumer<NodeFailure> onFailure,
-        final LongPredicate isToGoOn)
+        final LongPredicate shouldKeepWaiting)
     {
-        return launch(new Node(config, err, onFailure, new NodeCoordinator(config, err), true), isToGoOn);
+        return launch(new Node(config, err, onFailure, new NodeCoordinator(config, err), true), shouldKeepWaiting);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class Node implements AutoCloseable
      * @param config      the configuration of the node.
      * @param err         the stream for warnings and errors. The node does not close it.
      * @param onFailure   called at most once, on a dedicated thread, if the node fails and must be closed.
-     * @param isToGoOn    given the nanoseconds waited so far, returns whether to keep waiting for the media driver.
+     * @param shouldKeepWaiting    given the nanoseconds waited so far, returns whether to keep waiting for the media driver.
      * @param coordinator created from the same configuration. The first node starts it, and the caller must close it.
      * @return the running node, which the caller must close. It accepts appends for a market as soon as the market is live.
      * @throws NodeRefusedException if the node cannot start, or if the caller stops waiting for the driver.
@@ -182,39 +182,39 @@ public final class Node implements AutoCloseable
         final NodeConfig config,
         final PrintStream err,
         final Consumer<NodeFailure> onFailure,
-        final LongPredicate isToGoOn,
+        final LongPredicate shouldKeepWaiting,
         final NodeCoordinator coordinator)
     {
-        return launch(new Node(config, err, onFailure, coordinator, false), isToGoOn);
+        return launch(new Node(config, err, onFailure, coordinator, false), shouldKeepWaiting);
     }
 
-    private static Node launch(final Node node, final LongPredicate isToGoOn)
+    private static Node launch(final Node node, final LongPredicate shouldKeepWaiting)
     {
         try
         {
-            node.start(isToGoOn);
+            node.start(shouldKeepWaiting);
 
             return node;
         }
         catch (final RuntimeException ex)
         {
-            final boolean isOfTheLoss = null != node.failures && node.failures.isOfTheLoss(ex);
-            node.history.onFailure(String.valueOf(ex.getMessage()));
-            final boolean isRefused = !node.isInHistory;
+            final boolean isCausedByDriverLoss = null != node.failures && node.failures.isCausedByDriverLoss(ex);
+            node.eventLog.onFailure(String.valueOf(ex.getMessage()));
+            final boolean isRefused = !node.isStartLogged;
             node.close();
             if (isRefused)
             {
-                NodeHistory.refuse(node.config.directory(), ex.getMessage());
+                NodeEventLog.logFailedStart(node.config.directory(), ex.getMessage());
             }
 
-            throw isOfTheLoss ? new NodeRefusedException(NodeFailure.Kind.DRIVER_LOST, "the media driver in " +
+            throw isCausedByDriverLoss ? new NodeRefusedException(NodeFailure.Kind.DRIVER_LOST, "the media driver in " +
                 node.aeronDirectory + " stopped responding while the node was starting; " +
-                "start the driver, then start the node again", ex) : node.explained(ex);
+                "start the driver, then start the node again", ex) : node.withRemedy(ex);
         }
     }
 
     /** Replaces Aeron's error for a full shared-memory file system with one that gives the remedy. */
-    private RuntimeException explained(final RuntimeException ex)
+    private RuntimeException withRemedy(final RuntimeException ex)
     {
         return ex instanceof RegistrationException refusal && ErrorCode.STORAGE_SPACE == refusal.errorCode() ?
             new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "the media driver in " + aeronDirectory + " has no space for " +
@@ -251,12 +251,12 @@ public final class Node implements AutoCloseable
         return hasPrivateDriver;
     }
 
-    private void start(final LongPredicate isToGoOn)
+    private void start(final LongPredicate shouldKeepWaiting)
     {
-        if (FAILED_JOURNALS.contains(place()))
+        if (FAILED_JOURNALS.contains(canonicalDirectory()))
         {
             throw new NodeRefusedException(
-                NodeFailure.Kind.JOURNAL_FAILED, NodeFailures.journalFailed(config.directory()), null);
+                NodeFailure.Kind.JOURNAL_FAILED, NodeFailureHandler.journalFailedMessage(config.directory()), null);
         }
 
         final RebuildDirectory rebuild = new RebuildDirectory(config.directory());
@@ -267,66 +267,66 @@ public final class Node implements AutoCloseable
         }
 
         config.scheduling().requireUsable();
-        makeDirectory();
-        final ForceTimes forces = new ForceTimes();
-        final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, forces);
+        createDirectory();
+        final FsyncTimes fsyncTimes = new FsyncTimes();
+        final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, fsyncTimes);
         closeables.push(() -> close(journal));
-        closeables.push(this::endHistory); // Runs while the journal lock still excludes the next node.
+        closeables.push(this::logStop); // Runs while the journal lock still excludes the next node.
         journalId = journal.journalId();
-        keepNames();
+        storeMarketNames();
         roles = MarketRoles.of(config.markets(), journal.markets());
 
-        final NodeDriver driver = opened(NodeDriver.of(config, err));
+        final NodeDriver driver = closeLater(NodeDriver.of(config, err));
         aeronDirectory = driver.directory();
         // This process holds the journal lock, so the previous node in this directory is dead.
         final long predecessor = NodeMarkFile.instanceIn(config.directory());
-        final long lastActivityMs = NodeHistory.lastActivityMs(config.directory());
+        final long lastActivityMs = NodeEventLog.lastActivityMs(config.directory());
         final long instance = new SecureRandom().nextLong();
-        final NodeMarkFile mark = opened(NodeMarkFile.create(
+        final NodeMarkFile mark = closeLater(NodeMarkFile.create(
             config.directory(), config.self().id(), config.self().name(), instance, aeronDirectory, epochClock.time()));
-        closeables.push(mark::leave);
+        closeables.push(mark::markClosed);
         final NodeErrors errors = new NodeErrors(mark.errors(), epochClock, err);
         warn(journal);
         closeables.push(() -> coordinator.reportTo(null));
         coordinator.start(errors);
 
-        failures = new NodeFailures(config, aeronDirectory, errors, onFailure);
-        final boolean isSaid = config.driverEmbedded() || isToGoOn.test(Long.MAX_VALUE);
-        final DriverWait wait = isSaid ? null : opened(DriverWait.begin(aeronDirectory, err));
-        final AeronStreams streams = opened(driver.connect(failures::onAeronError, failures, isToGoOn));
+        failures = new NodeFailureHandler(config, aeronDirectory, errors, onFailure);
+        final boolean isWaitLoggedElsewhere = config.driverEmbedded() || shouldKeepWaiting.test(Long.MAX_VALUE);
+        final DriverWaitLogger wait = isWaitLoggedElsewhere ? null : closeLater(DriverWaitLogger.begin(aeronDirectory, err));
+        final AeronStreams streams = closeLater(driver.connect(failures::onAeronError, failures, shouldKeepWaiting));
         failures.watch(streams);
         final NodeCounters counters =
             new NodeCounters(streams.aeron(), config.self().id(), config.self().name(), instance);
-        final NodeGauges gauges = opened(new NodeGauges(counters)); // The first request that the driver must respond to.
+        final NodeGauges gauges = closeLater(new NodeGauges(counters)); // The first request that the driver must respond to.
         CloseHelper.close(wait);
-        new Namesakes(streams.aeron(), config.self(), instance, err, () -> mark.touch(epochClock.time()))
-            .settle(predecessor, gauges.registrationId());
-        final LinkDriver links = opened(LinkDriver.open(config, driver, streams, failures, err));
+        new DuplicateNodeCheck(streams.aeron(), config.self(), instance, err, () -> mark.touch(epochClock.time()))
+            .awaitNoDuplicate(predecessor, gauges.registrationId());
+        final LinkDriver links = closeLater(LinkDriver.open(config, driver, streams, failures, err));
         hasPrivateDriver = links.isPrivate();
-        final NodeLink link = new NodeLink(config, aeronDirectory, links.counters(streams), errors);
+        final LinkMonitor link = new LinkMonitor(config, aeronDirectory, links.counters(streams), errors);
         link.warn(err);
 
-        final NodePulse pulse = new NodePulse(SystemNanoClock.INSTANCE, epochClock, mark);
-        failures.watch(pulse);
+        final AgentHeartbeats heartbeats = new AgentHeartbeats(SystemNanoClock.INSTANCE, epochClock, mark);
+        failures.watch(heartbeats);
         final NodeWiring agents =
-            opened(new NodeWiring(config, roles, instance, streams, links, journal, forces, errors, failures));
-        history.onStart(lastActivityMs);
-        isInHistory = true;
-        agents.run(gauges, pulse, link, mark, history);
+            closeLater(new NodeWiring(config, roles, instance, streams, links, journal, fsyncTimes, errors, failures));
+        eventLog.onStart(lastActivityMs);
+        isStartLogged = true;
+        agents.run(gauges, heartbeats, link, mark, eventLog);
         wiring = agents;
         config.scheduling().compiler().applySetting(err::println);
     }
 
-    private void endHistory()
+    private void logStop()
     {
-        if (isInHistory)
+        if (isStartLogged)
         {
-            history.onStop();
+            eventLog.onStop();
         }
     }
 
     /** Returns the node directory, with symbolic links resolved if the directory exists. */
-    private Path place()
+    private Path canonicalDirectory()
     {
         try
         {
@@ -357,19 +357,19 @@ public final class Node implements AutoCloseable
             err.println("belay: " + ex.getMessage());
         }
 
-        FAILED_JOURNALS.add(place());
+        FAILED_JOURNALS.add(canonicalDirectory());
     }
 
-    private <T extends AutoCloseable> T opened(final T part)
+    private <T extends AutoCloseable> T closeLater(final T part)
     {
         closeables.push(part);
 
         return part;
     }
 
-    private void makeDirectory()
+    private void createDirectory()
     {
-        if (ReaderDirectory.isReaders(config.directory()))
+        if (ReaderDirectory.isReaderDirectory(config.directory()))
         {
             throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, "belay.dir=" + config.directory() + " contains the " +
                 "journal of a reader ('belay read --journal'), which the reader would lose: choose another directory", null);
@@ -389,11 +389,11 @@ public final class Node implements AutoCloseable
     }
 
     /** Stores the market names for tools that read the journal, which contains only market ids. */
-    private void keepNames()
+    private void storeMarketNames()
     {
         try
         {
-            KeptNames.keep(config.directory(), config.markets().stream().map(MarketDefinition::name).toList());
+            MarketNamesFile.save(config.directory(), config.markets().stream().map(MarketDefinition::name).toList());
         }
         catch (final IOException ex)
         {
@@ -416,19 +416,19 @@ public final class Node implements AutoCloseable
         {
             if (1 == role.effective().w())
             {
-                err.println("belay: WARNING " + ConfiguredNode.oneDiskInWords(role.effective()));
+                err.println("belay: WARNING " + ConfiguredNode.singleReplicaWarning(role.effective()));
             }
 
             if (role.differs())
             {
                 err.println("belay: WARNING market " + role.effective().name() + ": the configuration specifies " +
-                    inWords(role.configured()) + "; the journal records " + inWords(role.effective()) +
+                    describePlacement(role.configured()) + "; the journal records " + describePlacement(role.effective()) +
                     ", and the journal takes precedence");
             }
         }
     }
 
-    private String inWords(final MarketDefinition market)
+    private String describePlacement(final MarketDefinition market)
     {
         return "owner " + nodeName(market.ownerNodeId()) +
             (0 == market.standbyNodeId() ? "" : ", standby " + nodeName(market.standbyNodeId())) + ", W=" + market.w();
@@ -452,7 +452,7 @@ public final class Node implements AutoCloseable
      */
     public void leave()
     {
-        leave(LEAVE_NS);
+        leave(GRACEFUL_SHUTDOWN_TIMEOUT_NS);
     }
 
     void leave(final long timeoutNs)
@@ -460,7 +460,7 @@ public final class Node implements AutoCloseable
         if (null != wiring && !hasLeft)
         {
             hasLeft = true;
-            wiring.leave(timeoutNs);
+            wiring.shutDownGracefully(timeoutNs);
         }
     }
 
@@ -472,13 +472,13 @@ public final class Node implements AutoCloseable
     public void close()
     {
         leave();
-        end();
+        closeAbruptly();
     }
 
     /** Releases all resources without notifying the other nodes, to which this looks like a killed process. */
-    void end()
+    void closeAbruptly()
     {
-        if (isCoordinatorOwn)
+        if (ownsCoordinator)
         {
             coordinator.close(); // Closed first: if it is the leader, a new one is elected while this node still runs.
         }

@@ -135,13 +135,14 @@ public record NodeConfig(
     boolean hasColdTier)
 {
     /** The value of the standby setting for a market that has no standby. */
-    private static final String NOBODY = "none";
+    private static final String NO_STANDBY = "none";
     private static final String CLIENTS = "clients";
-    public static final String LOST = "standby.lost";
-    public static final String AFTER = "degrade.after";
-    public static final String FAILOVER = "failover.after";
-    public static final String REPLACE = "replace.after";
-    public static final List<String> MARKET_KEYS = List.of("owner", "standby", "w", LOST, AFTER, FAILOVER, REPLACE);
+    public static final String STANDBY_LOST = "standby.lost";
+    public static final String DEGRADE_AFTER = "degrade.after";
+    public static final String FAILOVER_AFTER = "failover.after";
+    public static final String REPLACE_AFTER = "replace.after";
+    public static final List<String> MARKET_KEYS =
+        List.of("owner", "standby", "w", STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER);
     private static final long MS = 1_000_000L;
     private static final long HOUR_NS = 3_600_000L * MS;
     private static final long REPLACE_NS_MAX = 1_000 * HOUR_NS;
@@ -319,7 +320,7 @@ public record NodeConfig(
             new OperatorGroup(settings.text(OperatorGroup.KEY, "")),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
-            CoordinatorConfig.inside(settings, settings.path("belay.dir")),
+            CoordinatorConfig.embedded(settings, settings.path("belay.dir")),
             !settings.text(FilesKeys.COLD, "").isEmpty());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
@@ -358,22 +359,23 @@ public record NodeConfig(
     /** Checks the constraints between settings. */
     private void check(final Settings settings)
     {
-        final String beat = aeron.getOrDefault("aeron.timer.interval", "1s");
-        if (driverTimeoutNs < beatNs(settings, beat))
+        final String timerInterval = aeron.getOrDefault("aeron.timer.interval", "1s");
+        if (driverTimeoutNs < timerIntervalNs(settings, timerInterval))
         {
             throw settings.wrong("belay.driver.timeout", SystemUtil.formatDuration(driverTimeoutNs),
-                "is less than the media driver's heartbeat interval of " + beat + ", so the driver would always time out; if " +
+                "is less than the media driver's heartbeat interval of " + timerInterval +
+                ", so the driver would always time out; if " +
                     "the driver has a shorter aeron.timer.interval, set it for the node too");
         }
 
         if (aeron.containsKey("aeron.driver.timeout"))
         {
-            settings.note("aeron.driver.timeout", "has no effect on a node: set belay.driver.timeout");
+            settings.warn("aeron.driver.timeout", "has no effect on a node: set belay.driver.timeout");
         }
 
         if (!driverEmbedded && DriverProfile.FRUGAL != driverProfile && DriverProfile.DEV != driverProfile)
         {
-            settings.note("belay.driver.profile", "has no effect on a node without an embedded driver; give this file to " +
+            settings.warn("belay.driver.profile", "has no effect on a node without an embedded driver; give this file to " +
                 "'belay driver', or use its option --profile");
         }
 
@@ -403,7 +405,7 @@ public record NodeConfig(
 
         if (readersKeepBytes > 0 && 0 == retentionBytes && 0 == retentionAgeMs)
         {
-            settings.note("belay.readers.keep.bytes", "has no effect: no retention limit is set, so all files are retained");
+            settings.warn("belay.readers.keep.bytes", "has no effect: no retention limit is set, so all files are retained");
         }
 
         if (replicaTimeoutNs < 2 * heartbeatIntervalNs)
@@ -417,13 +419,13 @@ public record NodeConfig(
         {
             nodes.values().forEach((node) ->
             {
-                requireApart(settings, node.forPeers());
-                requireApart(settings, node.forClients());
+                requireNoCoordinatorPort(settings, node.forPeers());
+                requireNoCoordinatorPort(settings, node.forClients());
             });
         }
     }
 
-    private void requireApart(final Settings settings, final Endpoint endpoint)
+    private void requireNoCoordinatorPort(final Settings settings, final Endpoint endpoint)
     {
         final GroupMembers.Member member = group.at(endpoint.value());
         if (null != member)
@@ -436,7 +438,7 @@ public record NodeConfig(
     /** Validates the failover settings. The timeout must allow for a missed heartbeat. */
     private void checkFailover(final Settings settings, final MarketDefinition market)
     {
-        final String key = key(settings, market.name(), FAILOVER);
+        final String key = key(settings, market.name(), FAILOVER_AFTER);
         final String after = SystemUtil.formatDuration(market.failoverAfterNs());
         if (0 != market.failoverAfterNs() && market.failoverAfterNs() < 3 * heartbeatIntervalNs)
         {
@@ -448,13 +450,14 @@ public record NodeConfig(
         if (0 != market.failoverAfterNs() && StandbyLost.DEGRADE == lost)
         {
             throw settings.wrong(key, after, "is set, but the owner of market '" + market.name() +
-                "' may run degraded, so its standby may not take over: set " + key(settings, market.name(), LOST) +
+                "' may run degraded, so its standby may not take over: set " + key(settings, market.name(), STANDBY_LOST) +
                 "=STOP, or remove this setting");
         }
 
         if (StandbyLost.ARBITER == lost && null == group)
         {
-            throw settings.wrong(key(settings, market.name(), LOST), lost.name(), "requires coordinators to decide which node " +
+            throw settings.wrong(key(settings, market.name(), STANDBY_LOST), lost.name(),
+                "requires coordinators to decide which node " +
                 "may run degraded, but none are configured: set " + CoordinatorConfig.MEMBERS);
         }
 
@@ -462,7 +465,7 @@ public record NodeConfig(
         {
             throw settings.wrong(key, after, "disables automatic failover for market '" + market.name() +
                 "', so the coordinators have nothing to decide: remove this setting, or set " + key(settings, market.name(),
-                LOST) + "=DEGRADE");
+                STANDBY_LOST) + "=DEGRADE");
         }
     }
 
@@ -474,15 +477,15 @@ public record NodeConfig(
             JournalConfig.RESERVE_BYTES_DEFAULT + 4L * cycleBytes);
     }
 
-    private static long beatNs(final Settings settings, final String beat)
+    private static long timerIntervalNs(final Settings settings, final String timerInterval)
     {
         try
         {
-            return SystemUtil.parseDuration("aeron.timer.interval", beat);
+            return SystemUtil.parseDuration("aeron.timer.interval", timerInterval);
         }
         catch (final NumberFormatException ex)
         {
-            throw settings.wrong("aeron.timer.interval", beat, "cannot be parsed: " + ex.getMessage());
+            throw settings.wrong("aeron.timer.interval", timerInterval, "cannot be parsed: " + ex.getMessage());
         }
     }
 
@@ -659,22 +662,23 @@ public record NodeConfig(
         final String owner = settings.text(ownerKey, null);
         final String standbyKey = key(settings, name, "standby");
         final String named = settings.text(standbyKey, "");
-        final String standby = NOBODY.equals(named) ? "" : named;
+        final String standby = NO_STANDBY.equals(named) ? "" : named;
         requireNode(settings, nodes, ownerKey, owner);
         if (1 == w)
         {
-            final boolean isForOthers = settings.isSet(own(name, "w")) && !settings.isSet(own(name, "standby"));
-            if (!standby.isEmpty() && !isForOthers)
+            final boolean isStandbyInherited = settings.isSet(marketKey(name, "w")) &&
+                !settings.isSet(marketKey(name, "standby"));
+            if (!standby.isEmpty() && !isStandbyInherited)
             {
                 throw settings.wrong(standbyKey, standby,
-                    "names a standby, but market '" + name + "' has W=1; set it to '" + NOBODY + "', or remove it");
+                    "names a standby, but market '" + name + "' has W=1; set it to '" + NO_STANDBY + "', or remove it");
             }
 
-            for (final String suffix : List.of(LOST, AFTER, FAILOVER, REPLACE))
+            for (final String suffix : List.of(STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER))
             {
-                if (settings.isSet(own(name, suffix)))
+                if (settings.isSet(marketKey(name, suffix)))
                 {
-                    settings.note(own(name, suffix), "has no effect: market '" + name + "' has W=1 and no standby");
+                    settings.warn(marketKey(name, suffix), "has no effect: market '" + name + "' has W=1 and no standby");
                 }
             }
 
@@ -696,24 +700,24 @@ public record NodeConfig(
 
         return new MarketDefinition(
             name, id, nodes.get(owner).id(), nodes.get(standby).id(), 2, degradeAfterNs(settings, name),
-            settings.durationNs(key(settings, name, FAILOVER), isArbitrated ? "500ms" : "0s", 0, HOUR_NS),
-            settings.durationNs(key(settings, name, REPLACE), isArbitrated ? "10m" : "0s", 0, REPLACE_NS_MAX));
+            settings.durationNs(key(settings, name, FAILOVER_AFTER), isArbitrated ? "500ms" : "0s", 0, HOUR_NS),
+            settings.durationNs(key(settings, name, REPLACE_AFTER), isArbitrated ? "10m" : "0s", 0, REPLACE_NS_MAX));
     }
 
     private static StandbyLost standbyLost(final Settings settings, final String name)
     {
-        return settings.choice(key(settings, name, LOST), StandbyLost.class, StandbyLost.STOP);
+        return settings.choice(key(settings, name, STANDBY_LOST), StandbyLost.class, StandbyLost.STOP);
     }
 
     private static long degradeAfterNs(final Settings settings, final String name)
     {
-        final String afterKey = key(settings, name, AFTER);
+        final String afterKey = key(settings, name, DEGRADE_AFTER);
         final long afterNs = settings.durationNs(afterKey, "5s", 10 * MS, HOUR_NS);
-        final String lostKey = key(settings, name, LOST);
+        final String lostKey = key(settings, name, STANDBY_LOST);
         final StandbyLost lost = standbyLost(settings, name);
-        final boolean isMeant = settings.isSet(lostKey) &&
-            (lostKey.equals(own(name, LOST)) || !afterKey.equals(own(name, AFTER)));
-        if (StandbyLost.STOP == lost && settings.isSet(afterKey) && !isMeant)
+        final boolean isStopExplicit = settings.isSet(lostKey) &&
+            (lostKey.equals(marketKey(name, STANDBY_LOST)) || !afterKey.equals(marketKey(name, DEGRADE_AFTER)));
+        if (StandbyLost.STOP == lost && settings.isSet(afterKey) && !isStopExplicit)
         {
             throw settings.wrong(afterKey, SystemUtil.formatDuration(afterNs), "is set, but market '" + name +
                 "' stops when its standby is lost: set standby.lost=DEGRADE too, or neither");
@@ -731,7 +735,7 @@ public record NodeConfig(
         }
     }
 
-    private static String own(final String market, final String suffix)
+    private static String marketKey(final String market, final String suffix)
     {
         return "belay.market." + market + "." + suffix;
     }
@@ -739,10 +743,10 @@ public record NodeConfig(
     /** Returns the market-specific key if it is set, and otherwise the key that applies to all markets. */
     private static String key(final Settings settings, final String market, final String suffix)
     {
-        final String own = own(market, suffix);
+        final String marketKey = marketKey(market, suffix);
         final String all = "belay.market." + suffix;
         settings.has(all);
 
-        return settings.isSet(own) ? own : all;
+        return settings.isSet(marketKey) ? marketKey : all;
     }
 }

@@ -40,7 +40,7 @@ public final class NodeCoordinator implements AutoCloseable
     private Thread thread;
     private volatile boolean hasEnded;
     private volatile boolean isClosing;
-    private volatile Coordinator present;
+    private volatile Coordinator current;
 
     /**
      * Creates the coordinator without starting it. The first node that is launched with it starts it.
@@ -70,9 +70,9 @@ public final class NodeCoordinator implements AutoCloseable
      *
      * @throws NodeRefusedException if the checks before the start fail.
      */
-    public void start(final NodeErrors ofTheNode)
+    public void start(final NodeErrors nodeErrors)
     {
-        reportTo(ofTheNode);
+        reportTo(nodeErrors);
         if (null == config || null != thread)
         {
             return;
@@ -107,9 +107,9 @@ public final class NodeCoordinator implements AutoCloseable
     }
 
     /** Sends subsequent errors to a node's error log, or only to the error stream if the argument is null. */
-    synchronized void reportTo(final NodeErrors ofTheNode)
+    synchronized void reportTo(final NodeErrors nodeErrors)
     {
-        errors = ofTheNode;
+        errors = nodeErrors;
     }
 
     private Coordinator prepare()
@@ -117,28 +117,28 @@ public final class NodeCoordinator implements AutoCloseable
         hasEnded = false;
 
         return Coordinator.prepare(config.members(), config.name(), config.directory(),
-            (context) -> DriverLaunch.of(context, link), this::onOwnError, this::onEnd);
+            (context) -> DriverLaunch.of(context, link), this::onCoordinatorError, this::onEnd);
     }
 
     private void run(final Coordinator first)
     {
         Coordinator next = first;
-        IllegalStateException loss = null;
+        IllegalStateException failure = null;
         do
         {
             try (Coordinator member = null == next ? prepare() : next)
             {
                 next = null;
-                present = member;
+                current = member;
                 if (isClosing)
                 {
                     return;
                 }
 
                 member.start(CoordinatorLog.Listener.NONE);
-                if (null != loss)
+                if (null != failure)
                 {
-                    onBack(loss);
+                    onRestarted(failure);
                 }
 
                 while (!hasEnded && !isClosing)
@@ -146,16 +146,16 @@ public final class NodeCoordinator implements AutoCloseable
                     LockSupport.park(this);
                 }
 
-                loss = loss("stopped unexpectedly", null);
+                failure = failure("stopped unexpectedly", null);
             }
             catch (final Throwable ex) // A full tmpfs causes an Error, and Agrona throws undeclared checked exceptions.
             {
-                loss = loss("cannot start: " + ex.getMessage(), ex);
+                failure = failure("cannot start: " + ex.getMessage(), ex);
             }
 
             if (!isClosing)
             {
-                onError(loss);
+                onError(failure);
             }
 
             final long endNs = System.nanoTime();
@@ -167,7 +167,7 @@ public final class NodeCoordinator implements AutoCloseable
         while (!isClosing);
     }
 
-    private IllegalStateException loss(final String what, final Throwable cause)
+    private IllegalStateException failure(final String what, final Throwable cause)
     {
         return new IllegalStateException("coordinator " + config.name() + " " + what + "; the node continues without it, and " +
             "tries to restart it every " + TimeUnit.NANOSECONDS.toSeconds(RETRY_NS) + " s", cause);
@@ -219,7 +219,7 @@ public final class NodeCoordinator implements AutoCloseable
     }
 
     /** Reports an error from Aeron, adding the coordinator's name, which Aeron's message lacks. */
-    private void onOwnError(final Throwable error)
+    private void onCoordinatorError(final Throwable error)
     {
         if (!isRoutine(error))
         {
@@ -239,7 +239,7 @@ public final class NodeCoordinator implements AutoCloseable
         }
     }
 
-    private synchronized void onBack(final IllegalStateException loss)
+    private synchronized void onRestarted(final IllegalStateException failure)
     {
         final String text = "coordinator " + config.name() + " is running again";
         if (null == errors)
@@ -248,7 +248,7 @@ public final class NodeCoordinator implements AutoCloseable
         }
         else
         {
-            errors.onEnd(loss, text);
+            errors.onCleared(failure, text);
         }
     }
 
@@ -260,9 +260,9 @@ public final class NodeCoordinator implements AutoCloseable
         CloseHelper.close(link);
         if (null != thread)
         {
-            if (null != present)
+            if (null != current)
             {
-                present.giveUp(); // The coordinator may be downloading a snapshot from the other members.
+                current.cancelStart(); // The coordinator may be downloading a snapshot from the other members.
             }
 
             LockSupport.unpark(thread);

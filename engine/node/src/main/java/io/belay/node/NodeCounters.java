@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 import io.aeron.Aeron;
 import io.aeron.Counter;
-import io.belay.node.Figure.Unit;
+import io.belay.node.MetricDefinition.Unit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -82,7 +82,7 @@ public final class NodeCounters
         LINK_REKEYS(72, "link-rekeys", "link.rekeys", Unit.TOTAL, "rotations of a sending key that reached its usage limit"),
         /** The id of the secret that encrypts outgoing datagrams; -1 while they are sent as plaintext. */
         LINK_SEALING_ID(33, "link-sealing-id"),
-        /** The code of a {@link io.belay.node.status.SeenLink.Network}. */
+        /** The code of a {@link io.belay.node.status.LinkStatus.Network}. */
         LINK_NETWORK(34, "link-network"),
         /** The code of a {@link io.belay.node.runtime.BatchStorage}. */
         BATCH_STORAGE(36, "batch-storage"),
@@ -104,7 +104,7 @@ public final class NodeCounters
         public final int code;
         final String label;
         @SuppressWarnings("ImmutableEnumChecker") // The function is stateless.
-        final Figure<NodeStatus> figure;
+        final MetricDefinition<NodeStatus> metric;
 
         /** Creates a field that is only an input to other values, and has no metric of its own. */
         NodeField(final int code, final String label)
@@ -116,7 +116,7 @@ public final class NodeCounters
         {
             this.code = code;
             this.label = label;
-            figure = null == name ? null : new Figure<>(name, unit, help, (status) -> unit.of(status.value(this)));
+            metric = null == name ? null : new MetricDefinition<>(name, unit, help, (status) -> unit.of(status.value(this)));
         }
 
         /**

@@ -59,11 +59,11 @@ public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity>
         {
             if (JOURNAL.equals(key) && NodeConfig.Threading.SHARED == threading)
             {
-                settings.note(key, "has no effect: with belay.threading=SHARED the journal runs on the CPU of " + OWNER);
+                settings.warn(key, "has no effect: with belay.threading=SHARED the journal runs on the CPU of " + OWNER);
             }
             else if (null != keyByCpu.putIfAbsent(cpu, key))
             {
-                settings.note(key, "is also the CPU of " + keyByCpu.get(cpu) + "; give each thread its own CPU");
+                settings.warn(key, "is also the CPU of " + keyByCpu.get(cpu) + "; give each thread its own CPU");
             }
         });
     }

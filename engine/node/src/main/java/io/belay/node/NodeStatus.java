@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 import io.aeron.CncFileDescriptor;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.Permission;
+import io.belay.journal.ReadPermission;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.status.ColdTierFile;
 import io.belay.node.status.NodeMarkFile;
@@ -524,10 +524,10 @@ public record NodeStatus(
          */
         public String heir()
         {
-            final MayGoAlone right = mayGoAlone();
-            final boolean isStandbys = MayGoAlone.STANDBY == right || MayGoAlone.COORDINATORS == right;
+            final MayGoAlone permit = mayGoAlone();
+            final boolean mayStandbyTakeOver = MayGoAlone.STANDBY == permit || MayGoAlone.COORDINATORS == permit;
 
-            return isStandbys && failoverAfterNs() > 0 ? standby() : "";
+            return mayStandbyTakeOver && failoverAfterNs() > 0 ? standby() : "";
         }
 
         /**
@@ -618,7 +618,7 @@ public record NodeStatus(
         }
 
         /** Merges an error that has the same message but a different stack trace. Users are not shown stack traces. */
-        private ObservedError and(final ObservedError other)
+        private ObservedError merge(final ObservedError other)
         {
             return new ObservedError(count + other.count, Math.min(firstMs, other.firstMs), Math.max(lastMs, other.lastMs), text);
         }
@@ -678,29 +678,30 @@ public record NodeStatus(
     {
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
         {
-            final SeenCounters counters = SeenCounters.of(mark);
+            final NodeCounterValues counters = NodeCounterValues.of(mark);
             final Map<String, ObservedError> errors = new LinkedHashMap<>();
             ErrorLogReader.read(mark.errors(), (count, firstMs, lastMs, text) ->
             {
                 final ObservedError error = new ObservedError(count, firstMs, lastMs, text);
-                errors.merge(error.isNotice() + error.firstLine(), error, ObservedError::and);
+                errors.merge(error.isNotice() + error.firstLine(), error, ObservedError::merge);
             });
 
             final long livePid = livePid(directory);
             final boolean isProcessAlive = livePid >= 0;
             // A process that is still opening the journal has not yet replaced the previous mark file.
-            final boolean isMarked = isProcessAlive && livePid == mark.pid();
+            final boolean isMarkCurrent = isProcessAlive && livePid == mark.pid();
             final Path cnc = Path.of(mark.aeronDirectory(), CncFileDescriptor.CNC_FILE);
-            if (isMarked && counters.isEmpty() && Permission.isMissing(cnc))
+            if (isMarkCurrent && counters.isEmpty() && ReadPermission.isDenied(cnc))
             {
                 throw new UncheckedIOException("node " + mark.nodeName() + " is running with pid " + livePid +
-                    ", but its status cannot be read: " + Permission.refusal(cnc), new AccessDeniedException(cnc.toString()));
+                    ", but its status cannot be read: " + ReadPermission.deniedMessage(cnc),
+                    new AccessDeniedException(cnc.toString()));
             }
 
             final MarketTable.Contents table = counters.isEmpty() ?
-                MarketTable.Contents.NOTHING : MarketTable.read(mark.aeronDirectory(), mark.nodeId(), mark.instance());
+                MarketTable.Contents.EMPTY : MarketTable.read(mark.aeronDirectory(), mark.nodeId(), mark.instance());
             final boolean isStored = mayReadJournal && !isProcessAlive && table.markets().isEmpty();
-            final boolean isAlive = isMarked && !counters.isEmpty();
+            final boolean isAlive = isMarkCurrent && !counters.isEmpty();
             final List<Market> markets = isStored ? StoredMarkets.read(directory, mark.nodeId()) : table.markets();
             final boolean isWaiting = SeenCoordinators.SILENT == counters.value(NodeField.COORDINATOR) ||
                 markets.stream().anyMatch((market) -> !market.isWell() || market.isShortOfDisks());
@@ -709,8 +710,8 @@ public record NodeStatus(
                 mark.nodeName(),
                 livePid > 0 ? livePid : mark.pid(),
                 isAlive,
-                isProcessAlive && (!isMarked || isStarting(mark, counters)),
-                isMarked ? Math.max(1, mark.silentMs()) : 0,
+                isProcessAlive && (!isMarkCurrent || isStarting(mark, counters)),
+                isMarkCurrent ? Math.max(1, mark.silentMs()) : 0,
                 mark.startMs(),
                 mark.aeronDirectory(),
                 counters.value(NodeField.JOURNAL_SEQUENCE),
@@ -726,7 +727,7 @@ public record NodeStatus(
                 errors.values().stream().filter((error) -> isWaiting || !error.isNotice()).toList(),
                 SeenCoordinators.of(
                     table.names(), counters.value(NodeField.COORDINATOR), counters.value(NodeField.COORDINATORS_AWAY)),
-                SeenReaders.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table.markets()),
+                ReaderStatuses.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table.markets()),
                 NodeBackups.of(ColdTierFile.read(directory), 0 != counters.value(NodeField.COLD_TIER),
                     isAlive, markets, System.currentTimeMillis()));
         }
@@ -746,7 +747,7 @@ public record NodeStatus(
         }
         catch (final AccessDeniedException ex)
         {
-            throw new UncheckedIOException(Permission.refusal(Path.of(ex.getFile())), ex);
+            throw new UncheckedIOException(ReadPermission.deniedMessage(Path.of(ex.getFile())), ex);
         }
         catch (final IOException ex)
         {
@@ -755,7 +756,7 @@ public record NodeStatus(
     }
 
     /** A starting node without counters has not yet advanced its mark file's activity time. A timed-out node has. */
-    private static boolean isStarting(final NodeMarkFile mark, final SeenCounters counters)
+    private static boolean isStarting(final NodeMarkFile mark, final NodeCounterValues counters)
     {
         return counters.isEmpty() ?
             mark.activityMs() == mark.startMs() : 0 == counters.value(NodeField.STARTED);

@@ -22,11 +22,11 @@ public record SettingForm(Kind kind, String range, String fallback)
         COUNT("a whole number"),
         CHOICE("one of");
 
-        private final String words;
+        private final String description;
 
-        Kind(final String words)
+        Kind(final String description)
         {
-            this.words = words;
+            this.description = description;
         }
 
         String text(final long value)
@@ -42,6 +42,6 @@ public record SettingForm(Kind kind, String range, String fallback)
      */
     public String inWords()
     {
-        return range.isEmpty() ? kind.words : kind.words + ": " + range;
+        return range.isEmpty() ? kind.description : kind.description + ": " + range;
     }
 }

@@ -23,7 +23,7 @@ import io.belay.driver.LinkConfig;
 import io.belay.driver.PropertyFile;
 import io.belay.node.config.Durations;
 import io.belay.node.config.UnknownKeys;
-import io.belay.support.text.PlainText;
+import io.belay.support.text.InputText;
 import org.agrona.SystemUtil;
 
 /**
@@ -51,12 +51,12 @@ public final class Settings
     private final Map<String, DriverSetting> values = new TreeMap<>();
     private final Map<String, DriverSetting> aeron = new TreeMap<>();
     private final Set<String> known = new TreeSet<>();
-    private final List<String> notes = new ArrayList<>();
+    private final List<String> warningMessages = new ArrayList<>();
     private final Map<String, DriverSetting> used = new TreeMap<>();
     private final Map<String, DriverSetting> defaults = new TreeMap<>();
     private final Map<String, SettingForm> forms = new TreeMap<>();
     /** The canonical form of each value that was read, so that equivalent spellings compare as equal. */
-    private final Map<String, String> plainValues = new TreeMap<>();
+    private final Map<String, String> canonicalValues = new TreeMap<>();
 
     /**
      * Loads settings from property files, environment variables and system properties, in increasing order of precedence. The
@@ -98,11 +98,11 @@ public final class Settings
             settings.addFile(file);
         }
 
-        final Map<String, DriverSetting> ofFiles = Map.copyOf(settings.values);
+        final Map<String, DriverSetting> fromFiles = Map.copyOf(settings.values);
         environment.forEach(settings::addEnvironment);
-        settings.addOwn(system, "-D");
+        settings.addRelevant(system, "-D");
         defines.forEach((key, value) -> settings.add(key, value, "-D"));
-        settings.noteSavedDefaults(ofFiles);
+        settings.warnOfEnvironmentOverrides(fromFiles);
 
         return settings;
     }
@@ -111,15 +111,15 @@ public final class Settings
      * Warns if an environment variable overrides the node name or directory of a file. A variable that was exported as a default
      * for commands could otherwise silently start the wrong node, or open another node's journal.
      */
-    private void noteSavedDefaults(final Map<String, DriverSetting> ofFiles)
+    private void warnOfEnvironmentOverrides(final Map<String, DriverSetting> fromFiles)
     {
         for (final String key : List.of("belay.node", "belay.dir"))
         {
             final DriverSetting setting = values.get(key);
-            final DriverSetting ofFile = ofFiles.get(key);
-            if (null != ofFile && UnknownKeys.isOfEnvironment(setting) && !setting.value().equals(ofFile.value()))
+            final DriverSetting fromFile = fromFiles.get(key);
+            if (null != fromFile && UnknownKeys.isFromEnvironment(setting) && !setting.value().equals(fromFile.value()))
             {
-                notes.add(setting + " overrides " + ofFile);
+                warningMessages.add(setting + " overrides " + fromFile);
             }
         }
     }
@@ -133,7 +133,7 @@ public final class Settings
     public static Settings of(final Properties properties)
     {
         final Settings settings = new Settings();
-        settings.addOwn(properties, "properties");
+        settings.addRelevant(properties, "properties");
 
         return settings;
     }
@@ -151,7 +151,7 @@ public final class Settings
         final Settings settings = new Settings();
         settings.values.putAll(values);
         settings.aeron.putAll(aeron);
-        settings.notes.addAll(notes);
+        settings.warningMessages.addAll(warningMessages);
         settings.add(key, value, origin);
 
         return settings;
@@ -180,14 +180,14 @@ public final class Settings
     }
 
     /** Adds only the Belay and Aeron keys from properties that are shared with other code. */
-    private void addOwn(final Properties properties, final String origin)
+    private void addRelevant(final Properties properties, final String origin)
     {
         properties.stringPropertyNames().stream()
-            .filter(Settings::isOurs)
+            .filter(Settings::hasRelevantPrefix)
             .forEach((key) -> add(key, properties.getProperty(key), origin));
     }
 
-    private static boolean isOurs(final String key)
+    private static boolean hasRelevantPrefix(final String key)
     {
         final char[] letters = key.split("[._]", 2)[0].toLowerCase(Locale.ROOT).toCharArray();
         Arrays.sort(letters);
@@ -197,7 +197,7 @@ public final class Settings
 
     private void add(final String key, final String value, final String origin)
     {
-        final String canonical = LinkConfig.canonicalValue(key, PlainText.of(value));
+        final String canonical = LinkConfig.canonicalValue(key, InputText.of(value));
         (key.startsWith(AERON_PREFIX) ? aeron : values).put(key, new DriverSetting(key, canonical, origin));
     }
 
@@ -205,7 +205,7 @@ public final class Settings
     private void addEnvironment(final String name, final String value)
     {
         final String key = name.toLowerCase(Locale.ROOT).replace('_', '.');
-        if (isOurs(key) && !key.startsWith(AERON_PREFIX)) // AERON_* variables are meant for Aeron's own programs.
+        if (hasRelevantPrefix(key) && !key.startsWith(AERON_PREFIX)) // AERON_* variables are meant for Aeron's own programs.
         {
             add(key.startsWith(PREFIX + AERON_PREFIX) ? key.substring(PREFIX.length()) : key, value,
                 UnknownKeys.ENVIRONMENT_ORIGIN + name);
@@ -319,7 +319,7 @@ public final class Settings
      */
     public String text(final String key, final String fallback)
     {
-        final String text = given(key, fallback);
+        final String text = rawValue(key, fallback);
         if (text.contains("${"))
         {
             throw wrong(key, text, "contains a variable reference, which is not expanded; write the value itself");
@@ -337,8 +337,8 @@ public final class Settings
      */
     public Path path(final String key)
     {
-        final Path path = checkPath(key, given(key, null));
-        read(key, SettingForm.Kind.PATH, "", path.toString());
+        final Path path = checkPath(key, rawValue(key, null));
+        recordForm(key, SettingForm.Kind.PATH, "", path.toString());
 
         return path;
     }
@@ -347,7 +347,7 @@ public final class Settings
     {
         try
         {
-            return PlainText.path(text);
+            return InputText.path(text);
         }
         catch (final IllegalArgumentException ex)
         {
@@ -355,7 +355,7 @@ public final class Settings
         }
     }
 
-    private String given(final String key, final String fallback)
+    private String rawValue(final String key, final String fallback)
     {
         forms.putIfAbsent(key, new SettingForm(
             SettingForm.Kind.TEXT, "", defaults.containsKey(key) ? defaults.get(key).value() : fallback));
@@ -377,22 +377,22 @@ public final class Settings
         return setting.value();
     }
 
-    private void read(final String key, final SettingForm.Kind kind, final String range, final String plainValue)
+    private void recordForm(final String key, final SettingForm.Kind kind, final String range, final String canonicalValue)
     {
         forms.put(key, new SettingForm(kind, range, forms.get(key).fallback()));
-        plainValues.put(key, plainValue);
+        canonicalValues.put(key, canonicalValue);
     }
 
     /**
      * Rejects a value that does not meet a constraint. The constraint's description is added to the recorded range of the key.
      */
-    void require(final String key, final String text, final boolean isSo, final String words)
+    void require(final String key, final String text, final boolean isSatisfied, final String constraint)
     {
         final SettingForm form = forms.get(key);
-        forms.put(key, new SettingForm(form.kind(), form.range() + ", " + words, form.fallback()));
-        if (!isSo)
+        forms.put(key, new SettingForm(form.kind(), form.range() + ", " + constraint, form.fallback()));
+        if (!isSatisfied)
         {
-            throw wrong(key, text, "is not " + words);
+            throw wrong(key, text, "is not " + constraint);
         }
     }
 
@@ -482,7 +482,7 @@ public final class Settings
     public boolean flag(final String key, final boolean fallback)
     {
         final String text = text(key, Boolean.toString(fallback));
-        read(key, SettingForm.Kind.CHOICE, "true, false", text.toLowerCase(Locale.ROOT));
+        recordForm(key, SettingForm.Kind.CHOICE, "true, false", text.toLowerCase(Locale.ROOT));
 
         return switch (text.toLowerCase(Locale.ROOT))
         {
@@ -509,7 +509,7 @@ public final class Settings
         {
             if (constant.name().equalsIgnoreCase(text.replace('-', '_')))
             {
-                read(key, SettingForm.Kind.CHOICE,
+                recordForm(key, SettingForm.Kind.CHOICE,
                     Arrays.stream(type.getEnumConstants()).map(E::toString).collect(Collectors.joining(", ")),
                     constant.toString());
 
@@ -548,9 +548,9 @@ public final class Settings
      * @param key the key, which must be set.
      * @param why the rest of the message.
      */
-    void note(final String key, final String why)
+    void warn(final String key, final String why)
     {
-        notes.add(wrong(key, values.getOrDefault(key, aeron.get(key)).value(), why).getMessage());
+        warningMessages.add(wrong(key, values.getOrDefault(key, aeron.get(key)).value(), why).getMessage());
     }
 
     /**
@@ -561,10 +561,10 @@ public final class Settings
      */
     public List<String> warnings()
     {
-        final List<String> sentences = new ArrayList<>(notes);
-        sentences.addAll(unknownEnvironment());
+        final List<String> messages = new ArrayList<>(warningMessages);
+        messages.addAll(unknownEnvironment());
 
-        return sentences;
+        return messages;
     }
 
     /**
@@ -575,8 +575,8 @@ public final class Settings
      */
     public void refuseUnknown()
     {
-        AeronKeys.readWith(aeron());
-        notes.addAll(unknown().refuse());
+        AeronKeys.initialize(aeron());
+        warningMessages.addAll(unknown().refuse());
         aeron.values().stream()
             .filter((setting) -> "aeron.dir".equals(setting.key()) || setting.value().contains("${"))
             .forEach((setting) -> checkPath(setting.key(), setting.value()));
@@ -591,7 +591,7 @@ public final class Settings
      */
     public void refuseUnknown(final String prefix)
     {
-        notes.addAll(new UnknownKeys(
+        warningMessages.addAll(new UnknownKeys(
             known, values.values().stream().filter((setting) -> setting.key().startsWith(prefix)).toList(), List.of()).refuse());
     }
 
@@ -664,7 +664,7 @@ public final class Settings
         final Map<String, DriverSetting> all = new TreeMap<>(aeron);
         all.putAll(values);
         used.forEach((key, setting) ->
-            all.put(key, new DriverSetting(key, plainValues.getOrDefault(key, setting.value()), setting.origin())));
+            all.put(key, new DriverSetting(key, canonicalValues.getOrDefault(key, setting.value()), setting.origin())));
 
         return all;
     }
@@ -683,8 +683,8 @@ public final class Settings
             throw wrong(key, text, "is not between " + show.apply(min) + " and " + show.apply(max));
         }
 
-        final boolean isOpen = Long.MAX_VALUE == max || Integer.MAX_VALUE == max;
-        read(key, kind, kind.text(min) + (isOpen ? " or more" : " to " + kind.text(max)), kind.text(value));
+        final boolean isUnbounded = Long.MAX_VALUE == max || Integer.MAX_VALUE == max;
+        recordForm(key, kind, kind.text(min) + (isUnbounded ? " or more" : " to " + kind.text(max)), kind.text(value));
 
         return value;
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import io.belay.journal.EpochChain;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.KeptNames;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.Markets;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
@@ -36,7 +36,7 @@ final class StoredMarkets
     {
         this.nodeId = nodeId;
         snapshots = new SnapshotFiles(directory.resolve(SnapshotFiles.FOLDER));
-        KeptNames.addTo(names, NodeConfig.journalIn(directory));
+        MarketNamesFile.addTo(names, NodeConfig.journalIn(directory));
     }
 
     /**
@@ -56,11 +56,11 @@ final class StoredMarkets
             // 'belay verify' reports the details.
         }
 
-        final List<NodeStatus.Market> seen = new ArrayList<>();
-        markets.all().forEach((market) -> seen.add(stored.market(market)));
-        seen.sort(Comparator.comparing(NodeStatus.Market::name));
+        final List<NodeStatus.Market> statuses = new ArrayList<>();
+        markets.all().forEach((market) -> statuses.add(stored.market(market)));
+        statuses.sort(Comparator.comparing(NodeStatus.Market::name));
 
-        return seen;
+        return statuses;
     }
 
     private NodeStatus.Market market(final MarketHistory history)

@@ -19,6 +19,6 @@
  * <b>File locks determine whether a process is alive.</b> The operating system releases a lock when its process dies, regardless
  * of clocks and across container boundaries. A node holds the lock of its journal, and a media driver holds a lock in its
  * directory. Separately, the mark file records by the monotonic clock when the agents last ran (see
- * {@link io.belay.node.status.NodePulse}).
+ * {@link io.belay.node.status.AgentHeartbeats}).
  */
 package io.belay.node;

@@ -22,7 +22,7 @@ import io.aeron.CommonContext;
 import io.belay.client.BelayClient;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.coordination.server.CoordinatorLog;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
@@ -126,15 +126,17 @@ public final class Machines implements AutoCloseable
     }
 
     /** Until all coordinators take part, and what the leader knows is so. */
-    public void awaitGroup(final String machine, final Predicate<CoordinatorInquiry.Findings> isSo)
+    public void awaitGroup(final String machine, final Predicate<CoordinatorAdminClient.CoordinatorQueryResult> isSo)
     {
         Await.until("all coordinators take part", () ->
         {
-            try (CoordinatorInquiry inquiry = new CoordinatorInquiry(members(), driver(machine)))
+            try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(members(), driver(machine)))
             {
-                final CoordinatorInquiry.Findings findings = inquiry.look(TimeUnit.SECONDS.toNanos(3));
+                final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult =
+                    inquiry.query(TimeUnit.SECONDS.toNanos(3));
 
-                return null != findings.leader() && members().all().stream().allMatch(findings::takesPart) && isSo.test(findings);
+                return null != coordinatorQueryResult.leader() && members().all().stream()
+                    .allMatch(coordinatorQueryResult::isParticipating) && isSo.test(coordinatorQueryResult);
             }
         });
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MarketTableTest
 {
     private static final List<MarketField> FIELDS =
-        Stream.of(MarketField.values()).filter((field) -> MarketTable.NO_PLACE != field.code).toList();
+        Stream.of(MarketField.values()).filter((field) -> MarketTable.DERIVED != field.code).toList();
     private static final int FIRST_ROW = 64;
     private static final int VERSIONS_TO_SEE = 2_000;
 

@@ -97,7 +97,7 @@ public final class RunningNode implements AutoCloseable
     /** For the other nodes it dies. */
     public void crash()
     {
-        node.end();
+        node.closeAbruptly();
     }
 
     @Override

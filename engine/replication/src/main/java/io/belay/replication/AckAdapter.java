@@ -1,9 +1,9 @@
 package io.belay.replication;
 
 import io.belay.replication.feed.OwnerLinks;
+import io.belay.replication.feed.ReplicaStatus;
 import io.belay.replication.feed.StandbyFeed;
-import io.belay.replication.feed.Statement;
-import io.belay.replication.log.Defects;
+import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.replica.AckPublisher;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
@@ -27,22 +27,23 @@ final class AckAdapter implements MessageHandler
 {
     private final OwnerMarkets markets;
     private final OwnerLinks links;
-    private final Defects defects;
+    private final MalformedMessages malformedMessages;
     private final NanoClock clock;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WalFrameAckDecoder ack = new WalFrameAckDecoder();
-    private final WalFrameHeldDecoder held = new WalFrameHeldDecoder();
+    private final WalFrameHeldDecoder earlyAck = new WalFrameHeldDecoder();
     private final ReplicaStateDecoder state = new ReplicaStateDecoder();
     private final ReplicaHeartbeatDecoder heartbeat = new ReplicaHeartbeatDecoder();
     private final FeatureHeartbeatDecoder features = new FeatureHeartbeatDecoder();
-    private final Statement statement = new Statement();
-    private long standbyHeldCount;
+    private final ReplicaStatus status = new ReplicaStatus();
+    private long standbyEarlyAckCount;
 
-    AckAdapter(final OwnerMarkets markets, final OwnerLinks links, final Defects defects, final NanoClock clock)
+    AckAdapter(final OwnerMarkets markets, final OwnerLinks links, final MalformedMessages malformedMessages,
+        final NanoClock clock)
     {
         this.markets = markets;
         this.links = links;
-        this.defects = defects;
+        this.malformedMessages = malformedMessages;
         this.clock = clock;
     }
 
@@ -52,15 +53,15 @@ final class AckAdapter implements MessageHandler
         if (length > AckPublisher.ACK_LENGTH && 0 == length % AckPublisher.ACK_LENGTH && isAck(buffer, offset))
         {
             final long nowNs = clock.nanoTime();
-            for (int at = offset; at < offset + length; at += AckPublisher.ACK_LENGTH)
+            for (int messageOffset = offset; messageOffset < offset + length; messageOffset += AckPublisher.ACK_LENGTH)
             {
-                if (isAck(buffer, at))
+                if (isAck(buffer, messageOffset))
                 {
-                    onAck(buffer, at, nowNs);
+                    onAck(buffer, messageOffset, nowNs);
                 }
                 else
                 {
-                    onMessage(buffer, at, AckPublisher.ACK_LENGTH, sourceId);
+                    onMessage(buffer, messageOffset, AckPublisher.ACK_LENGTH, sourceId);
                 }
             }
 
@@ -70,7 +71,7 @@ final class AckAdapter implements MessageHandler
         final Defect defect = MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect)
         {
-            defects.add("a replica", defect.name());
+            malformedMessages.add("a replica", defect.name());
 
             return true;
         }
@@ -78,7 +79,7 @@ final class AckAdapter implements MessageHandler
         switch (Entry.templateId(buffer, offset))
         {
             case WalFrameAckDecoder.TEMPLATE_ID -> onAck(buffer, offset, clock.nanoTime());
-            case WalFrameHeldDecoder.TEMPLATE_ID -> onHeld(buffer, offset);
+            case WalFrameHeldDecoder.TEMPLATE_ID -> onEarlyAck(buffer, offset);
             case ReplicaStateDecoder.TEMPLATE_ID -> onState(buffer, offset);
             case ReplicaHeartbeatDecoder.TEMPLATE_ID -> onHeartbeat(buffer, offset);
             case FeatureHeartbeatDecoder.TEMPLATE_ID -> onFeatureHeartbeat(buffer, offset);
@@ -87,7 +88,7 @@ final class AckAdapter implements MessageHandler
             {
                 return onTailEntry(buffer, offset, length);
             }
-            default -> defects.add("a replica", "unexpected message type");
+            default -> malformedMessages.add("a replica", "unexpected message type");
         }
 
         return true;
@@ -110,30 +111,30 @@ final class AckAdapter implements MessageHandler
         }
     }
 
-    private void onHeld(final DirectBuffer buffer, final int offset)
+    private void onEarlyAck(final DirectBuffer buffer, final int offset)
     {
-        held.wrapAndApplyHeader(buffer, offset, header);
-        final OwnerMarket market = markets.get(held.marketId());
+        earlyAck.wrapAndApplyHeader(buffer, offset, header);
+        final OwnerMarket market = markets.get(earlyAck.marketId());
         if (null != market)
         {
-            standbyHeldCount += held.session() == market.own().session ? 0 : 1;
-            market.quorum.onHeld(held.epoch(), held.position(), held.journalId(), held.session());
+            standbyEarlyAckCount += earlyAck.session() == market.local().session ? 0 : 1;
+            market.quorum.onEarlyAck(earlyAck.epoch(), earlyAck.position(), earlyAck.journalId(), earlyAck.session());
         }
     }
 
-    long standbyHeldCount()
+    long standbyEarlyAckCount()
     {
-        return standbyHeldCount;
+        return standbyEarlyAckCount;
     }
 
     private void onState(final DirectBuffer buffer, final int offset)
     {
         state.wrapAndApplyHeader(buffer, offset, header);
-        statement.read(state);
-        final OwnerMarket market = markets.get(statement.marketId);
+        status.read(state);
+        final OwnerMarket market = markets.get(status.marketId);
         if (null != market)
         {
-            market.reports.onStatement(statement, clock.nanoTime());
+            market.reports.onStatus(status, clock.nanoTime());
         }
     }
 

@@ -1,11 +1,10 @@
 package io.belay.replication;
 
-import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.replication.client.Append;
 import io.belay.replication.client.ClientRequests;
 import io.belay.replication.client.ClientSession;
 import io.belay.replication.client.SessionRequest;
-import io.belay.replication.log.Defects;
+import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.log.OperatorCommand;
 import io.belay.replication.term.OperatorCommands;
 import io.belay.sbe.client.AppendBatchDecoder;
@@ -19,6 +18,7 @@ import io.belay.sbe.client.OpenMarketDecoder;
 import io.belay.sbe.client.OpenRemoteSessionDecoder;
 import io.belay.sbe.client.OpenSessionDecoder;
 import io.belay.sbe.client.RefusalCode;
+import io.belay.sbe.client.SessionFeaturesDecoder;
 import io.belay.sbe.client.SnapshotPutDecoder;
 import io.belay.transport.HostAddress;
 import io.belay.transport.MessageHandler;
@@ -38,7 +38,7 @@ final class ClientAdapter implements MessageHandler
 
     private final ClientRequests clients;
     private final OperatorCommands commands;
-    private final Defects defects;
+    private final MalformedMessages malformedMessages;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final OpenSessionDecoder openSession = new OpenSessionDecoder();
     private final OpenRemoteSessionDecoder openRemoteSession = new OpenRemoteSessionDecoder();
@@ -51,25 +51,25 @@ final class ClientAdapter implements MessageHandler
     private final SessionFeaturesDecoder features = new SessionFeaturesDecoder();
     private final CloseSessionDecoder closeSession = new CloseSessionDecoder();
     private OwnerSnapshots snapshots;
-    private boolean isRemoteTaken;
+    private boolean acceptsRemoteClients;
     private long extraAppendCount;
 
-    ClientAdapter(final ClientRequests clients, final OperatorCommands commands, final Defects defects)
+    ClientAdapter(final ClientRequests clients, final OperatorCommands commands, final MalformedMessages malformedMessages)
     {
         this.clients = clients;
         this.commands = commands;
-        this.defects = defects;
+        this.malformedMessages = malformedMessages;
     }
 
-    void snapshots(final OwnerSnapshots taker)
+    void snapshots(final OwnerSnapshots handler)
     {
-        snapshots = taker;
+        snapshots = handler;
     }
 
     /** Starts accepting sessions from clients on other machines. */
-    void takeRemote()
+    void acceptRemoteClients()
     {
-        isRemoteTaken = true;
+        acceptsRemoteClients = true;
     }
 
     @Override
@@ -78,7 +78,7 @@ final class ClientAdapter implements MessageHandler
         final Defect defect = MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect)
         {
-            defects.add("a client", defect.name());
+            malformedMessages.add("a client", defect.name());
             if (Defect.NEWER_VERSION == defect)
             {
                 onNewerVersion(buffer, offset, length, sourceId);
@@ -109,7 +109,7 @@ final class ClientAdapter implements MessageHandler
             case CloseSessionDecoder.TEMPLATE_ID -> onCloseSession(buffer, offset);
             default ->
             {
-                defects.add("a client", "unexpected message type");
+                malformedMessages.add("a client", "unexpected message type");
                 yield true;
             }
         };
@@ -138,15 +138,15 @@ final class ClientAdapter implements MessageHandler
         if (0 == count || hasEmptyRun || length > FrameBatch.LENGTH_MAX || batch.clientSequence() > Long.MAX_VALUE - count ||
             count != FrameBatch.countPayloads(buffer, payloadsOffset, payloadsLength, Integer.BYTES))
         {
-            defects.add("a client", "a batch with an invalid count or length");
+            malformedMessages.add("a client", "a batch with an invalid count or length");
 
             return true;
         }
 
-        final boolean isTaken = clients.onAppendBatch(batch.sbeRewind(), payloadsOffset, payloadsLength);
-        extraAppendCount += isTaken ? count - 1 : 0;
+        final boolean isAccepted = clients.onAppendBatch(batch.sbeRewind(), payloadsOffset, payloadsLength);
+        extraAppendCount += isAccepted ? count - 1 : 0;
 
-        return isTaken;
+        return isAccepted;
     }
 
     /** Returns the number of appends received in batches, not counting the first append of each batch. */
@@ -197,7 +197,7 @@ final class ClientAdapter implements MessageHandler
     {
         openRemoteSession.wrapAndApplyHeader(buffer, offset, header);
         final String endpoint = openRemoteSession.endpoint();
-        if (isRemoteTaken && HostAddress.isNumeric(endpoint))
+        if (acceptsRemoteClients && HostAddress.isNumeric(endpoint))
         {
             clients.onOpenSession(
                 new SessionRequest(openRemoteSession.correlationId(), openRemoteSession.clientId(),
@@ -206,7 +206,7 @@ final class ClientAdapter implements MessageHandler
         }
         else
         {
-            defects.add("a remote client was rejected: " + (isRemoteTaken ?
+            malformedMessages.add("a remote client was rejected: " + (acceptsRemoteClients ?
                 "its response endpoint is not a numeric address and port" : "this node does not listen for remote clients"));
         }
 
@@ -243,7 +243,7 @@ final class ClientAdapter implements MessageHandler
     {
         if (null == snapshots)
         {
-            defects.add("a client", "a snapshot upload, but this node does not store snapshots");
+            malformedMessages.add("a client", "a snapshot upload, but this node does not store snapshots");
         }
         else
         {

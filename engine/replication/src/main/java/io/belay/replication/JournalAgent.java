@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import io.belay.journal.SnapshotHead;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.replication.replica.AckPublisher;
 import io.belay.replication.replica.ReplicaCore;
 import io.belay.replication.replica.WalAdapter;
@@ -36,7 +36,7 @@ public final class JournalAgent implements Agent
     private final List<Inbound> inbounds = new ArrayList<>();
     private final List<OutboundStream> outbounds = new ArrayList<>();
     private final ErrorHandler errorHandler;
-    private final MarketShelf shelf;
+    private final SharedMarketStates sharedStates;
     private final FrameSink sink;
     private boolean isSyncDue;
 
@@ -86,14 +86,14 @@ public final class JournalAgent implements Agent
         final int nodeId,
         final long instance,
         final FrameSink sink,
-        final MarketShelf shelf,
+        final SharedMarketStates sharedStates,
         final ErrorHandler errorHandler)
     {
         this.errorHandler = errorHandler;
-        this.shelf = shelf;
+        this.sharedStates = sharedStates;
         this.sink = sink;
         acks = new AckPublisher(nodeId, instance);
-        core = new ReplicaCore(nodeId, sink, shelf, acks, errorHandler);
+        core = new ReplicaCore(nodeId, sink, sharedStates, acks, errorHandler);
         adapter = new WalAdapter(core, errorHandler);
     }
 
@@ -125,21 +125,21 @@ public final class JournalAgent implements Agent
     }
 
     /** Returns the number of malformed messages received. */
-    public long defectCount()
+    public long malformedMessageCount()
     {
-        return core.defectCount();
+        return core.malformedMessageCount();
     }
 
     /** Returns the number of early acknowledgements that this journal has sent to the local owner agent. */
-    public long ownHeldCount()
+    public long localEarlyAckCount()
     {
-        return acks.ownHeldCount();
+        return acks.localEarlyAckCount();
     }
 
     /** Returns the number of heartbeats received from another node. The counter may wrap. */
-    public int heardCount(final int nodeId)
+    public int heartbeatCount(final int nodeId)
     {
-        return core.heardCount(nodeId);
+        return core.heartbeatCount(nodeId);
     }
 
     /**
@@ -149,8 +149,8 @@ public final class JournalAgent implements Agent
     @Override
     public int doWork()
     {
-        final int work = isSyncDue ? 0 : take();
-        isSyncDue = core.tellHeld() > 0;
+        final int work = isSyncDue ? 0 : pollInputs();
+        isSyncDue = core.sendEarlyAcks() > 0;
         if (isSyncDue)
         {
             return work;
@@ -159,7 +159,7 @@ public final class JournalAgent implements Agent
         final int stored = core.endOfPoll();
         if (!sink.isFailed())
         {
-            shelf.finish();
+            sharedStates.onJournalCycle();
         }
 
         if (0 == work + stored)
@@ -170,7 +170,7 @@ public final class JournalAgent implements Agent
         return work + stored + core.flush();
     }
 
-    private int take()
+    private int pollInputs()
     {
         int work = 0;
         for (int i = inbounds.size() - 1; i >= 0; i--)
@@ -178,7 +178,7 @@ public final class JournalAgent implements Agent
             work += poll(inbounds.get(i));
         }
 
-        final SnapshotHead base = shelf.bases().poll();
+        final SnapshotHead base = sharedStates.pendingBases().poll();
         if (null != base)
         {
             core.onBase(base);

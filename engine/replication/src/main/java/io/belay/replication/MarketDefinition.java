@@ -87,7 +87,7 @@ public record MarketDefinition(
         }
 
         final EpochChain chain = history.chain();
-        final int newest = decisive(chain);
+        final int newest = decidingEpochIndex(chain);
 
         return new MarketDefinition(
             name, marketId, chain.ownerNodeId(newest), chain.standbyNodeId(newest), chain.w(newest), degradeAfterNs,
@@ -102,13 +102,13 @@ public record MarketDefinition(
      */
     public boolean isKeptAs(final EpochChain chain)
     {
-        final int newest = decisive(chain);
+        final int newest = decidingEpochIndex(chain);
 
         return newest < 0 || (ownerNodeId == chain.ownerNodeId(newest) &&
             standbyNodeId == chain.standbyNodeId(newest) && w == chain.w(newest));
     }
 
-    private static int decisive(final EpochChain chain)
+    private static int decidingEpochIndex(final EpochChain chain)
     {
         return chain.newestEstablished() < 0 ? chain.size() - 1 : chain.newestEstablished();
     }

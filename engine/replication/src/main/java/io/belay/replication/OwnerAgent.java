@@ -15,15 +15,15 @@ import io.belay.replication.feed.OwnerLink;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.WalPublisher;
 import io.belay.replication.log.Arbiter;
+import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.CommandAuthoriser;
-import io.belay.replication.log.Defects;
 import io.belay.replication.log.EntryPublisher;
-import io.belay.replication.log.MarketShelf;
-import io.belay.replication.log.OwnDisk;
+import io.belay.replication.log.LocalDiskMonitor;
+import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.replication.log.OwnerEvents;
 import io.belay.replication.log.OwnerNode;
-import io.belay.replication.log.TroubleHandler;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.replication.term.OperatorCommands;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
@@ -55,23 +55,23 @@ public final class OwnerAgent implements Agent
     private final ClientSessions sessions;
     private final ClientRequests clients;
     private final OperatorCommands commands;
-    private final Defects defects;
+    private final MalformedMessages malformedMessages;
     private final AckAdapter ackAdapter;
     private final ClientAdapter clientAdapter;
     private final RemoteRequestFilter remoteRequests;
     private final Journal journal;
-    private final TroubleHandler errorHandler;
+    private final ClearableErrorHandler errorHandler;
     private final List<InboundStream> ackStreams = new ArrayList<>();
     private final List<OutboundStream> outStreams = new ArrayList<>();
     private final List<InboundStream> peerStreams = new ArrayList<>();
     private final PeerAdapter peerAdapter;
-    private final CeilingReminder reminder;
+    private final CeilingRenewalTimer ceilingRenewalTimer;
     private InboundStream appendStream;
     private InboundStream remoteAppendStream;
     private OwnerSnapshots snapshots;
     private long nextHeartbeatNs;
-    private long nextLookNs;
-    private boolean takesRequests = true;
+    private long nextCheckNs;
+    private boolean pollsRequests = true;
     private long requestCount;
     private boolean isQueuedFirst;
     /**
@@ -111,28 +111,28 @@ public final class OwnerAgent implements Agent
         final long instance,
         final NanoClock nanoClock,
         final HybridLogicalClock clock,
-        final MarketShelf shelf,
+        final SharedMarketStates sharedStates,
         final Journal journal,
         final IntFunction<OutboundStream> clientStreams,
-        final TroubleHandler errorHandler)
+        final ClearableErrorHandler errorHandler)
     {
         this.journal = journal;
         this.errorHandler = errorHandler;
-        node = new OwnerNode(config, instance, nanoClock, clock, shelf, errorHandler);
+        node = new OwnerNode(config, instance, nanoClock, clock, sharedStates, errorHandler);
         nextHeartbeatNs = nanoClock.nanoTime();
-        nextLookNs = nextHeartbeatNs;
-        reminder = new CeilingReminder(nextHeartbeatNs);
+        nextCheckNs = nextHeartbeatNs;
+        ceilingRenewalTimer = new CeilingRenewalTimer(nextHeartbeatNs);
         nodes = new PeerNodes(config.nodeId());
         links = new OwnerLinks(node);
-        defects = new Defects(errorHandler);
+        malformedMessages = new MalformedMessages(errorHandler);
         sessions = new ClientSessions(config, clientStreams, instance, errorHandler);
-        markets = new OwnerMarkets(node, nodes, links, sessions, shelf, journal::hasRoom);
-        clients = new ClientRequests(node, sessions, defects::add);
+        markets = new OwnerMarkets(node, nodes, links, sessions, sharedStates, journal::hasRoom);
+        clients = new ClientRequests(node, sessions, malformedMessages::add);
         commands = new OperatorCommands(node, nodes, links, markets, sessions.publisher());
-        ackAdapter = new AckAdapter(markets, links, defects, nanoClock);
-        clientAdapter = new ClientAdapter(clients, commands, defects);
-        peerAdapter = new PeerAdapter(node, nodes, markets, defects);
-        remoteRequests = new RemoteRequestFilter(clientAdapter, sessions, defects);
+        ackAdapter = new AckAdapter(markets, links, malformedMessages, nanoClock);
+        clientAdapter = new ClientAdapter(clients, commands, malformedMessages);
+        peerAdapter = new PeerAdapter(node, nodes, markets, malformedMessages);
+        remoteRequests = new RemoteRequestFilter(clientAdapter, sessions, malformedMessages);
     }
 
     /**
@@ -217,13 +217,13 @@ public final class OwnerAgent implements Agent
      * before the agent starts. The agent closes the streams.
      */
     public void remoteAppendStream(
-        final Function<SourceListener, InboundStream> opener, final Function<String, OutboundStream> answers)
+        final Function<SourceListener, InboundStream> opener, final Function<String, OutboundStream> responseStreams)
     {
         remoteAppendStream = opener.apply(new ClientSources(true));
         if (null != remoteAppendStream)
         {
-            sessions.remoteStreams(answers);
-            clientAdapter.takeRemote();
+            sessions.remoteStreams(responseStreams);
+            clientAdapter.acceptRemoteClients();
         }
     }
 
@@ -233,27 +233,27 @@ public final class OwnerAgent implements Agent
      */
     public void snapshots(final SnapshotAgent agent)
     {
-        snapshots = new OwnerSnapshots(markets, sessions, agent.desk(), agent.errands());
+        snapshots = new OwnerSnapshots(markets, sessions, agent.uploadQueues(), agent.tasks());
         clientAdapter.snapshots(snapshots);
-        agent.reminder(reminder);
+        agent.ceilingRenewalTimer(ceilingRenewalTimer);
     }
 
     /** Returns the timer for ceiling renewals, which the caller must drive if the node has no snapshot agent. */
-    public CeilingReminder reminder()
+    public CeilingRenewalTimer ceilingRenewalTimer()
     {
-        return reminder;
+        return ceilingRenewalTimer;
     }
 
     /** Begins a graceful shutdown: asks the other nodes to continue without this one. Thread-safe. */
-    public void leave()
+    public void beginShutdown()
     {
-        markets.departure.begin();
+        markets.shutdown.begin();
     }
 
     /** Returns whether the graceful shutdown has finished, so that the node can be closed. Thread-safe. */
-    public boolean hasLeft()
+    public boolean isShutdownComplete()
     {
-        return markets.departure.isOver();
+        return markets.shutdown.isComplete();
     }
 
     /** Returns whether another node has announced a graceful shutdown. Thread-safe. */
@@ -268,15 +268,15 @@ public final class OwnerAgent implements Agent
     }
 
     /** Enables or disables the polling of client requests. While it is disabled, requests accumulate in their stream. */
-    public void takesRequests(final boolean isToTake)
+    public void pollsRequests(final boolean isEnabled)
     {
-        takesRequests = isToTake;
+        pollsRequests = isEnabled;
     }
 
     /** Returns the number of appends that await their outcome. */
-    public int awaitedCount()
+    public int inFlightCount()
     {
-        return sessions.awaitedCount();
+        return sessions.inFlightCount();
     }
 
     /** Returns the number of client requests received. Each append of a batch counts as one request. */
@@ -286,9 +286,9 @@ public final class OwnerAgent implements Agent
     }
 
     /** Returns the number of early acknowledgements received from standbys. */
-    public long standbyHeldCount()
+    public long standbyEarlyAckCount()
     {
-        return ackAdapter.standbyHeldCount();
+        return ackAdapter.standbyEarlyAckCount();
     }
 
     /** Returns the number of refused appends. */
@@ -304,9 +304,9 @@ public final class OwnerAgent implements Agent
     }
 
     /** Returns the number of malformed or invalid messages received. */
-    public long defectCount()
+    public long malformedMessageCount()
     {
-        return defects.count();
+        return malformedMessages.count();
     }
 
     @Override
@@ -329,10 +329,10 @@ public final class OwnerAgent implements Agent
         int work = 0;
         // In a slow duty cycle, every opening market repeats its request. The limit grows with their number, because a backlog of
         // responses would otherwise delay the heartbeats behind it.
-        final int answerLimit = ACK_LIMIT + 2 * markets.unsettledCount();
+        final int responseLimit = ACK_LIMIT + 2 * markets.activeCount();
         for (int i = ackStreams.size() - 1; i >= 0; i--)
         {
-            work += ackStreams.get(i).poll(ackAdapter, answerLimit);
+            work += ackStreams.get(i).poll(ackAdapter, responseLimit);
         }
 
         for (int i = peerStreams.size() - 1; i >= 0; i--)
@@ -344,7 +344,7 @@ public final class OwnerAgent implements Agent
         links.retryHeartbeats();
         isQueuedFirst = !isQueuedFirst;
         work += isQueuedFirst ? clients.admitQueued() : 0;
-        if (null != appendStream && takesRequests)
+        if (null != appendStream && pollsRequests)
         {
             final int requests = appendStream.poll(clientAdapter, APPEND_LIMIT) +
                 (null == remoteAppendStream ? 0 : remoteAppendStream.poll(remoteRequests, APPEND_LIMIT));
@@ -353,30 +353,30 @@ public final class OwnerAgent implements Agent
         }
         work += clients.admitQueued();
 
-        return work + (null == snapshots ? 0 : snapshots.work()) + pass(node.nanoTime());
+        return work + (null == snapshots ? 0 : snapshots.work()) + doPendingWork(node.nanoTime());
     }
 
     /** Runs the timers and the pending work of sessions, commands, markets and catch-up. */
-    private int pass(final long nowNs)
+    private int doPendingWork(final long nowNs)
     {
         final int work = sessions.step(nowNs);
-        if (nowNs - nextLookNs >= 0)
+        if (nowNs - nextCheckNs >= 0)
         {
             // Keep a fixed rate even if a check runs late, but do not make up for checks missed while this thread was paused.
-            final long lookNs = node.config().heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT;
-            nextLookNs = nowNs - nextLookNs < lookNs ? nextLookNs + lookNs : nowNs + lookNs;
-            markets.look(nowNs);
+            final long checkIntervalNs = node.config().heartbeatIntervalNs() / LocalDiskMonitor.CHECKS_PER_HEARTBEAT;
+            nextCheckNs = nowNs - nextCheckNs < checkIntervalNs ? nextCheckNs + checkIntervalNs : nowNs + checkIntervalNs;
+            markets.checkLiveness(nowNs);
         }
 
         if (nowNs - nextHeartbeatNs >= 0)
         {
             nextHeartbeatNs = nowNs + node.config().heartbeatIntervalNs();
-            markets.beat(nowNs); // Not counted as work, so that an otherwise idle thread can park.
-            links.beat(nowNs);
+            markets.doPeriodicWork(nowNs); // Not counted as work, so that an otherwise idle thread can park.
+            links.doPeriodicWork(nowNs);
         }
 
         commands.step();
-        final int renewed = reminder.take() ? markets.renewQuietCeilings(nowNs) : 0;
+        final int renewed = ceilingRenewalTimer.pollRequest() ? markets.renewIdleCeilings(nowNs) : 0;
 
         return work + renewed + markets.step(nowNs) + links.catchUp();
     }

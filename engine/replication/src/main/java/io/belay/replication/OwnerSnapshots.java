@@ -7,8 +7,8 @@ import java.util.Queue;
 import io.belay.replication.client.ClientSession;
 import io.belay.replication.client.ClientSessions;
 import io.belay.replication.log.OwnerState;
-import io.belay.replication.snapshot.SnapshotDesk;
-import io.belay.replication.snapshot.SnapshotErrand;
+import io.belay.replication.snapshot.SnapshotTask;
+import io.belay.replication.snapshot.SnapshotUploadQueues;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
 import io.belay.sbe.client.MessageHeaderDecoder;
@@ -25,24 +25,24 @@ final class OwnerSnapshots
 
     private final OwnerMarkets markets;
     private final ClientSessions sessions;
-    private final SnapshotDesk desk;
-    private final Queue<SnapshotErrand> asked;
-    private final List<SnapshotErrand> open = new ArrayList<>();
-    private final SnapshotDesk.ReplyHandler onReply = this::onReply;
+    private final SnapshotUploadQueues uploadQueues;
+    private final Queue<SnapshotTask> newTasks;
+    private final List<SnapshotTask> runningTasks = new ArrayList<>();
+    private final SnapshotUploadQueues.ReplyHandler onReply = this::onReply;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SnapshotPutDecoder put = new SnapshotPutDecoder();
 
     OwnerSnapshots(
         final OwnerMarkets markets,
         final ClientSessions sessions,
-        final SnapshotDesk desk,
-        final Queue<SnapshotErrand> asked)
+        final SnapshotUploadQueues uploadQueues,
+        final Queue<SnapshotTask> newTasks)
     {
         this.markets = markets;
         this.sessions = sessions;
-        this.desk = desk;
-        this.asked = asked;
-        sessions.onClosed(desk::onSessionClosed); // If the queue is full, the upload's idle timeout cleans up instead.
+        this.uploadQueues = uploadQueues;
+        this.newTasks = newTasks;
+        sessions.onClosed(uploadQueues::onSessionClosed); // If the queue is full, the upload's idle timeout cleans up instead.
     }
 
     /**
@@ -55,26 +55,26 @@ final class OwnerSnapshots
         final OwnerMarket market = markets.get(put.marketId());
         if (null != market)
         {
-            market.notes().commit(market.log().committedTxid());
+            market.sharedStateWriter().commit(market.log().committedTxid());
         }
 
-        desk.onPut(buffer, offset, length);
+        uploadQueues.onPut(buffer, offset, length);
     }
 
     int work()
     {
-        int work = desk.pollReplies(onReply, REPLY_LIMIT);
-        SnapshotErrand errand;
-        while (null != (errand = asked.poll()))
+        int work = uploadQueues.pollReplies(onReply, REPLY_LIMIT);
+        SnapshotTask task;
+        while (null != (task = newTasks.poll()))
         {
-            open.add(errand);
+            runningTasks.add(task);
         }
 
-        for (int i = open.size() - 1; i >= 0; i--)
+        for (int i = runningTasks.size() - 1; i >= 0; i--)
         {
-            if (run(open.get(i)))
+            if (run(runningTasks.get(i)))
             {
-                open.remove(i);
+                runningTasks.remove(i);
                 work++;
             }
         }
@@ -90,24 +90,24 @@ final class OwnerSnapshots
         return null == session || session.stream.offer(buffer, offset, length) || !session.stream.isConnected();
     }
 
-    private boolean run(final SnapshotErrand errand)
+    private boolean run(final SnapshotTask task)
     {
-        final OwnerMarket market = markets.get(errand.marketId);
+        final OwnerMarket market = markets.get(task.marketId);
         if (null == market || !market.isOwner())
         {
-            errand.end(SnapshotErrand.State.NOT_OWNER);
+            task.end(SnapshotTask.State.NOT_OWNER);
 
             return true;
         }
 
-        if (null == errand.snapshot)
+        if (null == task.snapshot)
         {
-            errand.answer(market.log().history().copy());
+            task.completeWith(market.log().history().copy());
 
             return true;
         }
 
-        return announce(market, errand);
+        return writeMark(market, task);
     }
 
     /**
@@ -117,27 +117,27 @@ final class OwnerSnapshots
      * If the market is not live, the task is completed at once and the mark is written later. The upload must not wait, because
      * the standby may need this very snapshot before the market can become live.
      */
-    private static boolean announce(final OwnerMarket market, final SnapshotErrand errand)
+    private static boolean writeMark(final OwnerMarket market, final SnapshotTask task)
     {
         if (OwnerState.LIVE != market.state())
         {
-            errand.end(SnapshotErrand.State.DONE);
+            task.end(SnapshotTask.State.DONE);
 
             return false;
         }
 
-        if ((0 == errand.position || errand.epoch != market.epoch()) && !market.clients.admission.isHeld() &&
-            market.log().mark(errand.snapshot))
+        if ((0 == task.position || task.epoch != market.epoch()) && !market.clients.admission.isPaused() &&
+            market.log().snapshotMark(task.snapshot))
         {
-            errand.position = market.log().lastPosition();
-            errand.epoch = market.epoch();
+            task.position = market.log().lastPosition();
+            task.epoch = market.epoch();
         }
 
-        final boolean isCommitted = 0 != errand.position && errand.epoch == market.epoch() &&
-            market.quorum.committedPosition() >= errand.position;
+        final boolean isCommitted = 0 != task.position && task.epoch == market.epoch() &&
+            market.quorum.committedPosition() >= task.position;
         if (isCommitted)
         {
-            errand.end(SnapshotErrand.State.DONE);
+            task.end(SnapshotTask.State.DONE);
         }
 
         return isCommitted;

@@ -56,14 +56,14 @@ public final class OwnerView
         return switch (state())
         {
             case LIVE, REPAIRING, PASSING -> market.log().chain();
-            case FOLLOWING, OPENING_OWN, OPENING_STANDBY, ESTABLISHING -> market.place().chain();
+            case FOLLOWING, OPENING_OWN, OPENING_STANDBY, ESTABLISHING -> market.sharedState().chain();
         };
     }
 
     /** Returns the node that created the newest established epoch, or 0 if there is none. */
     public int establishedNodeId()
     {
-        final EpochChain chain = market.place().chain();
+        final EpochChain chain = market.sharedState().chain();
         final int newest = chain.newestEstablished();
 
         return newest < 0 ? MarketDefinition.NOBODY : Epoch.nodeId(chain.epoch(newest));
@@ -98,9 +98,9 @@ public final class OwnerView
     }
 
     /** Returns the position that the local journal has acknowledged in this term. */
-    public long ownPosition()
+    public long localPosition()
     {
-        return market.quorum.own().ackedPosition;
+        return market.quorum.local().ackedPosition;
     }
 
     /** Returns the position that the standby has acknowledged in its current session. */
@@ -110,21 +110,21 @@ public final class OwnerView
     }
 
     /** Returns the payload bytes of the frames that the local journal has not acknowledged. */
-    public long ownLagBytes()
+    public long localLagBytes()
     {
-        return market.clients.answers.pending().bytesBehind(market.quorum.own().ackedPosition);
+        return market.clients.outcomes.pending().bytesAfter(market.quorum.local().ackedPosition);
     }
 
     /** Returns the age of the oldest entry that the local journal has not acknowledged, or 0 if there is none. */
-    public long ownLagNs(final long nowNs)
+    public long localLagNs(final long nowNs)
     {
-        return market.clients.answers.pending().ageBehindNs(market.quorum.own().ackedPosition, nowNs);
+        return market.clients.outcomes.pending().ageAfterNs(market.quorum.local().ackedPosition, nowNs);
     }
 
     /** Returns the payload bytes of this term's frames that the standby has not acknowledged, or 0 if there is no standby. */
     public long standbyLagBytes()
     {
-        return hasStandby() ? market.clients.answers.pending().bytesBehind(standbyPosition()) : 0;
+        return hasStandby() ? market.clients.outcomes.pending().bytesAfter(standbyPosition()) : 0;
     }
 
     /**
@@ -133,7 +133,7 @@ public final class OwnerView
      */
     public long standbyLagNs(final long nowNs)
     {
-        return hasStandby() ? market.clients.answers.pending().ageBehindNs(standbyPosition(), nowNs) : 0;
+        return hasStandby() ? market.clients.outcomes.pending().ageAfterNs(standbyPosition(), nowNs) : 0;
     }
 
     private boolean hasStandby()
@@ -144,25 +144,25 @@ public final class OwnerView
     /** Returns the number of appends written to the log since the node started. */
     public long appendCount()
     {
-        return market.clients.answers.appendCount();
+        return market.clients.outcomes.appendCount();
     }
 
     /** Returns the number of DURABLE outcomes since the node started. */
     public long durableCount()
     {
-        return market.clients.answers.durableCount();
+        return market.clients.outcomes.durableCount();
     }
 
     /** Returns the number of early acknowledgements sent to clients since the node started. */
-    public long heldCount()
+    public long earlyAckCount()
     {
-        return market.clients.answers.held().count();
+        return market.clients.outcomes.earlyAcks().count();
     }
 
     /** Returns the number of UNKNOWN outcomes since the node started. */
     public long unknownCount()
     {
-        return market.clients.answers.unknownCount();
+        return market.clients.outcomes.unknownCount();
     }
 
     /**
@@ -171,12 +171,12 @@ public final class OwnerView
      */
     public TimeBuckets outcomeTimes()
     {
-        return market.clients.answers.outcomeTimes();
+        return market.clients.outcomes.outcomeTimes();
     }
 
     /** Returns why the market is not live, or an empty string if no problem is known. */
-    public String trouble()
+    public String problem()
     {
-        return market.trouble();
+        return market.problem();
     }
 }

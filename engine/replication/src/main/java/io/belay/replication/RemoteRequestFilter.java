@@ -2,7 +2,7 @@ package io.belay.replication;
 
 import io.belay.replication.client.ClientSession;
 import io.belay.replication.client.ClientSessions;
-import io.belay.replication.log.Defects;
+import io.belay.replication.log.MalformedMessages;
 import io.belay.sbe.client.CommandRequestDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OpenSessionDecoder;
@@ -18,17 +18,17 @@ import org.agrona.DirectBuffer;
  */
 final class RemoteRequestFilter implements MessageHandler
 {
-    private final MessageHandler next;
+    private final MessageHandler delegate;
     private final ClientSessions sessions;
-    private final Defects defects;
+    private final MalformedMessages malformedMessages;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final CommandRequestDecoder command = new CommandRequestDecoder();
 
-    RemoteRequestFilter(final MessageHandler next, final ClientSessions sessions, final Defects defects)
+    RemoteRequestFilter(final MessageHandler delegate, final ClientSessions sessions, final MalformedMessages malformedMessages)
     {
-        this.next = next;
+        this.delegate = delegate;
         this.sessions = sessions;
-        this.defects = defects;
+        this.malformedMessages = malformedMessages;
     }
 
     @Override
@@ -36,12 +36,12 @@ final class RemoteRequestFilter implements MessageHandler
     {
         if (length >= MessageHeaderDecoder.ENCODED_LENGTH && isLocalOnly(buffer, offset, length))
         {
-            defects.add("a remote client", "a request that only local clients may send");
+            malformedMessages.add("a remote client", "a request that only local clients may send");
 
             return true;
         }
 
-        return next.onMessage(buffer, offset, length, sourceId);
+        return delegate.onMessage(buffer, offset, length, sourceId);
     }
 
     /**

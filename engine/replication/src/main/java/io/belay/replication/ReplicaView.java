@@ -32,10 +32,10 @@ public final class ReplicaView
      */
     public int stateCode()
     {
-        final boolean isBesideForeign =
-            ReplicaState.MATCHED != market.state() && MarketDefinition.NOBODY != market.place.foreignNodeId();
+        final boolean hasForeignOwner =
+            ReplicaState.MATCHED != market.state() && MarketDefinition.NOBODY != market.sharedState.foreignNodeId();
 
-        return isBesideForeign || Epoch.NONE != market.place.successor() ? 4 : switch (market.state())
+        return hasForeignOwner || Epoch.NONE != market.sharedState.successor() ? 4 : switch (market.state())
         {
             case IDLE -> 0;
             case OPENED -> 1;
@@ -47,13 +47,13 @@ public final class ReplicaView
     /** Returns whether this node owns the market or is becoming its owner. */
     public boolean isOwned()
     {
-        return market.place.isOwned();
+        return market.sharedState.isOwned();
     }
 
     /** Returns the epoch chain of the local journal. The caller must not modify it. */
     public EpochChain chain()
     {
-        return market.place.chain();
+        return market.sharedState.chain();
     }
 
     /** Returns the owner whose entries this replica accepts. */
@@ -90,19 +90,19 @@ public final class ReplicaView
      * Returns the number of the owner's heartbeats that have covered this market. The count keeps increasing while the owner
      * replicates to this node, although not every heartbeat covers every market.
      */
-    public long heardCount()
+    public long heartbeatCount()
     {
-        return market.place.heardCount();
+        return market.sharedState.heartbeatCount();
     }
 
     public long durablePosition()
     {
-        return market.place.durablePosition();
+        return market.sharedState.durablePosition();
     }
 
     public long durableTxid()
     {
-        return market.place.durableTxid();
+        return market.sharedState.durableTxid();
     }
 
     /** Returns the highest txid that this replica knows to be committed. */

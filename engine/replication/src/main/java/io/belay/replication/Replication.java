@@ -10,19 +10,19 @@ import io.belay.journal.Journal;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
 import io.belay.replication.log.Arbiter;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.OwnerConfig;
-import io.belay.replication.log.TroubleHandler;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.transport.OutboundStream;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Creates the owner, journal and snapshot agents of one node, and connects them to the node's streams. The agents share only the
- * {@link MarketShelf}, the {@link CeilingReminder}, concurrent queues, and the journal, to which only the journal agent appends.
- * Each agent may therefore run on its own thread.
+ * {@link SharedMarketStates}, the {@link CeilingRenewalTimer}, concurrent queues, and the journal, to which only the journal
+ * agent appends. Each agent may therefore run on its own thread.
  * <p>
- * All setup must be done before the agents run, in this order: {@link #keepSnapshots}, {@link #connect}, {@link #addMarket},
+ * All setup must be done before the agents run, in this order: {@link #enableSnapshots}, {@link #connect}, {@link #addMarket},
  * {@link #open}.
  */
 public final class Replication
@@ -32,8 +32,8 @@ public final class Replication
     private final NanoClock nanoClock;
     private final Journal journal;
     private final ReplicationStreams streams;
-    private final TroubleHandler errorHandler;
-    private final MarketShelf shelf = new MarketShelf();
+    private final ClearableErrorHandler errorHandler;
+    private final SharedMarketStates sharedStates = new SharedMarketStates();
     private final JournalAgent journalAgent;
     private final OwnerAgent ownerAgent;
     private final List<MarketDefinition> markets = new ArrayList<>();
@@ -67,7 +67,7 @@ public final class Replication
         final Journal journal,
         final FrameSink sink,
         final ReplicationStreams streams,
-        final TroubleHandler errorHandler)
+        final ClearableErrorHandler errorHandler)
     {
         this.config = config;
         this.instance = instance;
@@ -75,9 +75,9 @@ public final class Replication
         this.journal = journal;
         this.streams = streams;
         this.errorHandler = errorHandler;
-        journalAgent = new JournalAgent(config.nodeId(), instance, sink, shelf, errorHandler);
+        journalAgent = new JournalAgent(config.nodeId(), instance, sink, sharedStates, errorHandler);
         ownerAgent = new OwnerAgent(
-            config, instance, nanoClock, clock, shelf, journal, streams::outcomes, errorHandler);
+            config, instance, nanoClock, clock, sharedStates, journal, streams::outcomes, errorHandler);
     }
 
     /**
@@ -99,14 +99,14 @@ public final class Replication
      * @param retainFrom receives the first journal sequence that must be retained for the snapshots.
      * @param listener   notified of each market's newest snapshot, on the snapshot agent's thread.
      */
-    public void keepSnapshots(
+    public void enableSnapshots(
         final SnapshotStore store,
         final EpochClock epochClock,
         final LongConsumer retainFrom,
         final SnapshotAgent.NewestListener listener)
     {
         snapshotAgent = new SnapshotAgent(
-            config.nodeId(), instance, journal, store, shelf, epochClock, nanoClock, retainFrom, listener, errorHandler);
+            config.nodeId(), instance, journal, store, sharedStates, epochClock, nanoClock, retainFrom, listener, errorHandler);
         ownerAgent.snapshots(snapshotAgent);
         snapshotAgent.inbound(streams.snapshotsFromOthers());
     }
@@ -118,7 +118,7 @@ public final class Replication
      */
     public void connect(final Map<Integer, String> namesById)
     {
-        ownerAgent.addAckStream(streams.ownAcks());
+        ownerAgent.addAckStream(streams.localAcks());
         ownerAgent.addAckStream(streams.acksFromOthers());
         journalAgent.addInbound(streams::walFromOthers);
         namesById.forEach((nodeId, name) ->
@@ -145,7 +145,7 @@ public final class Replication
     private void link(final int nodeId, final String name)
     {
         final OutboundStream wal = streams.wal(nodeId);
-        journalAgent.addInbound((listener) -> streams.ownWal(nodeId, listener));
+        journalAgent.addInbound((listener) -> streams.localWal(nodeId, listener));
         ownerAgent.addLink(nodeId, name, wal);
     }
 
@@ -168,9 +168,9 @@ public final class Replication
      * @param marketId the id of a market that has been added.
      * @return the market's commit watermarks.
      */
-    public Watermarks marks(final long marketId)
+    public Watermarks watermarks(final long marketId)
     {
-        return shelf.place(marketId).marks();
+        return sharedStates.get(marketId).watermarks();
     }
 
     /**

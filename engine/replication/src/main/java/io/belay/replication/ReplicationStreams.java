@@ -17,7 +17,7 @@ public interface ReplicationStreams
     OutboundStream wal(int nodeId);
 
     /** Opens the local journal's subscription to a stream of {@link #wal}, which must already be open. */
-    InboundStream ownWal(int nodeId, SourceListener listener);
+    InboundStream localWal(int nodeId, SourceListener listener);
 
     /** Opens the WAL stream from the owners on other nodes. */
     InboundStream walFromOthers(SourceListener listener);
@@ -26,7 +26,7 @@ public interface ReplicationStreams
     OutboundStream acks(int nodeId);
 
     /** Opens the local owner agent's stream from the local journal agent. */
-    InboundStream ownAcks();
+    InboundStream localAcks();
 
     /** Opens the local owner agent's stream from other nodes' journal agents. */
     InboundStream acksFromOthers();

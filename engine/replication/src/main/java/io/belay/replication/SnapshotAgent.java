@@ -9,20 +9,20 @@ import io.belay.journal.Journal;
 import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
-import io.belay.replication.log.MarketShelf;
-import io.belay.replication.snapshot.GivenUpSnapshots;
-import io.belay.replication.snapshot.IntakeConfig;
-import io.belay.replication.snapshot.NeededEntries;
-import io.belay.replication.snapshot.OwnedMarkets;
-import io.belay.replication.snapshot.ServedMarkets;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.replication.snapshot.DivergedSnapshotChecker;
+import io.belay.replication.snapshot.LocalSnapshotSourceState;
+import io.belay.replication.snapshot.OwnedSnapshotMarkets;
 import io.belay.replication.snapshot.SnapshotAdapter;
-import io.belay.replication.snapshot.SnapshotCopies;
-import io.belay.replication.snapshot.SnapshotDesk;
-import io.belay.replication.snapshot.SnapshotErrand;
 import io.belay.replication.snapshot.SnapshotIntake;
+import io.belay.replication.snapshot.SnapshotIntakeConfig;
 import io.belay.replication.snapshot.SnapshotPublisher;
 import io.belay.replication.snapshot.SnapshotReceiver;
+import io.belay.replication.snapshot.SnapshotReplicator;
+import io.belay.replication.snapshot.SnapshotRetentionGuard;
 import io.belay.replication.snapshot.SnapshotSender;
+import io.belay.replication.snapshot.SnapshotTask;
+import io.belay.replication.snapshot.SnapshotUploadQueues;
 import io.belay.transfer.ReceiverConfig;
 import io.belay.transfer.SenderConfig;
 import io.belay.transport.InboundStream;
@@ -49,28 +49,28 @@ public final class SnapshotAgent implements Agent
      */
     private static final long FIRST_TXID = 1;
     /** Capacity in bytes of the queue of chunks that clients upload. */
-    private static final int PARTS_LENGTH = 2 << 20;
+    private static final int UPLOAD_QUEUE_LENGTH = 2 << 20;
 
     private final NanoClock clock;
     private final SnapshotStore store;
     private final NewestListener listener;
     private final ErrorHandler errorHandler;
-    private final SnapshotDesk desk = new SnapshotDesk(PARTS_LENGTH);
-    private final Queue<SnapshotErrand> errands = new ManyToOneConcurrentLinkedQueue<>();
+    private final SnapshotUploadQueues uploadQueues = new SnapshotUploadQueues(UPLOAD_QUEUE_LENGTH);
+    private final Queue<SnapshotTask> tasks = new ManyToOneConcurrentLinkedQueue<>();
     private final SnapshotPublisher publisher = new SnapshotPublisher();
     private final List<OutboundStream> outbounds = new ArrayList<>();
-    private final NeededEntries needed;
-    private final OwnedMarkets owned;
-    private final ServedMarkets served;
+    private final SnapshotRetentionGuard retentionGuard;
+    private final OwnedSnapshotMarkets owned;
+    private final LocalSnapshotSourceState served;
     private final SnapshotIntake intake;
     private final SnapshotSender sender;
     private final SnapshotReceiver receiver;
-    private final SnapshotCopies copies;
-    private final GivenUpSnapshots givenUp;
+    private final SnapshotReplicator replicator;
+    private final DivergedSnapshotChecker divergedSnapshots;
     private final SnapshotAdapter adapter;
     private final MessageHandler onMessage = this::onMessage;
     private InboundStream inbound;
-    private CeilingReminder reminder;
+    private CeilingRenewalTimer ceilingRenewalTimer;
 
     /** Notified of the newest snapshot of a market. */
     @FunctionalInterface
@@ -89,7 +89,7 @@ public final class SnapshotAgent implements Agent
         final long instance,
         final Journal journal,
         final SnapshotStore store,
-        final MarketShelf shelf,
+        final SharedMarketStates sharedStates,
         final EpochClock epochClock,
         final NanoClock nanoClock,
         final LongConsumer retainFrom,
@@ -100,17 +100,17 @@ public final class SnapshotAgent implements Agent
         this.listener = listener;
         this.errorHandler = errorHandler;
         clock = nanoClock;
-        needed = new NeededEntries(journal, retainFrom, nanoClock.nanoTime());
-        owned = new OwnedMarkets(journal, shelf, errands, needed, epochClock, this::onStored);
-        served = new ServedMarkets(journal, shelf);
-        intake = new SnapshotIntake(store, owned, desk::answer, IntakeConfig.DEFAULT);
+        retentionGuard = new SnapshotRetentionGuard(journal, retainFrom, nanoClock.nanoTime());
+        owned = new OwnedSnapshotMarkets(journal, sharedStates, tasks, retentionGuard, epochClock, this::onStored);
+        served = new LocalSnapshotSourceState(journal, sharedStates);
+        intake = new SnapshotIntake(store, owned, uploadQueues::respond, SnapshotIntakeConfig.DEFAULT);
         sender = new SnapshotSender(nodeId, store, served, publisher, SenderConfig.DEFAULT, errorHandler);
         receiver =
             new SnapshotReceiver(nodeId, journal.journalId(), instance, store, (head) ->
-                shelf.place(head.numbers().marketId()).isForeign(head), publisher, ReceiverConfig.DEFAULT);
+                sharedStates.get(head.numbers().marketId()).isDiverged(head), publisher, ReceiverConfig.DEFAULT);
         adapter = new SnapshotAdapter(sender, receiver);
-        copies = new SnapshotCopies(nodeId, shelf, store, receiver, this::onStored, errorHandler);
-        givenUp = new GivenUpSnapshots(shelf, store, this::showNewest, errorHandler);
+        replicator = new SnapshotReplicator(nodeId, sharedStates, store, receiver, this::onStored, errorHandler);
+        divergedSnapshots = new DivergedSnapshotChecker(sharedStates, store, this::publishNewest, errorHandler);
     }
 
     /** Adds a market, which must already have been added to the journal agent. Must be called before the agent starts. */
@@ -118,34 +118,34 @@ public final class SnapshotAgent implements Agent
     {
         owned.add(market.marketId());
         served.add(market.marketId());
-        copies.add(market);
-        givenUp.add(market);
-        givenUp.doWork();
+        replicator.add(market);
+        divergedSnapshots.add(market);
+        divergedSnapshots.doWork();
         if (null != store.newest(market.marketId(), FIRST_TXID))
         {
-            showNewest(market.marketId());
+            publishNewest(market.marketId());
         }
     }
 
     private void onStored(final StoredSnapshot snapshot)
     {
-        showNewest(snapshot.marketId());
+        publishNewest(snapshot.marketId());
     }
 
     /**
      * Publishes the market's newest snapshot. It is looked up in the store, because another client may have stored a newer
      * snapshot than the one that triggered this call.
      */
-    private void showNewest(final long marketId)
+    private void publishNewest(final long marketId)
     {
         final StoredSnapshot newest = store.newest(marketId, FIRST_TXID);
-        if (null == newest || PlaceholderSnapshot.is(newest.sha256())) // No application replays from a placeholder.
+        if (null == newest || PlaceholderSnapshot.isPlaceholder(newest.sha256())) // No application replays from a placeholder.
         {
-            needed.onNone(marketId);
+            retentionGuard.onNoSnapshot(marketId);
         }
         else
         {
-            needed.onStored(marketId, newest.position());
+            retentionGuard.onStored(marketId, newest.position());
         }
 
         listener.onNewest(marketId, newest);
@@ -164,19 +164,19 @@ public final class SnapshotAgent implements Agent
         inbound = stream;
     }
 
-    void reminder(final CeilingReminder ofOwner)
+    void ceilingRenewalTimer(final CeilingRenewalTimer timer)
     {
-        reminder = ofOwner;
+        ceilingRenewalTimer = timer;
     }
 
-    SnapshotDesk desk()
+    SnapshotUploadQueues uploadQueues()
     {
-        return desk;
+        return uploadQueues;
     }
 
-    Queue<SnapshotErrand> errands()
+    Queue<SnapshotTask> tasks()
     {
-        return errands;
+        return tasks;
     }
 
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
@@ -194,21 +194,22 @@ public final class SnapshotAgent implements Agent
     public int doWork()
     {
         final long nowNs = clock.nanoTime();
-        if (null != reminder)
+        if (null != ceilingRenewalTimer)
         {
-            reminder.remind(nowNs);
+            ceilingRenewalTimer.tick(nowNs);
         }
 
-        givenUp.doWork();
-        needed.doWork(nowNs);
+        divergedSnapshots.doWork();
+        retentionGuard.doWork(nowNs);
         if (0 == intake.openCount())
         {
-            needed.onNoneComing();
+            retentionGuard.onNoUploads();
         }
 
-        final int heard = null == inbound ? 0 : inbound.poll(onMessage, POLL_LIMIT);
+        final int received = null == inbound ? 0 : inbound.poll(onMessage, POLL_LIMIT);
 
-        return heard + desk.drain(intake, nowNs) + intake.doWork(nowNs) + sender.doWork(nowNs) + copies.doWork(nowNs);
+        return received + uploadQueues.drain(intake, nowNs) + intake.doWork(nowNs) + sender.doWork(nowNs) +
+            replicator.doWork(nowNs);
     }
 
     @Override

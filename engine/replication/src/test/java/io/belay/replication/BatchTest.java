@@ -36,7 +36,7 @@ class BatchTest
         send(encode(1, 2, "a", "b".repeat(FrameBatch.LENGTH_MAX)));
 
         assertStored();
-        assertEquals(5, cluster.owner.defectCount());
+        assertEquals(5, cluster.owner.malformedMessageCount());
     }
 
     @Test
@@ -46,7 +46,7 @@ class BatchTest
         cluster.step();
         cluster.askForBatches();
 
-        assertEquals(0, cluster.owner.defectCount());
+        assertEquals(0, cluster.owner.malformedMessageCount());
         assertEquals(List.of(), cluster.errors);
     }
 
@@ -62,9 +62,9 @@ class BatchTest
             cluster.run(2);
         }
 
-        assertTrue(cluster.owner.defectCount() > 0);
+        assertTrue(cluster.owner.malformedMessageCount() > 0);
         assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
-        assertEquals(0, cluster.owner.awaitedCount());
+        assertEquals(0, cluster.owner.inFlightCount());
     }
 
     @Test

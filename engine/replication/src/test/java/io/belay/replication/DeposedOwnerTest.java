@@ -30,7 +30,7 @@ class DeposedOwnerTest
         cluster.startBeta();
         cluster.pass(3 * TestCluster.REPLICA_TIMEOUT_NS);
 
-        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::trouble);
+        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
         assertTrue(cluster.view.epoch() > higher, "its number says nothing about who is right");
     }
 

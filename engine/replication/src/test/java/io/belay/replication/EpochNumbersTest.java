@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-import io.belay.journal.EpochNumbers;
+import io.belay.journal.EpochAllocator;
 import io.belay.journal.MemoryJournal;
 import io.belay.sbe.wal.MarketOpenDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
@@ -59,12 +59,12 @@ class EpochNumbersTest
     @Test
     void shouldTakeNoNumberForAnEpochThatNoMakerCanHaveMade()
     {
-        final EpochNumbers numbers = new EpochNumbers(TestCluster.ALPHA, FIRST_EPOCH, 7);
-        numbers.note(Long.MAX_VALUE);
-        numbers.note(-1);
+        final EpochAllocator numbers = new EpochAllocator(TestCluster.ALPHA, FIRST_EPOCH, 7);
+        numbers.observe(Long.MAX_VALUE);
+        numbers.observe(-1);
         numbers.next();
 
-        assertEquals("3.1", Epoch.toString(numbers.present()));
+        assertEquals("3.1", Epoch.toString(numbers.current()));
     }
 
     /** A disk that was lost twice, or an old copy of one, begins from the same numbers again. */
@@ -74,15 +74,15 @@ class EpochNumbersTest
         final Set<Long> made = new HashSet<>();
         for (long life = 1; life <= 20; life++)
         {
-            final EpochNumbers alone = new EpochNumbers(TestCluster.ALPHA, FIRST_EPOCH, life);
-            alone.leap();
+            final EpochAllocator alone = new EpochAllocator(TestCluster.ALPHA, FIRST_EPOCH, life);
+            alone.skipAhead();
             alone.next();
-            assertTrue(made.add(alone.present()));
-            final EpochNumbers forced = new EpochNumbers(TestCluster.ALPHA, FIRST_EPOCH, life);
-            forced.leapFar();
+            assertTrue(made.add(alone.current()));
+            final EpochAllocator forced = new EpochAllocator(TestCluster.ALPHA, FIRST_EPOCH, life);
+            forced.skipFarAhead();
             forced.next();
-            assertTrue(made.add(forced.present()));
-            assertTrue(forced.present() > alone.present());
+            assertTrue(made.add(forced.current()));
+            assertTrue(forced.current() > alone.current());
         }
     }
 

@@ -171,7 +171,7 @@ public final class FuzzedWire
         texts.put(cluster.append("after"), "after");
         for (int i = 0; OwnerState.LIVE != cluster.view.state() || !texts.equals(outcomes()); i++)
         {
-            assertFalse(i > SETTLE_STEPS, () -> cluster.view.state() + ": " + cluster.view.trouble() + ", " +
+            assertFalse(i > SETTLE_STEPS, () -> cluster.view.state() + ": " + cluster.view.problem() + ", " +
                 cluster.outcomes + cluster.errors);
             cluster.nowNs += TestCluster.HEARTBEAT_NS / 4;
             cluster.step();

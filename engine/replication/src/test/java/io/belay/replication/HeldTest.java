@@ -82,7 +82,7 @@ class HeldTest
         work(cluster.alpha, cluster.beta);
         assertEquals(List.of("1 DURABLE", "2 DURABLE"), cluster.outcomes);
         assertEquals(2, cluster.held.size());
-        assertEquals(2, cluster.view.heldCount());
+        assertEquals(2, cluster.view.earlyAckCount());
     }
 
     @Test

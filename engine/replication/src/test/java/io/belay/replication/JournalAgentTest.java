@@ -1,7 +1,7 @@
 package io.belay.replication;
 
 import io.belay.journal.MemoryJournal;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.MessageQueue;
 import org.junit.jupiter.api.Assertions;
@@ -30,7 +30,7 @@ class JournalAgentTest
     {
         final Iterator<Integer> counts = List.of(countsOfPolls).iterator();
         final JournalAgent agent =
-            new JournalAgent(1, 1, new JournalFrameSink(new MemoryJournal(1)), new MarketShelf(), Assertions::fail);
+            new JournalAgent(1, 1, new JournalFrameSink(new MemoryJournal(1)), new SharedMarketStates(), Assertions::fail);
         agent.addInbound((listener) -> new MessageQueue(1)
         {
             @Override

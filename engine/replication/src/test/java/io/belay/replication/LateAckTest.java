@@ -163,7 +163,7 @@ class LateAckTest
         cluster.lastBetaAcks().inject(forgery.bytes);
         cluster.alpha.doWork();
         cluster.owner.doWork();
-        assertTrue(cluster.view.standbyPosition() < cluster.view.ownPosition(), "counted from " + before);
+        assertTrue(cluster.view.standbyPosition() < cluster.view.localPosition(), "counted from " + before);
         assertEquals(0, cluster.view.committedTxid());
 
         acks.forEach(cluster.lastBetaAcks()::inject);
@@ -240,7 +240,7 @@ class LateAckTest
             cluster.beta.doWork();
         }
 
-        throw new AssertionError("not " + state + " but " + cluster.view.state() + ": " + cluster.view.trouble());
+        throw new AssertionError("not " + state + " but " + cluster.view.state() + ": " + cluster.view.problem());
     }
 
     private static void runOwnerAlone(final TestCluster cluster)

@@ -40,7 +40,7 @@ class LostTailEpochsTest
         cluster.startBeta();
         cluster.pass(5 * TestCluster.RETRY_NS);
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("previous journal"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("previous journal"), cluster.view.problem());
 
         cluster.killBeta();
         cluster.betaJournal = holder;
@@ -112,7 +112,7 @@ class LostTailEpochsTest
         cluster.startAlpha();
         cluster.pass(60 * TestCluster.RETRY_NS);
 
-        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::trouble);
+        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
         assertEquals(List.of("1:a", "2:b"), TestCluster.frames(cluster.alphaJournal));
     }
 
@@ -136,7 +136,7 @@ class LostTailEpochsTest
     {
         cluster.pass(20 * TestCluster.RETRY_NS);
 
-        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::trouble);
+        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
         assertEquals(frames, TestCluster.frames(cluster.alphaJournal));
         assertEquals(frames, TestCluster.frames(cluster.betaJournal));
     }

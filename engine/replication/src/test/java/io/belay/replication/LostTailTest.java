@@ -37,7 +37,7 @@ class LostTailTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("diverged logs"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("diverged logs"), cluster.view.problem());
         assertEquals(List.of("1:a"), TestCluster.frames(cluster.betaJournal));
         assertEquals(List.of(), TestCluster.frames(cluster.alphaJournal));
     }
@@ -53,11 +53,11 @@ class LostTailTest
         cluster.betaJournal.retireBefore(cluster.betaJournal.durableSequence());
         cluster.startAlpha();
         cluster.pass(TestCluster.RETRY_NS);
-        assertTrue(cluster.view.trouble().contains("cannot be stored or read back"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("cannot be stored or read back"), cluster.view.problem());
 
-        final long cues = cluster.alphaPlace.snapshotCues();
+        final long cues = cluster.alphaPlace.snapshotTriggerCount();
         cluster.pass(3 * TestCluster.RETRY_NS);
-        assertTrue(cluster.alphaPlace.snapshotCues() > cues, "nobody looks for one");
+        assertTrue(cluster.alphaPlace.snapshotTriggerCount() > cues, "nobody looks for one");
     }
 
     @Test
@@ -73,7 +73,7 @@ class LostTailTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("diverged logs"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("diverged logs"), cluster.view.problem());
         assertEquals(List.of("1:a"), TestCluster.frames(cluster.betaJournal));
     }
 
@@ -90,7 +90,7 @@ class LostTailTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("cannot be stored or read back"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("cannot be stored or read back"), cluster.view.problem());
         assertTrue(cluster.errors.toString().contains("retention"), cluster.errors.toString());
         assertEquals(List.of(), TestCluster.frames(cluster.alphaJournal));
     }

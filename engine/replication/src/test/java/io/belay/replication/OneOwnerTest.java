@@ -168,7 +168,7 @@ class OneOwnerTest
     {
         replaceDiskOfAlphaWhileGammaIsSilent();
         assertEquals(OwnerState.OPENING_STANDBY, alpha.view(BTC).state(), nodes::toString);
-        assertTrue(alpha.view(BTC).trouble().contains("node 'gamma' is unresponsive"), nodes::toString);
+        assertTrue(alpha.view(BTC).problem().contains("node 'gamma' is unresponsive"), nodes::toString);
 
         cutOffGamma(false);
         nodes.runUntil(() -> OwnerState.LIVE == alpha.view(BTC).state());

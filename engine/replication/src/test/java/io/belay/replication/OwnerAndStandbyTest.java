@@ -44,7 +44,7 @@ class OwnerAndStandbyTest
         cluster.startBetaWithoutMarket();
         cluster.pass(TestCluster.RETRY_NS);
         assertEquals("standby beta: the market is not configured on that node; compare the configurations of both nodes",
-            cluster.view.trouble());
+            cluster.view.problem());
 
         cluster.killBeta();
         cluster.startBeta();
@@ -127,7 +127,7 @@ class OwnerAndStandbyTest
         final TestCluster cluster = TestCluster.live();
         cluster.run(10);
         final List<String> told = new ArrayList<>();
-        cluster.alphaPlace.marks().mirror(new Watermarks.Mirror()
+        cluster.alphaPlace.watermarks().mirror(new Watermarks.Mirror()
         {
             @Override
             public void onNearCommit()
@@ -228,7 +228,7 @@ class OwnerAndStandbyTest
 
         cluster.client.poll((buffer, offset, length, id) -> true, 10);
         assertEquals(0, cluster.view.committedTxid());
-        assertTrue(cluster.view.ownPosition() > cluster.view.standbyPosition());
+        assertTrue(cluster.view.localPosition() > cluster.view.standbyPosition());
         cluster.run(5);
         assertEquals(1, cluster.view.committedTxid());
     }
@@ -288,7 +288,7 @@ class OwnerAndStandbyTest
         cluster.betaWal.flipLast(82);
         cluster.run(5);
         assertEquals(List.of(), TestCluster.frames(cluster.betaJournal));
-        assertTrue(cluster.view.trouble().contains("corrupt frame"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("corrupt frame"), cluster.view.problem());
 
         cluster.pass(2 * TestCluster.RETRY_NS);
         assertEquals(OwnerState.LIVE, cluster.view.state());
@@ -387,7 +387,7 @@ class OwnerAndStandbyTest
         cluster.startBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
 
-        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::trouble);
+        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
         assertNotEquals(epoch, cluster.view.epoch());
         final MarketHistory history = cluster.betaJournal.markets().get(cluster.market.marketId());
         assertEquals(303, history.chain().standbyJournalId(history.chain().size() - 1));
@@ -404,7 +404,7 @@ class OwnerAndStandbyTest
         cluster.pass(TestCluster.RETRY_NS);
 
         assertFalse(OwnerState.LIVE == cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("copy"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("copy"), cluster.view.problem());
     }
 
     @Test
@@ -424,7 +424,7 @@ class OwnerAndStandbyTest
 
         sink.throwAt("apply", 3);
         cluster.run(5);
-        assertTrue(cluster.view.trouble().contains("cannot be stored"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("cannot be stored"), cluster.view.problem());
         assertTrue(cluster.durableTxids.size() <= 2, "nothing is acknowledged that was not stored");
 
         cluster.pass(2 * TestCluster.RETRY_NS);
@@ -487,7 +487,7 @@ class OwnerAndStandbyTest
 
         cluster.alphaJournal.full(false);
         cluster.pass(3 * TestCluster.RETRY_NS);
-        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::trouble);
+        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
         cluster.append("b");
         cluster.run(10);
         assertTrue(cluster.outcomes.contains("2 DURABLE"), cluster.outcomes.toString());

@@ -32,7 +32,7 @@ class RemoteRequestFilterTest
         cluster.run(2);
 
         assertEquals(1, cluster.owner.sessionCount());
-        assertEquals(1, cluster.owner.defectCount());
+        assertEquals(1, cluster.owner.malformedMessageCount());
     }
 
     @Test
@@ -42,6 +42,6 @@ class RemoteRequestFilterTest
             .clientSession(cluster.sessionId).marketId(1).command(Command.HANDOVER).nodeName("beta").limit());
         cluster.run(2);
 
-        assertEquals(1, cluster.owner.defectCount());
+        assertEquals(1, cluster.owner.malformedMessageCount());
     }
 }

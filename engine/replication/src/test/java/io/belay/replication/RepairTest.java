@@ -31,8 +31,8 @@ class RepairTest
         cluster.pass(10 * TestCluster.RETRY_NS);
 
         assertFalse(OwnerState.LIVE == cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("local journal cannot supply"),
-            cluster.view.state() + " '" + cluster.view.trouble() + "' " + cluster.errors);
+        assertTrue(cluster.view.problem().contains("local journal cannot supply"),
+            cluster.view.state() + " '" + cluster.view.problem() + "' " + cluster.errors);
     }
 
     @Test
@@ -44,7 +44,7 @@ class RepairTest
         cluster.betaWal.drop(1);
         cluster.pass(10 * TestCluster.RETRY_NS);
 
-        assertEquals(List.of("1 DURABLE"), cluster.outcomes, cluster.view.state() + " " + cluster.view.trouble());
+        assertEquals(List.of("1 DURABLE"), cluster.outcomes, cluster.view.state() + " " + cluster.view.problem());
     }
 
     @Test
@@ -156,8 +156,8 @@ class RepairTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertFalse(OwnerState.LIVE == cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("at most 4096 bytes"), cluster.view.trouble());
-        assertTrue(cluster.view.trouble().contains("belay.frame.length.max"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("at most 4096 bytes"), cluster.view.problem());
+        assertTrue(cluster.view.problem().contains("belay.frame.length.max"), cluster.view.problem());
     }
 
     @Test
@@ -179,7 +179,7 @@ class RepairTest
         cluster.startBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
 
-        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::trouble);
+        assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
         assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
     }
 

@@ -32,7 +32,7 @@ class ReturnTest
         {
             if (++rounds > 500)
             {
-                throw new AssertionError("the standby does not count: " + cluster.view.trouble() + cluster.errors);
+                throw new AssertionError("the standby does not count: " + cluster.view.problem() + cluster.errors);
             }
 
             cluster.nowNs += roundNs;

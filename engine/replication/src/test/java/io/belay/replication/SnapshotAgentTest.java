@@ -14,8 +14,8 @@ import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotReader;
 import io.belay.journal.SnapshotReceipt;
-import io.belay.replication.log.MarketShelf;
-import io.belay.replication.snapshot.SnapshotErrand;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.replication.snapshot.SnapshotTask;
 import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.client.SnapshotPutEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,7 +31,7 @@ class SnapshotAgentTest
     private static final int ROUND_COUNT = 10;
 
     private final MemoryJournal journal = new TestEntries(MARKET).journal(FRAME_COUNT);
-    private final MarketShelf shelf = new MarketShelf();
+    private final SharedMarketStates sharedStates = new SharedMarketStates();
     private final List<Long> told = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
     private SnapshotAgent agent;
@@ -41,15 +41,15 @@ class SnapshotAgentTest
     void start(@TempDir final Path directory)
     {
         journal.seal();
-        final MarketShelf.Place.OwnerNotes notes = shelf.place(MARKET).new OwnerNotes();
-        notes.own(true);
+        final SharedMarketStates.SharedState.OwnerAgentWriter notes = sharedStates.get(MARKET).new OwnerAgentWriter();
+        notes.setOwned(true);
         notes.commit(FRAME_COUNT);
         start(FileSnapshotStore.open(new SnapshotConfig(directory, 1, 0), errors::add));
     }
 
     private void start(final FileSnapshotStore store)
     {
-        agent = new SnapshotAgent(TestCluster.ALPHA, 1, journal, store, shelf, () -> 1, () -> 1,
+        agent = new SnapshotAgent(TestCluster.ALPHA, 1, journal, store, sharedStates, () -> 1, () -> 1,
             (sequence) -> retainedFrom = sequence, (marketId, snapshot) -> told.add(snapshot.txid()), errors::add);
         agent.addMarket(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
     }
@@ -114,7 +114,7 @@ class SnapshotAgentTest
         agent.doWork();
         put(1, 5, 2); // The client has waited for long enough, and tries again.
         agent.doWork();
-        agent.desk().onSessionClosed(1);
+        agent.uploadQueues().onSessionClosed(1);
         agent.doWork();
         agent.doWork();
 
@@ -135,10 +135,10 @@ class SnapshotAgentTest
     private void work()
     {
         agent.doWork();
-        SnapshotErrand errand;
-        while (null != (errand = agent.errands().poll()))
+        SnapshotTask errand;
+        while (null != (errand = agent.tasks().poll()))
         {
-            errand.answer(journal.markets().get(MARKET).copy());
+            errand.completeWith(journal.markets().get(MARKET).copy());
         }
     }
 
@@ -161,7 +161,7 @@ class SnapshotAgentTest
             .totalLength(state.length)
             .putSha256(sha256(state), 0, 32)
             .putBytes(state, 0, state.length);
-        agent.desk().onPut(buffer, 0, put.limit());
+        agent.uploadQueues().onPut(buffer, 0, put.limit());
     }
 
     private static byte[] sha256(final byte[] bytes)

@@ -33,7 +33,7 @@ class StandbyLossTest
         cluster.owner.doWork();
 
         assertEquals(OwnerState.REPAIRING, cluster.view.state());
-        assertEquals("standby beta has restarted", cluster.view.trouble());
+        assertEquals("standby beta has restarted", cluster.view.problem());
     }
 
     @Test
@@ -177,7 +177,7 @@ class StandbyLossTest
             cluster.beta.doWork();
         }
 
-        throw new AssertionError("the standby is not opened: " + cluster.view.trouble());
+        throw new AssertionError("the standby is not opened: " + cluster.view.problem());
     }
 
     /** Another node may have gone on, and then a reader that comes from there would be told that its history has ended. */
@@ -187,7 +187,7 @@ class StandbyLossTest
         final TestCluster cluster = TestCluster.live(new TestCluster(2, TestCluster.RETRY_NS));
         cluster.append("a");
         cluster.run(20);
-        assertTrue(cluster.alphaPlace.marks().committedPosition() > 0);
+        assertTrue(cluster.alphaPlace.watermarks().committedPosition() > 0);
 
         cluster.killBeta();
         for (int i = 0; i < 10_000 && OwnerState.OPENING_OWN != cluster.view.state(); i++)
@@ -197,10 +197,10 @@ class StandbyLossTest
         }
 
         assertEquals(OwnerState.OPENING_OWN, cluster.view.state());
-        assertEquals(0, cluster.alphaPlace.marks().committedPosition());
+        assertEquals(0, cluster.alphaPlace.watermarks().committedPosition());
 
         cluster.runUntilLive();
         cluster.run(10);
-        assertTrue(cluster.alphaPlace.marks().committedPosition() > 0);
+        assertTrue(cluster.alphaPlace.watermarks().committedPosition() > 0);
     }
 }

@@ -1,12 +1,11 @@
 package io.belay.replication;
 
-import io.belay.sbe.client.SessionFeaturesEncoder;
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
-import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.replication.log.OwnerState;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.CloseSessionEncoder;
@@ -21,6 +20,7 @@ import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.OutcomeRangeDecoder;
 import io.belay.sbe.client.RefusalCode;
+import io.belay.sbe.client.SessionFeaturesEncoder;
 import io.belay.sbe.client.SessionOpenedDecoder;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Entry;
@@ -76,7 +76,7 @@ public final class TestCluster
 
     public OwnerAgent owner;
     public JournalAgent alpha;
-    public MarketShelf.Place alphaPlace;
+    public SharedMarketStates.SharedState alphaPlace;
     public JournalAgent beta;
     public Pipe.Ear betaWal;
     public Pipe.Ear alphaWal;
@@ -134,10 +134,10 @@ public final class TestCluster
     public void startAlpha()
     {
         final long instance = nextInstance++;
-        final MarketShelf shelf = new MarketShelf();
-        alphaPlace = shelf.place(market.marketId());
+        final SharedMarketStates sharedStates = new SharedMarketStates();
+        alphaPlace = sharedStates.get(market.marketId());
         alpha = new JournalAgent(
-            ALPHA, instance, new JournalFrameSink(alphaJournal), shelf, errors::add);
+            ALPHA, instance, new JournalFrameSink(alphaJournal), sharedStates, errors::add);
         alpha.addInbound((listener) -> alphaWal = wal.listen(listener));
         alpha.addInbound(solo::listen);
         alpha.addAckStream(ALPHA, ownAcks);
@@ -149,7 +149,7 @@ public final class TestCluster
             instance,
             () -> nowNs,
             new HybridLogicalClock(() -> nowNs / 1_000_000 + wallAheadMs),
-            shelf,
+            sharedStates,
             alphaJournal,
             (streamId) -> clientStreams.apply(streamId),
             errors::add);
@@ -176,7 +176,7 @@ public final class TestCluster
     public void startBetaWithoutMarket()
     {
         betaSink = betaSink instanceof JournalFrameSink ? new JournalFrameSink(betaJournal) : betaSink;
-        beta = new JournalAgent(BETA, nextInstance++, betaSink, new MarketShelf(), errors::add);
+        beta = new JournalAgent(BETA, nextInstance++, betaSink, new SharedMarketStates(), errors::add);
         beta.addInbound((listener) -> betaWal = wal.listen(listener));
         beta.addAckStream(ALPHA, betaAcks);
     }
@@ -340,7 +340,7 @@ public final class TestCluster
         {
             if (i > 1000)
             {
-                throw new AssertionError("not live but " + view.state() + ": " + view.trouble() + " " + errors);
+                throw new AssertionError("not live but " + view.state() + ": " + view.problem() + " " + errors);
             }
 
             nowNs += HEARTBEAT_NS / 4;

@@ -78,7 +78,7 @@ public final class TestNode
             this::onError);
         if (null != nodes.snapshots)
         {
-            replication.keepSnapshots(
+            replication.enableSnapshots(
                 FileSnapshotStore.open(
                     new SnapshotConfig(nodes.snapshots.resolve(TestNodes.name(nodeId)), 1, 0), this::onError),
                 () -> 1, (sequence) -> { }, (market, newest) -> { });
@@ -110,7 +110,7 @@ public final class TestNode
         }
 
         @Override
-        public InboundStream ownWal(final int otherNodeId, final SourceListener listener)
+        public InboundStream localWal(final int otherNodeId, final SourceListener listener)
         {
             return listen(wal.get(otherNodeId), nodeId, listener);
         }
@@ -128,7 +128,7 @@ public final class TestNode
         }
 
         @Override
-        public InboundStream ownAcks()
+        public InboundStream localAcks()
         {
             return listen(acks.get(nodeId), nodeId, null);
         }
@@ -253,12 +253,12 @@ public final class TestNode
     /** The node is told to stop. */
     public void leave()
     {
-        owner.leave();
+        owner.beginShutdown();
     }
 
     public boolean hasLeft()
     {
-        return owner.hasLeft();
+        return owner.isShutdownComplete();
     }
 
     /** The process ends with all that its journal had not synced. */
@@ -279,7 +279,7 @@ public final class TestNode
     {
         final CommittedFrames frames = new CommittedFrames();
         frames.add(market, ReadPosition.BEGINNING);
-        frames.follow(new JournalLog(journal, replication::marks, () -> nodes.nowNs / TestCluster.HEARTBEAT_NS, 1));
+        frames.follow(new JournalLog(journal, replication::watermarks, () -> nodes.nowNs / TestCluster.HEARTBEAT_NS, 1));
 
         return frames;
     }
@@ -351,7 +351,7 @@ public final class TestNode
     {
         final StringBuilder text = new StringBuilder(TestNodes.name(nodeId));
         views.forEach((name, view) -> text.append(' ').append(name).append(' ').append(view.state())
-            .append(" W=").append(view.w()).append(" [").append(view.trouble()).append(']'));
+            .append(" W=").append(view.w()).append(" [").append(view.problem()).append(']'));
 
         return text.append(' ').append(errors).toString();
     }

@@ -28,7 +28,7 @@ public final class TestNodes
     public final List<TestNode> nodes = new ArrayList<>();
     public long nowNs = 1;
     /** Of markets that either node may go on with. */
-    public Arbiter arbiter = Arbiter.NOBODY;
+    public Arbiter arbiter = Arbiter.NONE;
     /** Where nodes keep snapshots; null when they do without. */
     public Path snapshots;
     private final boolean[][] isCut = new boolean[NAMES.length][NAMES.length];

@@ -218,7 +218,7 @@ class TwoClustersTest
         nodes.pass(10 * TestNodes.SECOND_NS);
 
         assertEquals(OwnerState.FOLLOWING, alpha.view(BTC).state(), nodes::toString);
-        assertTrue(beta.view(BTC).trouble().contains("diverged logs"), nodes::toString);
+        assertTrue(beta.view(BTC).problem().contains("diverged logs"), nodes::toString);
         final String assigned = beta.command(Command.ASSIGN, BTC, "alpha", true, false);
         assertTrue(assigned.startsWith("DONE W=2"), assigned);
         assertEquals(List.of("1:b"), alpha.frames(BTC));

@@ -56,7 +56,7 @@ class TwoHistoriesTest
         assertEquals("REFUSED NOT_OWNER", alpha.append(BTC, "e"));
         assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
         assertEquals("DURABLE W=1", beta.append(BTC, "e"));
-        assertTrue(beta.view(BTC).trouble().contains("txids 2 to 3"), nodes::toString);
+        assertTrue(beta.view(BTC).problem().contains("txids 2 to 3"), nodes::toString);
     }
 
     @Test

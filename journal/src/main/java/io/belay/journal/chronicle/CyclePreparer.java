@@ -11,9 +11,9 @@ import java.nio.file.StandardOpenOption;
 import com.sun.nio.file.ExtendedOpenOption;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Disk;
-import io.belay.journal.disk.Pace;
-import io.belay.journal.disk.Refusal;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.HousekeepingThrottle;
+import io.belay.journal.disk.IoRetry;
+import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
@@ -39,7 +39,7 @@ public final class CyclePreparer implements AutoCloseable
     private static final String READY = "next.ready";
     private static final int PAGE = 4096;
     private static final int UNKNOWN = -1;
-    private static final int FORCE_BYTES = 8 << 20;
+    private static final int FSYNC_INTERVAL_BYTES = 8 << 20;
     /** Zero-filling may lag behind the writer by this fraction of a file, so that a short burst of appends does not stop it. */
     private static final int LAG_DIVISOR = 16;
 
@@ -56,9 +56,9 @@ public final class CyclePreparer implements AutoCloseable
     private int zeroBytes;
     private FileChannel filling;
     private int filledBytes;
-    private int forcedBytes;
+    private int fsyncedBytes;
     private boolean isAllocated;
-    private final Refusal refusal;
+    private final IoRetry ioRetry;
     private volatile boolean ready;
 
     CyclePreparer(
@@ -78,7 +78,7 @@ public final class CyclePreparer implements AutoCloseable
         this.reserveBytes = reserveBytes;
         directBytes = isDirect ? UNKNOWN : 0;
         this.disk = disk;
-        refusal = new Refusal(clock);
+        ioRetry = new IoRetry(clock);
         zeros = page;
     }
 
@@ -110,9 +110,10 @@ public final class CyclePreparer implements AutoCloseable
      *
      * @return whether work was done.
      */
-    public boolean catchUp(final Pace pace)
+    public boolean catchUp(final HousekeepingThrottle housekeepingThrottle)
     {
-        return !ready && pace.isBehind(doneBytes() + cycleBytes / LAG_DIVISOR) && fill(Pace.LARGE_BYTES, true);
+        return !ready && housekeepingThrottle.isBehind(doneBytes() + cycleBytes / LAG_DIVISOR) &&
+            fill(HousekeepingThrottle.LARGE_BYTES, true);
     }
 
     private synchronized int doneBytes()
@@ -127,11 +128,11 @@ public final class CyclePreparer implements AutoCloseable
     }
 
     /** Returns the reason why the next file cannot be created, or null if there is no such problem. */
-    public String refusal()
+    public String ioRetry()
     {
-        final String words = refusal.words();
+        final String reason = ioRetry.errorMessage();
 
-        return null == words ? null : "the next file cannot be created: " + words;
+        return null == reason ? null : "the next file cannot be created: " + reason;
     }
 
     /**
@@ -152,14 +153,14 @@ public final class CyclePreparer implements AutoCloseable
      */
     boolean take(final Path target)
     {
-        final ThroughFile file = takeOpen(target);
+        final WriteThroughFile file = takeOpen(target);
         CloseHelper.quietClose(file);
 
         return null != file;
     }
 
     /** Like {@link #take(Path)}, but returns the open file, or null if no next file is available. */
-    synchronized ThroughFile takeOpen(final Path target)
+    synchronized WriteThroughFile takeOpen(final Path target)
     {
         if (!prepareNow(true))
         {
@@ -167,10 +168,10 @@ public final class CyclePreparer implements AutoCloseable
         }
 
         ready = false;
-        ThroughFile file = null;
+        WriteThroughFile file = null;
         try
         {
-            file = ThroughFile.open(readyPath, directBytes > 0);
+            file = WriteThroughFile.open(readyPath, directBytes > 0);
             file.moveTo(target);
 
             return file;
@@ -189,7 +190,7 @@ public final class CyclePreparer implements AutoCloseable
     {
         while (!ready)
         {
-            if (!fill(FORCE_BYTES, isUrgent))
+            if (!fill(FSYNC_INTERVAL_BYTES, isUrgent))
             {
                 return false;
             }
@@ -200,7 +201,7 @@ public final class CyclePreparer implements AutoCloseable
 
     private synchronized boolean fill(final int bytes, final boolean isUrgent)
     {
-        if (ready || refusal.isFresh())
+        if (ready || ioRetry.isBackingOff())
         {
             return false;
         }
@@ -227,13 +228,13 @@ public final class CyclePreparer implements AutoCloseable
                 final int length = zeros.remaining();
                 disk.write(fillingPath, filling, zeros, filledBytes);
                 filledBytes += length;
-                BackgroundThread.giveWay();
+                BackgroundThread.yieldCpu();
             }
 
-            if (zeroBytes == filledBytes || filledBytes - forcedBytes >= FORCE_BYTES)
+            if (zeroBytes == filledBytes || filledBytes - fsyncedBytes >= FSYNC_INTERVAL_BYTES)
             {
-                disk.forceFile(fillingPath, filling);
-                forcedBytes = filledBytes;
+                disk.fsyncFile(fillingPath, filling);
+                fsyncedBytes = filledBytes;
             }
 
             if (zeroBytes == filledBytes)
@@ -264,13 +265,13 @@ public final class CyclePreparer implements AutoCloseable
         }
 
         filling = FileChannel.open(fillingPath, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        forcedBytes = 0;
+        fsyncedBytes = 0;
         disk.write(fillingPath, filling, ByteBuffer.allocate(1), fileBytes);
         filling.truncate(fileBytes);
         if (UNKNOWN == directBytes)
         {
             directBytes = disk.directBytes(fillingPath);
-            zeros = directBytes > 0 ? ThroughFile.alignedBuffer(Pace.LARGE_BYTES, directBytes) : page;
+            zeros = directBytes > 0 ? WriteThroughFile.alignedBuffer(HousekeepingThrottle.LARGE_BYTES, directBytes) : page;
         }
 
         zeroBytes = cycleBytes;
@@ -287,15 +288,15 @@ public final class CyclePreparer implements AutoCloseable
         filling.close();
         filling = null;
         Files.move(fillingPath, readyPath, StandardCopyOption.ATOMIC_MOVE);
-        disk.forceDirectory(directory);
-        refusal.end();
+        disk.fsyncDirectory(directory);
+        ioRetry.onSuccess();
         ready = true;
     }
 
     /** Deletes the incomplete file after a failure, so that other writers can use the space. */
     private void abandon(final IOException cause)
     {
-        refusal.begin(cause, filledBytes);
+        ioRetry.onFailure(cause, filledBytes);
         close();
         try
         {

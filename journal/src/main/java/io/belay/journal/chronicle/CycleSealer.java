@@ -17,7 +17,7 @@ import io.belay.journal.Markets;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.LostEntry;
+import io.belay.journal.cycle.MissingEntry;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.cycle.WriteCache;
@@ -29,7 +29,7 @@ import org.agrona.concurrent.EpochClock;
  * Not thread-safe; runs on the housekeeping thread.
  * <p>
  * A summary is written only after the first entry of the next file is fsynced. It therefore proves both that its own file is
- * complete and that another file follows. {@link LostEntry} uses this to detect that the following file has been lost.
+ * complete and that another file follows. {@link MissingEntry} uses this to detect that the following file has been lost.
  * <p>
  * A file written with direct I/O is digested and summarized from the {@link WriteCache} while it grows. Any other file is read
  * once it is finished, after an fsync that covers Chronicle Queue's index pages. The sealer applies the entries to its own
@@ -50,14 +50,14 @@ public final class CycleSealer implements AutoCloseable
     private final ClientsFileSchedule schedule;
     private Path path;
     private SealingWalk walk;
-    private CycleSummary unwritten;
+    private CycleSummary pendingSummary;
     private boolean isClientsDue;
     private boolean isClientsWritten;
     /**
      * The state of the markets at the end of the last sealed cycle, from which the next cycle continues. Reloading it for each
      * file would create enough garbage, with 1,000 markets, to pause the process for about 100 ms.
      */
-    private Markets sealed;
+    private Markets sealedMarkets;
     private int sealedCycle = SealedMarkets.NO_CYCLE;
 
     public CycleSealer(
@@ -130,9 +130,9 @@ public final class CycleSealer implements AutoCloseable
      */
     public boolean doWork(final long durableSequence, final int bytes) throws IOException
     {
-        if (null != unwritten)
+        if (null != pendingSummary)
         {
-            return durableSequence > unwritten.lastSequence() && write();
+            return durableSequence > pendingSummary.lastSequence() && write();
         }
 
         if (null == walk)
@@ -149,11 +149,11 @@ public final class CycleSealer implements AutoCloseable
         {
             if (walk.step(bytes))
             {
-                unwritten = walk.summary(clock.time());
-                isClientsDue = schedule.onFileFinished(unwritten.bytesLength());
+                pendingSummary = walk.summary(clock.time());
+                isClientsDue = schedule.onFileFinished(pendingSummary.bytesLength());
                 isClientsWritten = false;
-                sealed = walk.markets();
-                sealedCycle = unwritten.cycle();
+                sealedMarkets = walk.markets();
+                sealedCycle = pendingSummary.cycle();
                 close();
             }
 
@@ -173,7 +173,7 @@ public final class CycleSealer implements AutoCloseable
         final Cycle cycle = cycles.get(index);
         final WriteCache.CachedFile cached = cached(cycle);
         final boolean isBaseKnown = index > 0 || 1 == cycle.firstSequence();
-        final boolean isReadable = null != cached ? SealingWalk.hasPiece(cached, 0) :
+        final boolean isReadable = null != cached ? SealingWalk.hasChunk(cached, 0) :
             index + 1 < cycles.size() && cycles.get(index + 1).firstSequence() <= durableSequence;
         if (!isBaseKnown || !isReadable)
         {
@@ -185,7 +185,7 @@ public final class CycleSealer implements AutoCloseable
         {
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE))
             {
-                force(channel);
+                fsync(channel);
             }
         }
 
@@ -202,19 +202,19 @@ public final class CycleSealer implements AutoCloseable
             return new Markets();
         }
 
-        final Markets known = cycles.get(index - 1).cycle() == sealedCycle ? sealed : null;
-        sealed = null;
+        final Markets known = cycles.get(index - 1).cycle() == sealedCycle ? sealedMarkets : null;
+        sealedMarkets = null;
         sealedCycle = SealedMarkets.NO_CYCLE;
 
         return null == known ? SealedMarkets.at(cycles, index - 1).markets() : known;
     }
 
     /** Fsyncs the file. A failure is fatal, because the file holds acknowledged entries. */
-    private void force(final FileChannel channel) throws IOException
+    private void fsync(final FileChannel channel) throws IOException
     {
         try
         {
-            disk.forceFile(path, channel);
+            disk.fsyncFile(path, channel);
         }
         catch (final ClosedByInterruptException ex)
         {
@@ -228,7 +228,7 @@ public final class CycleSealer implements AutoCloseable
 
     private boolean write() throws IOException
     {
-        final CycleSummary summary = unwritten;
+        final CycleSummary summary = pendingSummary;
         if (!SummaryFile.canHold(summary))
         {
             return false;
@@ -238,7 +238,7 @@ public final class CycleSealer implements AutoCloseable
         {
             if (isClientsDue && !isClientsWritten)
             {
-                clientsFile.write(path, summary, sealed, disk);
+                clientsFile.write(path, summary, sealedMarkets, disk);
                 schedule.onTablesWritten(Files.size(CycleName.clients(path)));
                 isClientsWritten = true;
             }
@@ -254,12 +254,12 @@ public final class CycleSealer implements AutoCloseable
             throw new IOException("the summary of " + path + " cannot be written: " + ex, ex);
         }
 
-        unwritten = null;
+        pendingSummary = null;
         catalog.seal(summary);
         listener.onSealed(summary);
         if (isClientsDue)
         {
-            dropEarlierClients(catalog.clientsKeptBeside(summary.cycle()));
+            dropEarlierClients(catalog.setClientsCycle(summary.cycle()));
         }
 
         return true;

@@ -31,7 +31,7 @@ public interface CycleWriter extends AutoCloseable
     }
 
     /** Blocks until everything written so far is fsynced, including the directory entry of a new file. */
-    void force() throws IOException;
+    void fsync() throws IOException;
 
     /** Writes the end-of-file marker to the current file and blocks until it is fsynced. No writes are allowed afterwards. */
     void seal() throws IOException;

@@ -12,7 +12,7 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import io.belay.wire.Crc32c;
 import io.belay.wire.FrameBatch;
 import org.agrona.BitUtil;
@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes entries in Chronicle Queue's format without using Chronicle Queue. A batch is staged in memory until {@link #force()},
+ * Writes entries in Chronicle Queue's format without using Chronicle Queue. A batch is staged in memory until {@link #fsync()},
  * and then written with one synchronous write. Not thread-safe; used by the journal thread.
  * <p>
  * The file's blocks are preallocated and read as zeros. No page is mapped, and no index, write position or file length has to be
@@ -37,7 +37,7 @@ final class DirectCycleWriter implements CycleWriter
     private static final int WORD = Integer.BYTES;
     private static final int STAGE_BYTES_MIN = 1 << 20;
     /** Copying these is faster than setMemory, which on JDK 17 leaves compiled code and may fill a byte at a time. */
-    private static final byte[] ZEROS = new byte[ThroughFile.BLOCK_MAX];
+    private static final byte[] ZEROS = new byte[WriteThroughFile.BLOCK_MAX];
 
     private final Path directory;
     private final Disk disk;
@@ -51,12 +51,12 @@ final class DirectCycleWriter implements CycleWriter
     private final UnsafeBuffer stage;
     private final Crc32c crc = new Crc32c();
     private final CycleHeader header = new CycleHeader();
-    private ThroughFile current;
+    private WriteThroughFile current;
     private int cycle;
     private int stageOffset;
     private int endOffset;
     private int writtenOffset;
-    private int forcedCycle;
+    private int fsyncedCycle;
 
     /** Creates a writer for a directory that has no cycle file but a prepared next file. The first call must be a roll. */
     DirectCycleWriter(
@@ -73,13 +73,13 @@ final class DirectCycleWriter implements CycleWriter
         this.cache = cache;
         this.journalId = journalId;
         this.cycleBytes = config.cycleBytes();
-        block = Math.max(ThroughFile.BLOCK_MIN, preparer.directBytes());
+        block = Math.max(WriteThroughFile.BLOCK_MIN, preparer.directBytes());
         preamble = QueuePreamble.read();
 
         // An empty stage must always fit one partly written block, one entry and the end-of-file marker.
-        final int least = preamble.length + Envelope.alignedLength(config.entryBytesMax()) + 3 * block;
-        final int length = BitUtil.align(Math.max(STAGE_BYTES_MIN, least), block);
-        stageBytes = null == cache ? ThroughFile.alignedBuffer(length, block) : ThroughFile.contiguousBuffer(length);
+        final int minLength = preamble.length + Envelope.alignedLength(config.entryBytesMax()) + 3 * block;
+        final int length = BitUtil.align(Math.max(STAGE_BYTES_MIN, minLength), block);
+        stageBytes = null == cache ? WriteThroughFile.alignedBuffer(length, block) : WriteThroughFile.contiguousBuffer(length);
         stage = new UnsafeBuffer(stageBytes);
     }
 
@@ -94,7 +94,7 @@ final class DirectCycleWriter implements CycleWriter
         final int formatVersion, final int nextCycle, final long firstSequence, final long synced, final long createdMs)
         throws IOException
     {
-        final ThroughFile next = preparer.takeOpen(CycleName.file(directory, nextCycle));
+        final WriteThroughFile next = preparer.takeOpen(CycleName.file(directory, nextCycle));
         if (null == next)
         {
             return false;
@@ -135,12 +135,12 @@ final class DirectCycleWriter implements CycleWriter
     /** Starts a Chronicle Queue document for a message, and returns the index of its envelope in the stage. */
     private int claim(final int length) throws IOException
     {
-        retireBlocks();
+        evictWrittenBlocks();
         final int entryLength = Envelope.alignedLength(length);
         if (endOffset - stageOffset + WORD + entryLength + WORD > stage.capacity())
         {
             writeStage();
-            retireBlocks();
+            evictWrittenBlocks();
         }
 
         final int at = endOffset - stageOffset;
@@ -151,18 +151,18 @@ final class DirectCycleWriter implements CycleWriter
     }
 
     @Override
-    public void force() throws IOException
+    public void fsync() throws IOException
     {
         if (endOffset > writtenOffset)
         {
             writeStage();
         }
 
-        if (forcedCycle != cycle)
+        if (fsyncedCycle != cycle)
         {
             // Makes the rename from the prepared name to the final name durable.
-            disk.forceDirectory(directory);
-            forcedCycle = cycle;
+            disk.fsyncDirectory(directory);
+            fsyncedCycle = cycle;
         }
     }
 
@@ -176,22 +176,22 @@ final class DirectCycleWriter implements CycleWriter
     @Override
     public void onIdle()
     {
-        retireBlocks();
+        evictWrittenBlocks();
     }
 
     /** Moves the full blocks that have been written from the stage to the cache. */
-    private void retireBlocks()
+    private void evictWrittenBlocks()
     {
-        final int whole = (writtenOffset - stageOffset) & -block;
-        if (whole > 0)
+        final int fullBlockBytes = (writtenOffset - stageOffset) & -block;
+        if (fullBlockBytes > 0)
         {
             if (null != cache)
             {
-                cache.append(stage, whole);
+                cache.append(stage, fullBlockBytes);
             }
 
-            stage.putBytes(0, stage, whole, endOffset - stageOffset - whole);
-            stageOffset += whole;
+            stage.putBytes(0, stage, fullBlockBytes, endOffset - stageOffset - fullBlockBytes);
+            stageOffset += fullBlockBytes;
         }
     }
 
@@ -210,12 +210,12 @@ final class DirectCycleWriter implements CycleWriter
     {
         if (null != current)
         {
-            retireBlocks();
+            evictWrittenBlocks();
             stage.putInt(endOffset - stageOffset, CycleCursor.END_OF_DATA, ByteOrder.LITTLE_ENDIAN);
             endOffset += WORD;
             endOffset = stageOffset + padStage(); // Completes the last block.
             writeStage();
-            retireBlocks();
+            evictWrittenBlocks();
             current.close();
         }
     }
@@ -223,7 +223,7 @@ final class DirectCycleWriter implements CycleWriter
     @Override
     public void seal() throws IOException
     {
-        force();
+        fsync();
         end();
     }
 

@@ -58,19 +58,19 @@ final class JournalRecovery
      */
     List<Cycle> run(final JournalScan scan) throws IOException
     {
-        dropRests(scan.rests());
+        deleteLeftoverFiles(scan.leftoverFiles());
         deleteIn(cycles, REPLACED_SUFFIX);
         deleteIn(cycles, TEMPORARY_SUFFIX);
 
         final List<Cycle> sealed = new ArrayList<>();
         for (final ScannedCycle cycle : scan.cycles())
         {
-            sealed.add(cycle.at(queue.equals(cycle.path().getParent()) ? bringIn(cycle) : repair(cycle)));
+            sealed.add(cycle.at(queue.equals(cycle.path().getParent()) ? moveToRecovered(cycle) : repair(cycle)));
         }
 
-        disk.forceDirectory(cycles);
+        disk.fsyncDirectory(cycles);
         deleteAll(queue);
-        disk.forceDirectory(queue);
+        disk.fsyncDirectory(queue);
 
         return sealed;
     }
@@ -79,16 +79,16 @@ final class JournalRecovery
      * Deletes the leftover files after the end of the valid prefix. They are deleted newest first, and before the last valid file
      * gets its end-of-file marker, so that an interruption never makes a file appear to be missing before one that still exists.
      */
-    private void dropRests(final List<Path> rests) throws IOException
+    private void deleteLeftoverFiles(final List<Path> leftoverFiles) throws IOException
     {
-        for (int i = rests.size() - 1; i >= 0; i--)
+        for (int i = leftoverFiles.size() - 1; i >= 0; i--)
         {
-            Files.delete(rests.get(i));
-            disk.forceDirectory(queue);
+            Files.delete(leftoverFiles.get(i));
+            disk.fsyncDirectory(queue);
         }
     }
 
-    private Path bringIn(final ScannedCycle cycle) throws IOException
+    private Path moveToRecovered(final ScannedCycle cycle) throws IOException
     {
         final Path target = cycles.resolve(cycle.path().getFileName());
         if (cycle.isSealed())
@@ -97,7 +97,7 @@ final class JournalRecovery
             try (FileChannel channel = FileChannel.open(cycle.path(), StandardOpenOption.WRITE))
             {
                 channel.truncate(cycle.endOffset() + (long)CycleMap.TRAILER);
-                disk.forceFile(cycle.path(), channel);
+                disk.fsyncFile(cycle.path(), channel);
             }
 
             if (null != cycle.summary())
@@ -105,7 +105,7 @@ final class JournalRecovery
                 Files.deleteIfExists(CycleName.summary(target));
                 Files.createLink(CycleName.summary(target), CycleName.summary(cycle.path()));
                 Files.deleteIfExists(CycleName.clients(target));
-                if (ClientsFile.isThere(cycle.path()))
+                if (ClientsFile.exists(cycle.path()))
                 {
                     Files.createLink(CycleName.clients(target), CycleName.clients(cycle.path()));
                 }
@@ -144,31 +144,31 @@ final class JournalRecovery
         }
 
         final Path temporary = target.resolveSibling(target.getFileName() + TEMPORARY_SUFFIX);
-        final ByteBuffer piece = ByteBuffer.allocateDirect(COPY_BYTES);
+        final ByteBuffer chunk = ByteBuffer.allocateDirect(COPY_BYTES);
         try (FileChannel from = FileChannel.open(cycle.path(), StandardOpenOption.READ);
             FileChannel to = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE))
         {
             long offset = 0;
             while (offset < cycle.endOffset())
             {
-                piece.clear().limit((int)Math.min(COPY_BYTES, cycle.endOffset() - offset));
-                final int length = from.read(piece, offset);
+                chunk.clear().limit((int)Math.min(COPY_BYTES, cycle.endOffset() - offset));
+                final int length = from.read(chunk, offset);
                 if (length <= 0)
                 {
                     throw new IOException(cycle.path() + " became shorter while it was read");
                 }
 
-                disk.write(temporary, to, piece.flip(), offset);
+                disk.write(temporary, to, chunk.flip(), offset);
                 offset += length;
             }
 
-            piece.clear().order(ByteOrder.LITTLE_ENDIAN).putInt(CycleCursor.END_OF_DATA).putInt(0).flip();
-            disk.write(temporary, to, piece, offset);
-            disk.forceFile(temporary, to);
+            chunk.clear().order(ByteOrder.LITTLE_ENDIAN).putInt(CycleCursor.END_OF_DATA).putInt(0).flip();
+            disk.write(temporary, to, chunk, offset);
+            disk.fsyncFile(temporary, to);
         }
 
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        disk.forceDirectory(cycles);
+        disk.fsyncDirectory(cycles);
     }
 
     private static Path replaced(final Path path)

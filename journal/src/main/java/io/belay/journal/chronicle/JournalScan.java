@@ -12,13 +12,13 @@ import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.Markets;
 import io.belay.journal.NewerFormatException;
-import io.belay.journal.cycle.Advice;
+import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.journal.cycle.CycleMap;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.LostEntry;
-import io.belay.journal.cycle.MarkFile;
-import io.belay.journal.cycle.Retained;
+import io.belay.journal.cycle.MarkerFile;
+import io.belay.journal.cycle.MissingEntry;
+import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.wire.Entry;
 
@@ -26,7 +26,7 @@ import io.belay.wire.Entry;
  * Finds the longest valid prefix of a journal, and fails if data that was once fsynced is missing. Does not modify any file.
  * <p>
  * A sealed file is represented by its summary, see {@link SealedFiles}. Any other file is read from its start to its end-of-file
- * marker, its first invalid record, or its unwritten space. The valid prefix ends at the first gap. If {@link LostEntry} finds
+ * marker, its first invalid record, or its unwritten space. The valid prefix ends at the first gap. If {@link MissingEntry} finds
  * proof that an entry which may have been acknowledged is missing there, the journal cannot be opened. Otherwise the data after
  * the gap was never acknowledged, and is discarded.
  */
@@ -39,18 +39,18 @@ public final class JournalScan
     private final List<ScannedCycle> cycles = new ArrayList<>();
     private final List<Path> files;
     private final SealedFiles sealed;
-    private LostEntry hole;
+    private MissingEntry gap;
     private Markets markets = new Markets();
     private int base = NO_BASE;
     private int clientsCycle = SealedMarkets.NO_CYCLE;
-    private boolean isForgetful;
+    private boolean isDeduplicationIncomplete;
     private boolean isBaseMissing;
     private long journalId;
     private boolean hasJournalId;
     private long nextSequence = 1;
 
     private JournalScan(
-        final JournalPaths paths, final List<Path> files, final SealedFiles sealed, final MarkFile identity)
+        final JournalPaths paths, final List<Path> files, final SealedFiles sealed, final MarkerFile identity)
     {
         this.paths = paths;
         this.files = files;
@@ -72,7 +72,7 @@ public final class JournalScan
     {
         final List<Path> files = paths.cycleFiles();
         final JournalScan scan = new JournalScan(
-            paths, files, SealedFiles.of(files, checkedBytes), MarkFile.read(paths.identity()));
+            paths, files, SealedFiles.of(files, checkedBytes), MarkerFile.read(paths.identity()));
         scan.run();
 
         return scan;
@@ -82,24 +82,24 @@ public final class JournalScan
     {
         for (int i = 0; i < files.size(); i++)
         {
-            if (!take(i))
+            if (!scanFile(i))
             {
                 break;
             }
         }
 
-        refuseIfLost(null == hole ? end() : hole);
+        failIfDataLost(null == gap ? end() : gap);
         restoreBase();
         if (isBaseMissing)
         {
             throw new CorruptJournalException("the state of the markets before sequence " + cycles.get(0).firstSequence() +
                 " is unknown: retention deleted their entries and no intact .summary file is left in " +
-                files.get(0).getParent() + ". " + Advice.SAVE);
+                files.get(0).getParent() + ". " + CorruptionAdvice.RESTORE);
         }
     }
 
     /** Scans one file. Returns false if the valid prefix ends at or in this file. */
-    private boolean take(final int index) throws IOException
+    private boolean scanFile(final int index) throws IOException
     {
         final Path path = files.get(index);
         try (CycleFile file = CycleFile.open(path))
@@ -122,7 +122,7 @@ public final class JournalScan
                 return false;
             }
 
-            final CycleSummary summary = sealed.vouching(index, file);
+            final CycleSummary summary = sealed.trustedSummary(index, file);
             if (null != summary)
             {
                 base = cycles.size();
@@ -168,7 +168,7 @@ public final class JournalScan
         {
             throw new CorruptJournalException(file.path() + " begins with sequence " + file.firstSequence() +
                 ", though " + last().path() + " goes up to sequence " + (nextSequence - 1) +
-                ": one of the two files was added or replaced. " + Advice.SAVE);
+                ": one of the two files was added or replaced. " + CorruptionAdvice.RESTORE);
         }
 
         if (last().isSealed())
@@ -181,7 +181,7 @@ public final class JournalScan
 
             throw new CorruptJournalException("sequences " + nextSequence + " to " + (file.firstSequence() - 1) +
                 " are missing: a cycle file between " + last().path() + " and " + file.path() + " is lost. " +
-                Advice.SAVE);
+                CorruptionAdvice.RESTORE);
         }
 
         return stopAt(file.path(), 0);
@@ -190,10 +190,10 @@ public final class JournalScan
     /** Accepts a file as the start of the journal and returns true, or throws if older files are missing. */
     private boolean beginWith(final CycleFile file) throws IOException
     {
-        final String loss = Retained.read(paths).lossBefore(file, paths);
+        final String loss = RetentionMarker.read(paths).lossBefore(file, paths);
         if (null != loss)
         {
-            throw new CorruptJournalException(loss + ". " + Advice.SAVE);
+            throw new CorruptJournalException(loss + ". " + CorruptionAdvice.RESTORE);
         }
 
         nextSequence = file.firstSequence();
@@ -222,7 +222,7 @@ public final class JournalScan
         cycles.add(new ScannedCycle(
             file.path(), file.cycle(), file.firstSequence(), nextSequence - 1, cursor.nextOffset(), isSealed, null));
 
-        return isSealed || doesNextFollow(index) || isOnlyEndMarkBad(file, cursor) ||
+        return isSealed || doesNextFollow(index) || isOnlyEofMarkerInvalid(file, cursor) ||
             stopAt(file.path(), cursor.offset());
     }
 
@@ -243,24 +243,24 @@ public final class JournalScan
     }
 
     /** Returns whether only the end-of-file marker is invalid. A recovered file ends directly after that marker. */
-    private boolean isOnlyEndMarkBad(final CycleFile file, final CycleCursor cursor)
+    private boolean isOnlyEofMarkerInvalid(final CycleFile file, final CycleCursor cursor)
     {
-        return paths.isSettled(file.path()) && file.length() - cursor.nextOffset() <= TRAILER;
+        return paths.isRecovered(file.path()) && file.length() - cursor.nextOffset() <= TRAILER;
     }
 
     /** Records where the valid prefix ends, and returns false. */
     private boolean stopAt(final Path path, final int offset)
     {
-        hole = new LostEntry(path, offset, missingSequence());
+        gap = new MissingEntry(path, offset, missingSequence());
 
         return false;
     }
 
     /** Returns the end of the valid prefix when every file could be read to its end. */
-    private LostEntry end()
+    private MissingEntry end()
     {
-        return isEmpty() ? new LostEntry(paths.directory(), 0, 0) :
-            new LostEntry(last().path(), last().endOffset(), missingSequence());
+        return isEmpty() ? new MissingEntry(paths.directory(), 0, 0) :
+            new MissingEntry(last().path(), last().endOffset(), missingSequence());
     }
 
     private long missingSequence()
@@ -268,14 +268,14 @@ public final class JournalScan
         return isEmpty() ? 0 : nextSequence;
     }
 
-    private void refuseIfLost(final LostEntry entry) throws IOException
+    private void failIfDataLost(final MissingEntry entry) throws IOException
     {
         final String proof = entry.proof(paths, files);
         if (null != proof)
         {
             throw new CorruptJournalException(
                 (isEmpty() ? "no sequence can be read: " : "sequence " + nextSequence + " is lost: ") + entry.file() +
-                " can be read up to offset " + entry.offset() + ", but " + proof + ". " + Advice.SAVE);
+                " can be read up to offset " + entry.offset() + ", but " + proof + ". " + CorruptionAdvice.RESTORE);
         }
     }
 
@@ -287,7 +287,7 @@ public final class JournalScan
                 SealedMarkets.at(cycles.stream().map(cycle -> cycle.at(cycle.path())).toList(), base);
             markets = sealedMarkets.markets();
             clientsCycle = sealedMarkets.clientsCycle();
-            isForgetful = sealedMarkets.isForgetful();
+            isDeduplicationIncomplete = sealedMarkets.isDeduplicationIncomplete();
             base = NO_BASE;
         }
     }
@@ -304,13 +304,13 @@ public final class JournalScan
     }
 
     /** Returns the files in the queue directory that follow the valid prefix. They hold no acknowledged entries. */
-    List<Path> rests()
+    List<Path> leftoverFiles()
     {
-        final List<Path> rests = new ArrayList<>(files);
-        cycles.forEach(cycle -> rests.remove(cycle.path()));
-        rests.removeIf(paths::isSettled);
+        final List<Path> leftoverFiles = new ArrayList<>(files);
+        cycles.forEach(cycle -> leftoverFiles.remove(cycle.path()));
+        leftoverFiles.removeIf(paths::isRecovered);
 
-        return rests;
+        return leftoverFiles;
     }
 
     /** Returns the cycle whose deduplication tables were loaded, or {@link SealedMarkets#NO_CYCLE} if there is none. */
@@ -320,9 +320,9 @@ public final class JournalScan
     }
 
     /** Returns whether the deduplication tables are incomplete, because files were deleted or are corrupt. */
-    boolean isForgetful()
+    boolean isDeduplicationIncomplete()
     {
-        return isForgetful;
+        return isDeduplicationIncomplete;
     }
 
     /** Returns the state of every market at the end of the valid prefix. */

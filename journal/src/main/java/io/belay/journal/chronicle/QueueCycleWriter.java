@@ -50,7 +50,7 @@ final class QueueCycleWriter implements CycleWriter
     private CycleMap current;
     private int cycle;
     private int endOffset;
-    private int forcedCycle;
+    private int fsyncedCycle;
 
     /** Opens the queue in a directory that has no cycle file. The first call must be a roll. */
     QueueCycleWriter(
@@ -177,30 +177,30 @@ final class QueueCycleWriter implements CycleWriter
     }
 
     @Override
-    public void force() throws IOException
+    public void fsync() throws IOException
     {
         for (int i = 0; i < rolled.size(); i++)
         {
-            rolled.get(i).force(rolledEnds.get(i));
+            rolled.get(i).fsync(rolledEnds.get(i));
             rolled.get(i).close();
         }
 
         rolled.clear();
         rolledEnds.clear();
-        current.force(endOffset);
+        current.fsync(endOffset);
 
-        if (forcedCycle != cycle)
+        if (fsyncedCycle != cycle)
         {
             // Makes the rename from the prepared name to the final name durable.
-            disk.forceDirectory(directory);
-            forcedCycle = cycle;
+            disk.fsyncDirectory(directory);
+            fsyncedCycle = cycle;
         }
     }
 
     @Override
     public void seal() throws IOException
     {
-        force();
+        fsync();
         queue.close();
         current.end(endOffset);
     }

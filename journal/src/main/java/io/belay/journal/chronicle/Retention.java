@@ -13,7 +13,7 @@ import io.belay.journal.JournalConfig;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.Retained;
+import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
 
@@ -34,7 +34,7 @@ public final class Retention
     private final CycleSizes sizes;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
-    private Cycle leaving;
+    private Cycle pendingDeletion;
     private volatile long dueSequence;
 
     public Retention(
@@ -93,18 +93,18 @@ public final class Retention
      */
     public CycleSummary deleteOldest() throws IOException
     {
-        if (null == leaving && !retire())
+        if (null == pendingDeletion && !beginDeletion())
         {
             return null;
         }
 
-        Files.deleteIfExists(leaving.path());
-        Files.deleteIfExists(CycleName.summary(leaving.path()));
-        Files.deleteIfExists(CycleName.clients(leaving.path()));
-        disk.forceDirectory(leaving.path().getParent());
-        final CycleSummary summary = leaving.summary();
-        sizes.forget(leaving);
-        leaving = null;
+        Files.deleteIfExists(pendingDeletion.path());
+        Files.deleteIfExists(CycleName.summary(pendingDeletion.path()));
+        Files.deleteIfExists(CycleName.clients(pendingDeletion.path()));
+        disk.fsyncDirectory(pendingDeletion.path().getParent());
+        final CycleSummary summary = pendingDeletion.summary();
+        sizes.forget(pendingDeletion);
+        pendingDeletion = null;
 
         return summary;
     }
@@ -123,7 +123,7 @@ public final class Retention
      * the file from the catalog that readers use, delete the file, delete its summary. After a crash, files before the marker may
      * remain, but no file is missing without the marker accounting for it. A summary without its file is harmless.
      */
-    private boolean retire() throws IOException
+    private boolean beginDeletion() throws IOException
     {
         final List<Cycle> cycles = catalog.all();
         if (cycles.size() < 2)
@@ -133,19 +133,20 @@ public final class Retention
 
         final long dueBytes = dueBytes(cycles, null == ages ? 0 : ages.tooOldUpTo(cycles));
         final Cycle oldest = cycles.get(0);
-        if (0 == dueBytes || catalog.clientsCycle() <= oldest.cycle() || isHeld(oldest.summary().lastSequence(), dueBytes))
+        if (0 == dueBytes || catalog.clientsCycle() <= oldest.cycle() ||
+            isRetainedByHolder(oldest.summary().lastSequence(), dueBytes))
         {
             return false;
         }
 
-        new Retained(cycles.get(1).firstSequence(), journalId).write(paths, disk);
+        new RetentionMarker(cycles.get(1).firstSequence(), journalId).write(paths, disk);
         catalog.removeFirst();
-        leaving = oldest;
+        pendingDeletion = oldest;
 
         return true;
     }
 
-    private boolean isHeld(final long sequence, final long dueBytes)
+    private boolean isRetainedByHolder(final long sequence, final long dueBytes)
     {
         return holders.stream().anyMatch((holder) -> holder.isHolding(sequence, dueBytes));
     }
@@ -160,10 +161,10 @@ public final class Retention
             return 0;
         }
 
-        long left = 0;
+        long remainingBytes = 0;
         for (int i = 0; i < cycles.size(); i++)
         {
-            left += sizes.of(cycles, i);
+            remainingBytes += sizes.of(cycles, i);
         }
 
         long due = 0;
@@ -171,14 +172,14 @@ public final class Retention
         for (int i = 0; i + 1 < cycles.size() && null != cycles.get(i).summary() && null != cycles.get(i + 1).summary(); i++)
         {
             final long last = cycles.get(i).summary().lastSequence();
-            if (last > tooOldUpTo && (0 == bytesMax || left <= bytesMax))
+            if (last > tooOldUpTo && (0 == bytesMax || remainingBytes <= bytesMax))
             {
                 break;
             }
 
             sequence = last;
             due += sizes.of(cycles, i);
-            left -= sizes.of(cycles, i);
+            remainingBytes -= sizes.of(cycles, i);
         }
 
         dueSequence = sequence;

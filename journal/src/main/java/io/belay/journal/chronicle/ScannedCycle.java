@@ -30,8 +30,8 @@ record ScannedCycle(
         return lastSequence < firstSequence;
     }
 
-    Cycle at(final Path place)
+    Cycle at(final Path newPath)
     {
-        return new Cycle(place, cycle, firstSequence, summary);
+        return new Cycle(newPath, cycle, firstSequence, summary);
     }
 }

@@ -25,29 +25,29 @@ import io.belay.journal.disk.NumberFile;
  */
 final class SealedAges
 {
-    private static final int MARKS = 64;
-    private static final int HEAD = 4;
+    private static final int CHECKPOINTS_PER_AGE_LIMIT = 64;
+    private static final int HEADER_NUMBERS = 4;
     private static final int NUMBERS_MAX = 1 << 12;
     private static final long WRITE_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long SETTLING_NS = TimeUnit.MINUTES.toNanos(10);
-    private static final long LEAD_CHANGE_MS = TimeUnit.SECONDS.toMillis(10);
+    private static final long WALL_CLOCK_SYNC_DELAY_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final long CLOCK_STEP_THRESHOLD_MS = TimeUnit.SECONDS.toMillis(10);
 
     private final MachineClock clock;
     private final JournalPaths paths;
     private final Disk disk;
     private final long journalId;
     private final long ageMaxNs;
-    private final List<Mark> marks = new ArrayList<>(); // Oldest first.
+    private final List<AgeCheckpoint> checkpoints = new ArrayList<>(); // Oldest first.
     private boolean isLoaded;
     private boolean isWritten = true;
-    private long writtenLeadMs;
+    private long writtenWallClockOffsetMs;
     private long nextWriteNs;
     private long loadedNs;
     private long loadedSequence;
-    private long offSinceMs; // 0 if the machine was not rebooted, or its downtime has been added.
+    private long downSinceMs; // 0 if the machine was not rebooted, or its downtime has been added.
 
     /** Records that all entries up to a sequence were sealed by a time on the monotonic clock. */
-    private record Mark(long sequence, long ns)
+    private record AgeCheckpoint(long sequence, long ns)
     {
     }
 
@@ -68,24 +68,24 @@ final class SealedAges
     /** Records newly sealed files, and returns the sequence up to which all entries exceed the age limit, or 0. */
     long tooOldUpTo(final List<Cycle> cycles)
     {
-        final long nowNs = clock.passing().nanoTime();
+        final long nowNs = clock.monotonic().nanoTime();
         if (!isLoaded)
         {
             load(cycles, nowNs);
             isLoaded = true;
         }
 
-        countTheTimeOff(nowNs);
+        addDowntime(nowNs);
         final long sealed = lastSealed(cycles);
-        if (marks.isEmpty() ? sealed > 0 : sealed > marks.get(marks.size() - 1).sequence())
+        if (checkpoints.isEmpty() ? sealed > 0 : sealed > checkpoints.get(checkpoints.size() - 1).sequence())
         {
             add(sealed, nowNs);
             isWritten = false;
         }
 
-        while (marks.size() > 1 && isTooOld(marks.get(1), nowNs))
+        while (checkpoints.size() > 1 && isTooOld(checkpoints.get(1), nowNs))
         {
-            marks.remove(0);
+            checkpoints.remove(0);
         }
 
         if (nowNs - nextWriteNs >= 0)
@@ -93,12 +93,12 @@ final class SealedAges
             write(nowNs);
         }
 
-        return !marks.isEmpty() && isTooOld(marks.get(0), nowNs) ? marks.get(0).sequence() : 0;
+        return !checkpoints.isEmpty() && isTooOld(checkpoints.get(0), nowNs) ? checkpoints.get(0).sequence() : 0;
     }
 
-    private boolean isTooOld(final Mark mark, final long nowNs)
+    private boolean isTooOld(final AgeCheckpoint checkpoint, final long nowNs)
     {
-        return nowNs - mark.ns() > ageMaxNs;
+        return nowNs - checkpoint.ns() > ageMaxNs;
     }
 
     private static long lastSealed(final List<Cycle> cycles)
@@ -116,13 +116,13 @@ final class SealedAges
 
     private void add(final long sequence, final long ns)
     {
-        final int last = marks.size() - 1;
-        if (last > 0 && ns - marks.get(last - 1).ns() < ageMaxNs / MARKS)
+        final int last = checkpoints.size() - 1;
+        if (last > 0 && ns - checkpoints.get(last - 1).ns() < ageMaxNs / CHECKPOINTS_PER_AGE_LIMIT)
         {
-            marks.remove(last);
+            checkpoints.remove(last);
         }
 
-        marks.add(new Mark(sequence, ns));
+        checkpoints.add(new AgeCheckpoint(sequence, ns));
     }
 
     private void load(final List<Cycle> cycles, final long nowNs)
@@ -133,26 +133,26 @@ final class SealedAges
         if (null == numbers)
         {
             estimate(cycles, nowNs);
-            isWritten = marks.isEmpty();
-            writtenLeadMs = leadMs(nowNs);
+            isWritten = checkpoints.isEmpty();
+            writtenWallClockOffsetMs = wallClockOffsetMs(nowNs);
 
             return;
         }
 
         final boolean isSameBoot = numbers[1] == clock.boot() && numbers[2] <= nowNs;
         final long shiftNs = isSameBoot ? 0 : nowNs - numbers[2];
-        offSinceMs = isSameBoot ? 0 : numbers[3];
-        for (int i = HEAD; i < numbers.length; i += 2)
+        downSinceMs = isSameBoot ? 0 : numbers[3];
+        for (int i = HEADER_NUMBERS; i < numbers.length; i += 2)
         {
-            marks.add(new Mark(numbers[i], numbers[i + 1] + shiftNs));
+            checkpoints.add(new AgeCheckpoint(numbers[i], numbers[i + 1] + shiftNs));
             loadedSequence = numbers[i];
         }
 
-        writtenLeadMs = numbers[3] - TimeUnit.NANOSECONDS.toMillis(numbers[2]);
+        writtenWallClockOffsetMs = numbers[3] - TimeUnit.NANOSECONDS.toMillis(numbers[2]);
     }
 
     /** Returns the offset of the wall clock from the monotonic clock, which changes only when the wall clock is set. */
-    private long leadMs(final long nowNs)
+    private long wallClockOffsetMs(final long nowNs)
     {
         return clock.wall().time() - TimeUnit.NANOSECONDS.toMillis(nowNs);
     }
@@ -163,7 +163,7 @@ final class SealedAges
         {
             final long[] numbers = NumberFile.read(paths.ages(), NUMBERS_MAX);
 
-            return null == numbers || numbers.length < HEAD || 0 != numbers.length % 2 || journalId != numbers[0] ?
+            return null == numbers || numbers.length < HEADER_NUMBERS || 0 != numbers.length % 2 || journalId != numbers[0] ?
                 null : numbers;
         }
         catch (final IOException ex)
@@ -201,47 +201,48 @@ final class SealedAges
         }
     }
 
-    private void countTheTimeOff(final long nowNs)
+    private void addDowntime(final long nowNs)
     {
-        if (0 == offSinceMs || nowNs - loadedNs < SETTLING_NS)
+        if (0 == downSinceMs || nowNs - loadedNs < WALL_CLOCK_SYNC_DELAY_NS)
         {
             return;
         }
 
         final long loadedMs = clock.wall().time() - TimeUnit.NANOSECONDS.toMillis(nowNs - loadedNs);
-        final long offNs = TimeUnit.MILLISECONDS.toNanos(Math.max(0, loadedMs - offSinceMs));
-        marks.replaceAll(
-            (mark) -> mark.sequence() > loadedSequence ? mark : new Mark(mark.sequence(), mark.ns() - offNs));
-        offSinceMs = 0;
+        final long downtimeNs = TimeUnit.MILLISECONDS.toNanos(Math.max(0, loadedMs - downSinceMs));
+        checkpoints.replaceAll(
+            (checkpoint) -> checkpoint.sequence() > loadedSequence ? checkpoint :
+            new AgeCheckpoint(checkpoint.sequence(), checkpoint.ns() - downtimeNs));
+        downSinceMs = 0;
         isWritten = false;
     }
 
     /** Persists the ages for the next process. Best effort: if the write fails, files are only retained for longer. */
     void write()
     {
-        write(clock.passing().nanoTime());
+        write(clock.monotonic().nanoTime());
     }
 
     private void write(final long nowNs)
     {
         // The wall-clock time in the file is used to compute the machine's downtime, so the file is rewritten when that clock is
         // set.
-        final long leadMs = leadMs(nowNs);
-        final boolean isRight = isWritten && Math.abs(leadMs - writtenLeadMs) < LEAD_CHANGE_MS;
-        if (!isLoaded || isRight || 0 != offSinceMs)
+        final long wallClockOffsetMs = wallClockOffsetMs(nowNs);
+        final boolean isUpToDate = isWritten && Math.abs(wallClockOffsetMs - writtenWallClockOffsetMs) < CLOCK_STEP_THRESHOLD_MS;
+        if (!isLoaded || isUpToDate || 0 != downSinceMs)
         {
             return;
         }
 
-        final long[] numbers = new long[HEAD + 2 * marks.size()];
+        final long[] numbers = new long[HEADER_NUMBERS + 2 * checkpoints.size()];
         numbers[0] = journalId;
         numbers[1] = clock.boot();
         numbers[2] = nowNs;
-        numbers[3] = leadMs + TimeUnit.NANOSECONDS.toMillis(nowNs);
-        for (int i = 0; i < marks.size(); i++)
+        numbers[3] = wallClockOffsetMs + TimeUnit.NANOSECONDS.toMillis(nowNs);
+        for (int i = 0; i < checkpoints.size(); i++)
         {
-            numbers[HEAD + 2 * i] = marks.get(i).sequence();
-            numbers[HEAD + 2 * i + 1] = marks.get(i).ns();
+            numbers[HEADER_NUMBERS + 2 * i] = checkpoints.get(i).sequence();
+            numbers[HEADER_NUMBERS + 2 * i + 1] = checkpoints.get(i).ns();
         }
 
         nextWriteNs = nowNs + WRITE_INTERVAL_NS;
@@ -249,7 +250,7 @@ final class SealedAges
         {
             NumberFile.write(paths.ages(), disk, numbers);
             isWritten = true;
-            writtenLeadMs = leadMs;
+            writtenWallClockOffsetMs = wallClockOffsetMs;
         }
         catch (final IOException ex)
         {

@@ -50,28 +50,28 @@ final class SealedFiles
      * @return the summary, or null if the file must be read: because it is the last file, has no intact summary of its own, or
      *         does not match its summary.
      */
-    CycleSummary vouching(final int index, final CycleFile file) throws IOException
+    CycleSummary trustedSummary(final int index, final CycleFile file) throws IOException
     {
         final CycleSummary summary = index < files.size() - 1 ? SummaryFile.read(file.path()) : null;
-        final boolean isItsOwn = null != summary && summary.cycle() == file.cycle() &&
+        final boolean isMatching = null != summary && summary.cycle() == file.cycle() &&
             summary.journalId() == file.journalId() && summary.firstSequence() == file.firstSequence() &&
-            summary.bytesLength() <= file.length() && isEndMarked(file, summary);
+            summary.bytesLength() <= file.length() && hasEofMarker(file, summary);
 
-        return isItsOwn && (index < firstChecked || isWhole(file, summary)) ? summary : null;
+        return isMatching && (index < firstChecked || isIntact(file, summary)) ? summary : null;
     }
 
     /**
      * Checks for the end-of-file marker at the offset that the summary gives. The file's length cannot be used, because the file
      * is truncated after the marker only by the next recovery.
      */
-    private static boolean isEndMarked(final CycleFile file, final CycleSummary summary)
+    private static boolean hasEofMarker(final CycleFile file, final CycleSummary summary)
     {
         final long end = summary.bytesLength() - CycleMap.TRAILER;
 
         return end >= 0 && CycleCursor.END_OF_DATA == file.buffer().getInt((int)end, ByteOrder.LITTLE_ENDIAN);
     }
 
-    private static boolean isWhole(final CycleFile file, final CycleSummary summary)
+    private static boolean isIntact(final CycleFile file, final CycleSummary summary)
     {
         final CycleCursor cursor = file.cursor();
         CycleCursor.Step step = cursor.next();

@@ -13,12 +13,12 @@ import io.belay.journal.CycleSummary;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
-import io.belay.journal.cycle.Advice;
+import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.journal.cycle.CycleMap;
-import io.belay.journal.cycle.PassingBytes;
+import io.belay.journal.cycle.StreamingBytes;
 import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.BackgroundThread;
-import io.belay.journal.disk.Pace;
+import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
@@ -36,7 +36,7 @@ final class SealingWalk implements AutoCloseable
     private final CycleFile file;
     private final CycleCursor cursor;
     private final Markets markets;
-    private final Long2ObjectHashMap<Share> shares = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<MarketStats> statsByMarket = new Long2ObjectHashMap<>();
     private final WriteCache.CachedFile cached;
     /** Length of the growing file when the walk last reached its end. */
     private int exhaustedLength;
@@ -59,26 +59,26 @@ final class SealingWalk implements AutoCloseable
         throws IOException
     {
         final CycleFile file =
-            directBytes > 0 ? CycleFile.of(path, PassingBytes.follow(path, directBytes, cached)) : CycleFile.open(path);
+            directBytes > 0 ? CycleFile.of(path, StreamingBytes.follow(path, directBytes, cached)) : CycleFile.open(path);
         if (CycleDefect.NONE != file.defect())
         {
             file.close();
             throw new CorruptJournalException(path + " has " + file.defect().words() + " at offset " +
-                file.defectOffset() + ", although the whole file was fsynced. " + Advice.SAVE);
+                file.defectOffset() + ", although the whole file was fsynced. " + CorruptionAdvice.RESTORE);
         }
 
         return new SealingWalk(file, cached, before);
     }
 
     /** Returns whether a cached file has a chunk to read from an offset. The first chunk contains the whole header. */
-    static boolean hasPiece(final WriteCache.CachedFile cached, final int offset)
+    static boolean hasChunk(final WriteCache.CachedFile cached, final int offset)
     {
-        return cached.isComplete() || cached.length() - offset >= Pace.LARGE_BYTES;
+        return cached.isComplete() || cached.length() - offset >= HousekeepingThrottle.LARGE_BYTES;
     }
 
     boolean isWaitingForWriter()
     {
-        return null != cached && !hasPiece(cached, Math.max(exhaustedLength, cursor.nextOffset()));
+        return null != cached && !hasChunk(cached, Math.max(exhaustedLength, cursor.nextOffset()));
     }
 
     /**
@@ -112,7 +112,7 @@ final class SealingWalk implements AutoCloseable
             {
                 throw new CorruptJournalException(file.path() + " has " + cursor.defect().words() + " at offset " +
                     cursor.offset() + ", where sequence " + cursor.nextSequence() +
-                    " or the end-of-file marker should be, although the whole file was fsynced. " + Advice.SAVE);
+                    " or the end-of-file marker should be, although the whole file was fsynced. " + CorruptionAdvice.RESTORE);
             }
 
             onEntry();
@@ -126,7 +126,7 @@ final class SealingWalk implements AutoCloseable
         if (cursor.offset() - yieldedOffset >= BYTES_PER_YIELD)
         {
             yieldedOffset = cursor.offset();
-            BackgroundThread.giveWay();
+            BackgroundThread.yieldCpu();
         }
 
         final FrameBatch batch = cursor.takeBatch();
@@ -144,7 +144,7 @@ final class SealingWalk implements AutoCloseable
 
     private void count(final DirectBuffer buffer, final int offset, final int entries)
     {
-        shares.computeIfAbsent(Entry.marketId(buffer, offset), id -> new Share()).onEntries(buffer, offset, entries);
+        statsByMarket.computeIfAbsent(Entry.marketId(buffer, offset), id -> new MarketStats()).onEntries(buffer, offset, entries);
     }
 
     /** Returns the offset that the walk has reached. */
@@ -174,12 +174,12 @@ final class SealingWalk implements AutoCloseable
         final List<CycleSummary.Market> all = new ArrayList<>();
         for (final MarketHistory history : markets.all())
         {
-            final Share found = shares.get(history.marketId());
-            final Share share = null == found ? new Share() : found;
+            final MarketStats found = statsByMarket.get(history.marketId());
+            final MarketStats stats = null == found ? new MarketStats() : found;
             all.add(new CycleSummary.Market(
-                history.marketId(), share.firstPosition, history.lastPosition(), share.firstTxid, history.lastTxid(),
+                history.marketId(), stats.firstPosition, history.lastPosition(), stats.firstTxid, history.lastTxid(),
                 history.lastEpoch(), history.highestEpoch(), history.committedTxid(), history.lastHlc(),
-                share.entries, history.ceilingMs(), history.chain().basePosition(), history.chain().baseTxid()));
+                stats.entries, history.ceilingMs(), history.chain().basePosition(), history.chain().baseTxid()));
         }
 
         return all;
@@ -210,7 +210,7 @@ final class SealingWalk implements AutoCloseable
     }
 
     /** Statistics of one market's entries in this cycle. */
-    private static final class Share
+    private static final class MarketStats
     {
         private long firstPosition;
         private long firstTxid;

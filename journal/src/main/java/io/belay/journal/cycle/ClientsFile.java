@@ -53,7 +53,7 @@ public final class ClientsFile
      * @param cycleFile path of the cycle file.
      * @return true if the file exists.
      */
-    public static boolean isThere(final Path cycleFile)
+    public static boolean exists(final Path cycleFile)
     {
         return Files.exists(CycleName.clients(cycleFile));
     }
@@ -89,7 +89,7 @@ public final class ClientsFile
     private Long2ObjectHashMap<ClientWindows> read(final InputStream in, final CycleSummary summary) throws IOException
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(in.readNBytes(HEAD_LENGTH));
-        if (!codec.isWhole(buffer, HEAD_LENGTH, ClientWindowsDecoder.TEMPLATE_ID, HEAD_CRC_OFFSET))
+        if (!codec.isValidMessage(buffer, HEAD_LENGTH, ClientWindowsDecoder.TEMPLATE_ID, HEAD_CRC_OFFSET))
         {
             return null;
         }
@@ -158,13 +158,13 @@ public final class ClientsFile
             if (!market.currentClients().isBlank())
             {
                 length += codec.encodeMarket(output, length, market.marketId(), market.currentClients());
-                BackgroundThread.giveWay();
+                BackgroundThread.yieldCpu();
             }
 
             if (length >= WRITE_BYTES)
             {
                 disk.write(temporary, channel, ByteBuffer.wrap(output.byteArray(), 0, length), offset);
-                disk.forceFile(temporary, channel); // One large fsync at the end would delay the fsyncs of appends.
+                disk.fsyncFile(temporary, channel); // One large fsync at the end would delay the fsyncs of appends.
                 offset += length;
                 length = 0;
             }

@@ -1,7 +1,7 @@
 package io.belay.journal.cycle;
 
 import io.belay.journal.Sha256;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
@@ -34,8 +34,8 @@ public interface CycleBytes extends AutoCloseable
     /**
      * Sets the size of subsequent reads. Has no effect on a memory-mapped file.
      *
-     * @param bytes size of a read in bytes; a multiple of {@link ThroughFile#BLOCK_MAX}, so that it suits any direct I/O block
-     *              size.
+     * @param bytes size of a read in bytes; a multiple of {@link WriteThroughFile#BLOCK_MAX}, so that it suits any direct I/O
+     *              block size.
      */
     void pieceBytes(int bytes);
 

@@ -92,7 +92,7 @@ public final class CycleCatalog
     }
 
     /** Records that the deduplication tables of a cycle are fsynced, and returns the cycle that had the previous tables. */
-    public synchronized int clientsKeptBeside(final int cycle)
+    public synchronized int setClientsCycle(final int cycle)
     {
         final int earlier = clientsCycle;
         clientsCycle = cycle;
@@ -113,20 +113,20 @@ public final class CycleCatalog
 
     public long firstSequence()
     {
-        final Cycle[] now = cycles;
+        final Cycle[] current = cycles;
 
-        return 0 == now.length ? 1 : now[0].firstSequence();
+        return 0 == current.length ? 1 : current[0].firstSequence();
     }
 
     /** Returns the cycle that contains or will contain a sequence, or null if the sequence precedes all cycles. */
     public Cycle containing(final long sequence)
     {
-        final Cycle[] now = cycles;
-        for (int i = now.length - 1; i >= 0; i--)
+        final Cycle[] current = cycles;
+        for (int i = current.length - 1; i >= 0; i--)
         {
-            if (now[i].firstSequence() <= sequence)
+            if (current[i].firstSequence() <= sequence)
             {
-                return now[i];
+                return current[i];
             }
         }
 
@@ -150,10 +150,10 @@ public final class CycleCatalog
     /** Returns a sequence at or before the live (not superseded) entry that has this position in a market. */
     public long sequenceNotAfter(final long marketId, final long position)
     {
-        final Cycle[] now = cycles;
-        for (int i = now.length - 1; i >= 0; i--)
+        final Cycle[] current = cycles;
+        for (int i = current.length - 1; i >= 0; i--)
         {
-            final CycleSummary summary = now[i].summary();
+            final CycleSummary summary = current[i].summary();
             if (null == summary)
             {
                 continue;
@@ -164,7 +164,7 @@ public final class CycleCatalog
             final CycleSummary.Market market = summary.market(marketId);
             if (null == market || market.lastPosition() < position)
             {
-                return i + 1 < now.length ? now[i + 1].firstSequence() : summary.lastSequence() + 1;
+                return i + 1 < current.length ? current[i + 1].firstSequence() : summary.lastSequence() + 1;
             }
 
             // Positions are consecutive, except that a Superseded entry rewinds them. So the search can start at the newest cycle
@@ -182,12 +182,12 @@ public final class CycleCatalog
     /** Returns the txid from which the journal has all live frames of a market, according to the summaries. */
     public long firstTxid(final long marketId)
     {
-        final Cycle[] now = cycles;
-        final boolean isWhole = 0 == now.length || 1 == now[0].firstSequence();
+        final Cycle[] current = cycles;
+        final boolean isFromFirstSequence = 0 == current.length || 1 == current[0].firstSequence();
         long first = 0;
         long base = 0;
         long last = 0;
-        for (final Cycle cycle : now)
+        for (final Cycle cycle : current)
         {
             final CycleSummary.Market market = null == cycle.summary() ? null : cycle.summary().market(marketId);
             if (null != market)
@@ -199,9 +199,9 @@ public final class CycleCatalog
             }
         }
 
-        final long held = isWhole ? 1 : 0 == first ? last + 1 : first;
+        final long firstStored = isFromFirstSequence ? 1 : 0 == first ? last + 1 : first;
 
-        return Math.max(held, base + 1);
+        return Math.max(firstStored, base + 1);
     }
 
     /** Returns the position from which the journal has all live entries of a market, according to the summaries. */

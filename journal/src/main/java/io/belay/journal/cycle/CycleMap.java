@@ -28,7 +28,7 @@ public final class CycleMap implements AutoCloseable
     private final Path path;
     private final Disk disk;
     private final MappedByteBuffer map;
-    private int forcedOffset;
+    private int fsyncedOffset;
 
     private CycleMap(final Path path, final Disk disk, final MappedByteBuffer map)
     {
@@ -63,17 +63,17 @@ public final class CycleMap implements AutoCloseable
     }
 
     /** Blocks until everything up to an offset is fsynced. */
-    public void force(final int endOffset) throws IOException
+    public void fsync(final int endOffset) throws IOException
     {
-        disk.forceRange(path, map, forcedOffset, Math.min(map.capacity(), endOffset + TRAILER) - forcedOffset);
-        forcedOffset = endOffset;
+        disk.fsyncRange(path, map, fsyncedOffset, Math.min(map.capacity(), endOffset + TRAILER) - fsyncedOffset);
+        fsyncedOffset = endOffset;
     }
 
     /** Writes the end-of-file marker and blocks until it is fsynced. */
     public void end(final int endOffset) throws IOException
     {
         map.order(ByteOrder.LITTLE_ENDIAN).putInt(endOffset, CycleCursor.END_OF_DATA);
-        force(endOffset);
+        fsync(endOffset);
     }
 
     @Override

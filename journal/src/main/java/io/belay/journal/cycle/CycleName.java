@@ -53,15 +53,15 @@ public enum CycleName implements RollCycle
 
     public static Path summary(final Path cycleFile)
     {
-        return beside(cycleFile, SUMMARY_SUFFIX);
+        return sibling(cycleFile, SUMMARY_SUFFIX);
     }
 
     public static Path clients(final Path cycleFile)
     {
-        return beside(cycleFile, CLIENTS_SUFFIX);
+        return sibling(cycleFile, CLIENTS_SUFFIX);
     }
 
-    private static Path beside(final Path cycleFile, final String suffix)
+    private static Path sibling(final Path cycleFile, final String suffix)
     {
         final String name = String.valueOf(cycleFile.getFileName());
 

@@ -40,9 +40,9 @@ public final class CycleReader implements JournalReader
         Cycle after(int cycle);
 
         /**
-         * Reads an invalid record in the last file again, since a write may be in progress. See {@code JournalFiles.lookAgain}.
+         * Reads an invalid record in the last file again, since a write may be in progress. See {@code JournalFiles.reread}.
          */
-        CycleCursor.Step lookAgain(CycleCursor cursor);
+        CycleCursor.Step reread(CycleCursor cursor);
 
         /** Returns the first sequence that the journal currently has. */
         long firstSequence();
@@ -52,7 +52,7 @@ public final class CycleReader implements JournalReader
      * Size of one direct I/O read. On two shared cores, a catch-up spends more time waiting for the disk and the scheduler after
      * each read than reading: with half this size it sends a tenth fewer frames per second.
      */
-    private static final int PIECE_BYTES = 512 << 10;
+    private static final int READ_CHUNK_BYTES = 512 << 10;
 
     private final Source source;
     private final int directBytes;
@@ -77,7 +77,7 @@ public final class CycleReader implements JournalReader
         this.source = source;
         this.directBytes = directBytes;
         this.nextSequence = fromSequence;
-        requireKept();
+        requireRetained();
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class CycleReader implements JournalReader
         }
 
         int count = 0;
-        while (count < countLimit && nextSequence <= readable && stand())
+        while (count < countLimit && nextSequence <= readable && ensureFileOpen())
         {
             final CycleCursor.Step step = cursor.nextSequence() < nextSequence ? cursor.skip() : cursor.next();
             if (CycleCursor.Step.ENTRY == step)
@@ -126,7 +126,7 @@ public final class CycleReader implements JournalReader
 
                 count += (int)(nextSequence - first);
             }
-            else if (!goOn(step))
+            else if (!advanceToNextFile(step))
             {
                 break;
             }
@@ -158,7 +158,7 @@ public final class CycleReader implements JournalReader
     }
 
     /** Opens the file of the next sequence, unless a file is open already. Returns false if there is no such file yet. */
-    private boolean stand()
+    private boolean ensureFileOpen()
     {
         if (null != cursor)
         {
@@ -168,7 +168,7 @@ public final class CycleReader implements JournalReader
         final Cycle cycle = source.containing(nextSequence);
         if (null == cycle)
         {
-            requireKept();
+            requireRetained();
 
             return false;
         }
@@ -184,11 +184,11 @@ public final class CycleReader implements JournalReader
         {
             file = directBytes > 0 && null != cycle.summary() ?
                 CycleFile.openInPassing(cycle.path(), directBytes, false) : CycleFile.open(cycle.path());
-            file.bytes().pieceBytes(PIECE_BYTES);
+            file.bytes().pieceBytes(READ_CHUNK_BYTES);
         }
         catch (final NoSuchFileException ex)
         {
-            return openElsewhere(cycle, ex);
+            return openRelocated(cycle, ex);
         }
         catch (final IOException ex)
         {
@@ -207,9 +207,9 @@ public final class CycleReader implements JournalReader
     }
 
     /** Handles a missing file. Unless retention deleted it or a recovery moved it, the file is lost. */
-    private boolean openElsewhere(final Cycle cycle, final NoSuchFileException cause)
+    private boolean openRelocated(final Cycle cycle, final NoSuchFileException cause)
     {
-        requireKept();
+        requireRetained();
 
         final Cycle found = source.containing(nextSequence);
         if (null == found || found.path().equals(cycle.path()))
@@ -220,11 +220,11 @@ public final class CycleReader implements JournalReader
         return open(found);
     }
 
-    private boolean goOn(final CycleCursor.Step step)
+    private boolean advanceToNextFile(final CycleCursor.Step step)
     {
         if (CycleCursor.Step.DEFECT == step)
         {
-            return goOnAfterDefect();
+            return retryInvalidRecord();
         }
 
         final Cycle next = source.after(file.cycle());
@@ -244,7 +244,7 @@ public final class CycleReader implements JournalReader
 
         if (null != next || source.isExact())
         {
-            requireKept();
+            requireRetained();
 
             throw corrupt(CycleDefect.SEQUENCE, cursor.offset());
         }
@@ -252,11 +252,11 @@ public final class CycleReader implements JournalReader
         return false;
     }
 
-    private boolean goOnAfterDefect()
+    private boolean retryInvalidRecord()
     {
         // If the file was truncated, even its header can no longer be read.
         final CycleCursor.Step again = cursor.mayBeInFlight() && null == source.after(file.cycle()) ?
-            source.lookAgain(cursor) : CycleCursor.Step.DEFECT;
+            source.reread(cursor) : CycleCursor.Step.DEFECT;
         if (CycleCursor.Step.DEFECT == again)
         {
             throw corrupt(cursor.defect(), cursor.offset());
@@ -269,24 +269,24 @@ public final class CycleReader implements JournalReader
             return true;
         }
 
-        return goOn(again);
+        return advanceToNextFile(again);
     }
 
     private CorruptJournalException corrupt(final CycleDefect defect, final int offset)
     {
         return new CorruptJournalException(file.path() + " has " + defect.words() + " at offset " + offset +
             ", where sequence " + (null == cursor ? nextSequence : cursor.nextSequence()) +
-            " should be. " + (source.isExact() ? Advice.SAVE : Advice.JUDGE));
+            " should be. " + (source.isExact() ? CorruptionAdvice.RESTORE : CorruptionAdvice.RUN_VERIFY));
     }
 
     private CorruptJournalException unreadable(final Path path, final Throwable cause)
     {
         return new CorruptJournalException(path + " cannot be read, where sequence " + nextSequence + " should be: " +
-            cause + ". " + Advice.SAVE, cause);
+            cause + ". " + CorruptionAdvice.RESTORE, cause);
     }
 
     /** Throws if retention has deleted the next sequence, so that this case is not reported as corruption. */
-    private void requireKept()
+    private void requireRetained()
     {
         if (nextSequence < source.firstSequence())
         {

@@ -27,7 +27,7 @@ public record DurableCycles(CycleCatalog catalog, LongSupplier durableSequence) 
 
     /** An fsynced entry cannot be a write in progress, so an invalid one is corrupt. */
     @Override
-    public CycleCursor.Step lookAgain(final CycleCursor cursor)
+    public CycleCursor.Step reread(final CycleCursor cursor)
     {
         return CycleCursor.Step.DEFECT;
     }

@@ -148,7 +148,7 @@ public final class Envelope
     }
 
     /** Returns whether a complete entry with a valid checksum starts at an offset. */
-    public static boolean isWhole(final DirectBuffer buffer, final int offset, final int limit, final Crc32c crc)
+    public static boolean isIntact(final DirectBuffer buffer, final int offset, final int limit, final Crc32c crc)
     {
         return limit - offset >= LENGTH && hasMagic(buffer, offset) && isLengthPossible(buffer, offset, limit) &&
             crcMatches(buffer, offset, crc);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.JournalInUseException;
 import io.belay.journal.disk.RegularFile;
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import org.agrona.CloseHelper;
 
 /**
@@ -21,37 +21,38 @@ import org.agrona.CloseHelper;
 public final class JournalLock implements AutoCloseable
 {
     /** How long to retry the lock. A process that tests whether the lock is held takes a shared lock for a moment. */
-    private static final long LOOK_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final LifeLocks LOCKS = new LifeLocks();
+    private static final long LOCK_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final LivenessLocks LOCKS = new LivenessLocks();
     /**
-     * The journals that this process has reserved with {@link #keep}. The value is the lock while no writer owns it, else null.
+     * The journals that this process has reserved with {@link #reserve}. The value is the lock while no writer owns it, else
+     * null.
      */
-    private static final Map<Path, LifeLocks.Held> KEPT = new HashMap<>();
+    private static final Map<Path, LivenessLocks.LockedFile> RESERVED = new HashMap<>();
 
     private final Path directory;
-    private LifeLocks.Held held;
+    private LivenessLocks.LockedFile lockedFile;
 
-    private JournalLock(final Path directory, final LifeLocks.Held held)
+    private JournalLock(final Path directory, final LivenessLocks.LockedFile lockedFile)
     {
         this.directory = directory;
-        this.held = held;
+        this.lockedFile = lockedFile;
     }
 
     public static JournalLock acquire(final Path directory) throws IOException
     {
         final Path path = fileIn(directory);
-        final LifeLocks.Held kept;
-        synchronized (KEPT)
+        final LivenessLocks.LockedFile reserved;
+        synchronized (RESERVED)
         {
-            kept = KEPT.replace(directory, null);
+            reserved = RESERVED.replace(directory, null);
         }
 
-        if (null != kept && kept.isAt(path))
+        if (null != reserved && reserved.isAt(path))
         {
-            return new JournalLock(directory, kept);
+            return new JournalLock(directory, reserved);
         }
 
-        CloseHelper.close(kept);
+        CloseHelper.close(reserved);
 
         return new JournalLock(directory, take(directory, path));
     }
@@ -62,18 +63,18 @@ public final class JournalLock implements AutoCloseable
      *
      * @return a handle that ends the reservation when closed.
      */
-    public static AutoCloseable keep(final Path directory)
+    public static AutoCloseable reserve(final Path directory)
     {
-        synchronized (KEPT)
+        synchronized (RESERVED)
         {
-            KEPT.putIfAbsent(directory, null);
+            RESERVED.putIfAbsent(directory, null);
         }
 
         return () ->
         {
-            synchronized (KEPT)
+            synchronized (RESERVED)
             {
-                CloseHelper.close(KEPT.remove(directory));
+                CloseHelper.close(RESERVED.remove(directory));
             }
         };
     }
@@ -81,19 +82,19 @@ public final class JournalLock implements AutoCloseable
     @Override
     public void close()
     {
-        synchronized (KEPT)
+        synchronized (RESERVED)
         {
-            if (null != held)
+            if (null != lockedFile)
             {
-                CloseHelper.close(KEPT.containsKey(directory) ? KEPT.put(directory, held) : held);
-                held = null;
+                CloseHelper.close(RESERVED.containsKey(directory) ? RESERVED.put(directory, lockedFile) : lockedFile);
+                lockedFile = null;
             }
         }
     }
 
-    private static LifeLocks.Held take(final Path directory, final Path path) throws IOException
+    private static LivenessLocks.LockedFile take(final Path directory, final Path path) throws IOException
     {
-        final LifeLocks.Held lock = LOCKS.isHeld(path) ? null : LOCKS.tryHold(path, LOOK_NS_MAX);
+        final LivenessLocks.LockedFile lock = LOCKS.isLocked(path) ? null : LOCKS.tryLock(path, LOCK_RETRY_NS);
         if (null == lock)
         {
             final long pid = pidIn(path);
@@ -123,7 +124,7 @@ public final class JournalLock implements AutoCloseable
      */
     public static boolean isHeld(final Path directory) throws IOException
     {
-        return LOCKS.isHeld(fileIn(directory));
+        return LOCKS.isLocked(fileIn(directory));
     }
 
     /**
@@ -150,7 +151,7 @@ public final class JournalLock implements AutoCloseable
 
     private static long pidIn(final Path path) throws IOException
     {
-        final String pid = LOCKS.textIn(path);
+        final String pid = LOCKS.readText(path);
         try
         {
             return null == pid ? ProcessHandle.current().pid() : Long.parseLong(pid.strip());

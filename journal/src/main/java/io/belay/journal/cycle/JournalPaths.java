@@ -29,14 +29,14 @@ public record JournalPaths(Path directory)
      * Lists the cycle files in several directories, oldest first. If a name occurs twice, the later directory wins. A file that
      * is linked into a later directory before it is removed from an earlier one is always found.
      */
-    public static List<Path> cycleFilesIn(final Path... folders) throws IOException
+    public static List<Path> cycleFilesIn(final Path... directories) throws IOException
     {
         final Map<String, Path> byName = new TreeMap<>();
-        for (final Path folder : folders)
+        for (final Path searched : directories)
         {
-            if (Files.isDirectory(folder))
+            if (Files.isDirectory(searched))
             {
-                try (Stream<Path> paths = Files.list(folder))
+                try (Stream<Path> paths = Files.list(searched))
                 {
                     paths.filter((path) -> CycleName.parse(path, CycleName.SUFFIX) >= 0)
                         .forEach((path) -> byName.put(String.valueOf(path.getFileName()), path));
@@ -94,7 +94,7 @@ public record JournalPaths(Path directory)
     /**
      * Returns whether a file is in {@link #cycles()}, where recovery puts files that it has validated or repaired, and fsynced.
      */
-    public boolean isSettled(final Path path)
+    public boolean isRecovered(final Path path)
     {
         return cycles().equals(path.getParent());
     }

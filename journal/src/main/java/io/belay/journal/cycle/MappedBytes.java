@@ -66,9 +66,9 @@ public final class MappedBytes implements CycleBytes
         catch (final FileNotFoundException ex)
         {
             // The file was opened a moment ago, so it has been deleted or moved since.
-            final NoSuchFileException gone = new NoSuchFileException(path.toString());
-            gone.initCause(ex);
-            throw gone;
+            final NoSuchFileException missing = new NoSuchFileException(path.toString());
+            missing.initCause(ex);
+            throw missing;
         }
     }
 

@@ -121,7 +121,7 @@ public final class ReadAhead implements JournalReader
                     empty.remove();
                     full.add(batch);
                     idle = 0;
-                    BackgroundThread.giveWay(); // Yields every few hundred microseconds.
+                    BackgroundThread.yieldCpu(); // Yields every few hundred microseconds.
                 }
                 else if (++idle > YIELDS)
                 {
@@ -129,7 +129,7 @@ public final class ReadAhead implements JournalReader
                 }
                 else
                 {
-                    BackgroundThread.giveWay();
+                    BackgroundThread.yieldCpu();
                 }
             }
         }
@@ -169,7 +169,7 @@ public final class ReadAhead implements JournalReader
     public int poll(final EntryHandler handler, final int countLimit)
     {
         int count = 0;
-        while (count < countLimit && stand() && current.deliver(handler, nextSequence))
+        while (count < countLimit && ensureBatch() && current.deliver(handler, nextSequence))
         {
             nextSequence++;
             count++;
@@ -179,7 +179,7 @@ public final class ReadAhead implements JournalReader
     }
 
     /** Returns whether an entry is available, moving to the next batch if necessary. */
-    private boolean stand()
+    private boolean ensureBatch()
     {
         if (null != current && current.isEmpty())
         {
@@ -190,11 +190,12 @@ public final class ReadAhead implements JournalReader
 
         if (null == current)
         {
-            final Throwable seen = failure; // Read before polling, so that entries read before the failure are delivered first.
+            // Read before polling, so that entries read before the failure are delivered first.
+            final Throwable observedFailure = failure;
             current = full.poll();
-            if (null == current && null != seen)
+            if (null == current && null != observedFailure)
             {
-                throw rethrown(seen);
+                throw rethrown(observedFailure);
             }
         }
 

@@ -23,9 +23,9 @@ import org.agrona.collections.Long2ObjectHashMap;
  *
  * @param markets      state of the markets at the end of the cycle.
  * @param clientsCycle the cycle whose {@code .clients} file was loaded, or {@link #NO_CYCLE} if there was none.
- * @param isForgetful  whether the tables are incomplete because required entries were deleted or are unreadable.
+ * @param isDeduplicationIncomplete  whether the tables are incomplete because required entries were deleted or are unreadable.
  */
-public record SealedMarkets(Markets markets, int clientsCycle, boolean isForgetful)
+public record SealedMarkets(Markets markets, int clientsCycle, boolean isDeduplicationIncomplete)
 {
     public static final int NO_CYCLE = -1;
 
@@ -42,59 +42,59 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isForgetf
         summary.restore(markets);
 
         int base = index;
-        Long2ObjectHashMap<ClientWindows> kept = windowsAt(cycles.get(base));
-        while (null == kept && base > 0)
+        Long2ObjectHashMap<ClientWindows> stored = tablesAt(cycles.get(base));
+        while (null == stored && base > 0)
         {
             base--;
-            kept = windowsAt(cycles.get(base));
+            stored = tablesAt(cycles.get(base));
         }
 
-        final int clientsCycle = null == kept ? NO_CYCLE : cycles.get(base).cycle();
-        final Markets walked = new Markets();
-        boolean isForgetful = false;
-        if (null != kept)
+        final int clientsCycle = null == stored ? NO_CYCLE : cycles.get(base).cycle();
+        final Markets replayed = new Markets();
+        boolean isDeduplicationIncomplete = false;
+        if (null != stored)
         {
-            kept.forEach((marketId, windows) -> walked.getOrCreate(marketId).clients(windows));
+            stored.forEach((marketId, windows) -> replayed.getOrCreate(marketId).clients(windows));
         }
         else if (cycles.get(0).firstSequence() > 1)
         {
-            isForgetful = true;
-            forget(walked, summary);
+            isDeduplicationIncomplete = true;
+            markIncomplete(replayed, summary);
         }
 
-        for (int i = null == kept ? 0 : base + 1; i <= index; i++)
+        for (int i = null == stored ? 0 : base + 1; i <= index; i++)
         {
             final long nextSequence = i < index ? cycles.get(i + 1).firstSequence() : summary.lastSequence() + 1;
-            if (!walk(cycles.get(i), nextSequence, walked))
+            if (!replay(cycles.get(i), nextSequence, replayed))
             {
-                isForgetful = true;
-                forget(walked, summary);
+                isDeduplicationIncomplete = true;
+                markIncomplete(replayed, summary);
             }
         }
 
-        for (final MarketHistory market : walked.all())
+        for (final MarketHistory market : replayed.all())
         {
             markets.getOrCreate(market.marketId()).clients(market.currentClients());
         }
 
-        return new SealedMarkets(markets, clientsCycle, isForgetful);
+        return new SealedMarkets(markets, clientsCycle, isDeduplicationIncomplete);
     }
 
-    private static Long2ObjectHashMap<ClientWindows> windowsAt(final Cycle cycle) throws IOException
+    private static Long2ObjectHashMap<ClientWindows> tablesAt(final Cycle cycle) throws IOException
     {
         return null == cycle.summary() ? null : ClientsFile.read(cycle.path(), cycle.summary());
     }
 
-    private static void forget(final Markets walked, final CycleSummary summary)
+    private static void markIncomplete(final Markets replayed, final CycleSummary summary)
     {
         for (final CycleSummary.Market market : summary.markets())
         {
-            walked.getOrCreate(market.marketId()).clients(ClientWindows.forgetful(Incarnation.last(market.highestEpoch())));
+            replayed.getOrCreate(market.marketId()).clients(ClientWindows.forgetful(Incarnation.last(market.highestEpoch())));
         }
     }
 
     /** Applies the entries of a cycle. Returns false if they cannot all be read. */
-    private static boolean walk(final Cycle cycle, final long nextSequence, final Markets walked) throws IOException
+    private static boolean replay(final Cycle cycle, final long nextSequence, final Markets replayed) throws IOException
     {
         try (CycleFile file = CycleFile.open(cycle.path()))
         {
@@ -108,7 +108,7 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isForgetf
             {
                 if (cursor.messageLength() >= Entry.PREFIX_LENGTH)
                 {
-                    walked.onEntry(cursor.buffer(), cursor.messageOffset());
+                    replayed.onEntry(cursor.buffer(), cursor.messageOffset());
                 }
             }
 

@@ -83,9 +83,9 @@ public final class SummaryFile
             return null;
         }
 
-        final boolean isWhole = Defect.NONE == MessageGuard.check(buffer, 0, bytes.length);
+        final boolean isWellFormed = Defect.NONE == MessageGuard.check(buffer, 0, bytes.length);
 
-        return isWhole ? decode(new CycleSummaryDecoder().wrapAndApplyHeader(buffer, 0, header)) : null;
+        return isWellFormed ? decode(new CycleSummaryDecoder().wrapAndApplyHeader(buffer, 0, header)) : null;
     }
 
     private static CycleSummary decode(final CycleSummaryDecoder decoder)

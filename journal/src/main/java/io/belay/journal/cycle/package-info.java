@@ -10,12 +10,12 @@
  * Invariants:
  * <ul>
  * <li>A reader receives intact entries in order, or a {@code CorruptJournalException} that names the file, offset, sequence and
- *     remedy ({@link Advice}). It never receives corrupt bytes.</li>
+ *     remedy ({@link CorruptionAdvice}). It never receives corrupt bytes.</li>
  * <li>Each envelope records the last entry that was known to be fsynced when it was written. This distinguishes data loss, which
- *     is an error, from an unacknowledged tail, which is discarded ({@link LostEntry}).</li>
- * <li>Missing files are detected. Retention fsyncs its marker before it deletes a file ({@link Retained}), which distinguishes
- *     lost files from deleted ones. A summary is written only after the first entry of the next file is fsynced, so a summary
- *     without a following file proves data loss.</li>
+ *     is an error, from an unacknowledged tail, which is discarded ({@link MissingEntry}).</li>
+ * <li>Missing files are detected. Retention fsyncs its marker before it deletes a file ({@link RetentionMarker}), which
+ *     distinguishes lost files from deleted ones. A summary is written only after the first entry of the next file is fsynced, so
+ *     a summary without a following file proves data loss.</li>
  * <li>A reader in another process may observe a partial write. It reads the entry again for as long as the writer is running
  *     ({@code JournalFiles.lookAgain}).</li>
  * <li>The operating system releases the journal's lock when the process closes any descriptor of the lock file. Therefore only

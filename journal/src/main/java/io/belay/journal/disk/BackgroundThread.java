@@ -14,7 +14,7 @@ public final class BackgroundThread
      * milliseconds, so background work calls this method every few dozen microseconds.
      */
     @SuppressWarnings("ThreadPriorityCheck")
-    public static void giveWay()
+    public static void yieldCpu()
     {
         Thread.yield();
     }

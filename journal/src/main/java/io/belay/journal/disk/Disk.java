@@ -27,20 +27,20 @@ public interface Disk
      *
      * @throws IOException if the fsync failed; no further data in this file may be acknowledged afterwards.
      */
-    void forceRange(Path file, MappedByteBuffer map, int offset, int length) throws IOException;
+    void fsyncRange(Path file, MappedByteBuffer map, int offset, int length) throws IOException;
 
     /**
      * Writes whole blocks synchronously, so that they are durable when the call returns.
      *
      * @throws IOException if the write failed; no further data in this file may be acknowledged afterwards.
      */
-    void writeThrough(ThroughFile file, ByteBuffer bytes, long offset) throws IOException;
+    void writeThrough(WriteThroughFile file, ByteBuffer bytes, long offset) throws IOException;
 
     /** Fsyncs a file's data and metadata. */
-    void forceFile(Path file, FileChannel channel) throws IOException;
+    void fsyncFile(Path file, FileChannel channel) throws IOException;
 
     /** Fsyncs a directory, which makes its entries durable. */
-    void forceDirectory(Path directory) throws IOException;
+    void fsyncDirectory(Path directory) throws IOException;
 
     /** Writes all remaining bytes of a buffer at a file offset, without an fsync. */
     void write(Path file, FileChannel channel, ByteBuffer bytes, long offset) throws IOException;
@@ -55,7 +55,7 @@ public interface Disk
         return false;
     }
 
-    /** Returns the direct I/O block size of a file in bytes, or 0 if direct I/O is unavailable. See {@link ThroughFile}. */
+    /** Returns the direct I/O block size of a file in bytes, or 0 if direct I/O is unavailable. See {@link WriteThroughFile}. */
     int directBytes(Path file);
 
     /** Returns the free space of a directory's file system in bytes. */
@@ -69,11 +69,11 @@ public interface Disk
             temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING))
         {
             content.writeTo(temporary, channel);
-            forceFile(temporary, channel);
+            fsyncFile(temporary, channel);
         }
 
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        forceDirectory(file.toAbsolutePath().getParent());
+        fsyncDirectory(file.toAbsolutePath().getParent());
     }
 
     /** Creates a directory unless it exists, and fsyncs its parent. */
@@ -82,7 +82,7 @@ public interface Disk
         if (!Files.isDirectory(directory))
         {
             Files.createDirectories(directory);
-            forceDirectory(directory.toAbsolutePath().getParent());
+            fsyncDirectory(directory.toAbsolutePath().getParent());
         }
     }
 }

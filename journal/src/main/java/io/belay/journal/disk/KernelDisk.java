@@ -17,7 +17,7 @@ import io.belay.support.thread.Interrupts;
 public final class KernelDisk implements Disk
 {
     @Override
-    public void forceRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
+    public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
         throws IOException
     {
         try
@@ -31,23 +31,23 @@ public final class KernelDisk implements Disk
     }
 
     @Override
-    public void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
+    public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
     {
         file.write(bytes, offset);
     }
 
     @Override
-    public void forceFile(final Path file, final FileChannel channel) throws IOException
+    public void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
         channel.force(true);
     }
 
     @Override
-    public void forceDirectory(final Path directory) throws IOException
+    public void fsyncDirectory(final Path directory) throws IOException
     {
         Interrupts.deferDuring(() ->
         {
-            DurableFiles.force(directory);
+            DurableFiles.fsync(directory);
 
             return directory;
         });
@@ -92,7 +92,7 @@ public final class KernelDisk implements Disk
     @Override
     public int directBytes(final Path file)
     {
-        return ThroughFile.directBytes(file);
+        return WriteThroughFile.directBytes(file);
     }
 
     @Override

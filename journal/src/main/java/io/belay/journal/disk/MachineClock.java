@@ -14,10 +14,10 @@ import org.agrona.concurrent.SystemNanoClock;
  * The wall clock and the monotonic clock of a machine.
  *
  * @param wall    Unix time, which may be wrong and may be set at any time.
- * @param passing monotonic clock, which all processes share from boot to shutdown.
+ * @param monotonic monotonic clock, which all processes share from boot to shutdown.
  * @param boot    identifies the current boot of the machine.
  */
-public record MachineClock(EpochClock wall, NanoClock passing, long boot)
+public record MachineClock(EpochClock wall, NanoClock monotonic, long boot)
 {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 

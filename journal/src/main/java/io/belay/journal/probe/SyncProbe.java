@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import io.belay.journal.WriteMode;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -71,7 +71,7 @@ public final class SyncProbe
         {
             disk.write(path, channel, ByteBuffer.allocate(1), FILE_BYTES - 1);
 
-            return WriteMode.DIRECT == mode ? through(path, durationNs) : mapped(path, channel, durationNs);
+            return WriteMode.DIRECT == mode ? measureWriteThrough(path, durationNs) : measureMapped(path, channel, durationNs);
         }
         finally
         {
@@ -79,14 +79,14 @@ public final class SyncProbe
         }
     }
 
-    private SyncTimes through(final Path path, final long durationNs) throws IOException
+    private SyncTimes measureWriteThrough(final Path path, final long durationNs) throws IOException
     {
         final int directBytes = disk.directBytes(path);
-        final int blockBytes = Math.max(ThroughFile.BLOCK_MIN, directBytes);
-        try (ThroughFile file = ThroughFile.open(path, directBytes > 0))
+        final int blockBytes = Math.max(WriteThroughFile.BLOCK_MIN, directBytes);
+        try (WriteThroughFile file = WriteThroughFile.open(path, directBytes > 0))
         {
             Files.delete(path);
-            final ByteBuffer bytes = ThroughFile.alignedBuffer(FILE_BYTES, blockBytes);
+            final ByteBuffer bytes = WriteThroughFile.alignedBuffer(FILE_BYTES, blockBytes);
             disk.writeThrough(file, bytes, 0);
 
             return time(durationNs, directBytes, (offset) ->
@@ -97,24 +97,24 @@ public final class SyncProbe
         }
     }
 
-    private SyncTimes mapped(final Path path, final FileChannel channel, final long durationNs) throws IOException
+    private SyncTimes measureMapped(final Path path, final FileChannel channel, final long durationNs) throws IOException
     {
         Files.delete(path);
-        final ByteBuffer page = ByteBuffer.allocate(ThroughFile.BLOCK_MIN);
+        final ByteBuffer page = ByteBuffer.allocate(WriteThroughFile.BLOCK_MIN);
         for (int offset = 0; offset < FILE_BYTES; offset += page.capacity())
         {
             // Longer writes would create large page-cache folios, each of which is fsynced in full.
             disk.write(path, channel, page.clear(), offset);
         }
 
-        disk.forceFile(path, channel);
+        disk.fsyncFile(path, channel);
         final MappedByteBuffer map = channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
         try
         {
             return time(durationNs, 0, (offset) ->
             {
                 map.put(offset, entry);
-                disk.forceRange(path, map, offset, ENTRY_BYTES);
+                disk.fsyncRange(path, map, offset, ENTRY_BYTES);
             });
         }
         finally
@@ -133,10 +133,10 @@ public final class SyncProbe
             random.nextBytes(entry); // Some disks optimize away writes of zeros.
             final long beginNs = clock.nanoTime();
             sync.writeEntryAt(offset);
-            final long tookNs = clock.nanoTime() - beginNs;
-            times.add(tookNs);
+            final long elapsedNs = clock.nanoTime() - beginNs;
+            times.add(elapsedNs);
             offset = (offset + ENTRY_BYTES) % FILE_BYTES;
-            LockSupport.parkNanos(INTERVAL_NS - tookNs);
+            LockSupport.parkNanos(INTERVAL_NS - elapsedNs);
         }
         while (clock.nanoTime() - startNs < durationNs);
 

@@ -15,16 +15,16 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class FileSnapshotReader implements SnapshotReader
 {
-    private final SnapshotFolder folder;
+    private final SnapshotDirectory directory;
     private final StoredSnapshot snapshot;
     private final FileChannel channel;
     private boolean isClosed;
 
-    public FileSnapshotReader(final SnapshotFolder folder, final StoredSnapshot snapshot)
+    public FileSnapshotReader(final SnapshotDirectory directory, final StoredSnapshot snapshot)
     {
-        this.folder = folder;
+        this.directory = directory;
         this.snapshot = snapshot;
-        channel = folder.open(snapshot);
+        channel = directory.open(snapshot);
     }
 
     @Override
@@ -72,7 +72,7 @@ public final class FileSnapshotReader implements SnapshotReader
         {
             isClosed = true;
             CloseHelper.quietClose(channel);
-            folder.release(snapshot);
+            directory.release(snapshot);
         }
     }
 }

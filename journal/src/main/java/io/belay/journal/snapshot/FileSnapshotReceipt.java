@@ -14,20 +14,20 @@ import org.agrona.DirectBuffer;
  */
 public final class FileSnapshotReceipt implements SnapshotReceipt
 {
-    private final SnapshotFolder folder;
+    private final SnapshotDirectory directory;
     private final long marketId;
     private final SnapshotFile file;
     private final SnapshotName.Part part;
     private final SnapshotDigest digest;
     private long digestedLength;
     private SnapshotHead head;
-    private boolean isDamaged;
+    private boolean isCorrupt;
     private boolean isClosed;
 
     public FileSnapshotReceipt(
-        final SnapshotFolder folder, final long marketId, final SnapshotFile file, final SnapshotName.Part part)
+        final SnapshotDirectory directory, final long marketId, final SnapshotFile file, final SnapshotName.Part part)
     {
-        this.folder = folder;
+        this.directory = directory;
         this.marketId = marketId;
         this.file = file;
         this.part = part;
@@ -65,7 +65,7 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
         final int count = (int)Math.min(lengthMax, file.length() - digestedLength);
         file.digest(digestedLength, count, digest);
         digestedLength += count;
-        lookAtHead();
+        validateHeader();
 
         return file.length() - digestedLength;
     }
@@ -90,23 +90,23 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
             digestedLength = file.length();
         }
 
-        lookAtHead();
+        validateHeader();
     }
 
     /** Validates the header as soon as it is complete, so that no data is transferred after a corrupt header. */
-    private void lookAtHead()
+    private void validateHeader()
     {
         if (null != head || digestedLength < part.headLength())
         {
             return;
         }
 
-        final SnapshotHead decoded = part.headSha256().equals(digest.endOfHead()) ?
+        final SnapshotHead decoded = part.headSha256().equals(digest.finishHeader()) ?
             SnapshotHeadCodec.decode(file.read(part.headLength())) : null;
         if (null == decoded || decoded.numbers().marketId() != marketId ||
             decoded.bytesLength() != part.totalLength() - part.headLength())
         {
-            throw damaged("the header of a snapshot of market " + MarketId.toHex(marketId) + " that another node sent");
+            throw corrupt("the header of a snapshot of market " + MarketId.toHex(marketId) + " that another node sent");
         }
 
         head = decoded;
@@ -127,23 +127,23 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
             throw new SnapshotException(SnapshotException.Reason.OUT_OF_ORDER, "snapshot " + file.path() + " has " +
                 file.length() + " of " + part.totalLength() + " bytes, and cannot be completed yet");
         }
-        if (!head.sha256().equals(digest.endOfBytes()))
+        if (!head.sha256().equals(digest.finishData()))
         {
-            throw damaged("a snapshot of market " + MarketId.toHex(marketId) + " that another node sent");
+            throw corrupt("a snapshot of market " + MarketId.toHex(marketId) + " that another node sent");
         }
 
-        file.force();
+        file.fsync();
         final StoredSnapshot snapshot =
-            folder.publish(file.path(), head, part.headLength(), part.headSha256());
+            directory.publish(file.path(), head, part.headLength(), part.headSha256());
         isClosed = true;
         file.close();
 
         return snapshot;
     }
 
-    private SnapshotException damaged(final String what)
+    private SnapshotException corrupt(final String what)
     {
-        isDamaged = true;
+        isCorrupt = true;
 
         return new SnapshotException(SnapshotException.Reason.DAMAGED, what + " has a wrong SHA-256, checksum or length; the " +
             "snapshot must be fetched again from the start");
@@ -172,7 +172,7 @@ public final class FileSnapshotReceipt implements SnapshotReceipt
             return;
         }
 
-        if (isDamaged || file.isForceFailed())
+        if (isCorrupt || file.isFsyncFailed())
         {
             drop(); // Data lost by a failed fsync would otherwise be detected only at the end of the transfer.
         }

@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  */
 public final class FileSnapshotWriter implements SnapshotWriter
 {
-    private final SnapshotFolder folder;
+    private final SnapshotDirectory directory;
     private final SnapshotFile file;
     private final SnapshotHead head;
     private final int headLength;
@@ -24,13 +24,13 @@ public final class FileSnapshotWriter implements SnapshotWriter
     private boolean isClosed;
 
     public FileSnapshotWriter(
-        final SnapshotFolder folder,
+        final SnapshotDirectory directory,
         final SnapshotFile file,
         final SnapshotHead head,
         final int headLength,
         final long bytesLength)
     {
-        this.folder = folder;
+        this.directory = directory;
         this.file = file;
         this.head = head;
         this.headLength = headLength;
@@ -61,7 +61,7 @@ public final class FileSnapshotWriter implements SnapshotWriter
     public StoredSnapshot commit(final Sha256 expected)
     {
         requireOpen();
-        final Sha256 sha256 = digest.endOfBytes();
+        final Sha256 sha256 = digest.finishData();
         if ((bytesLength >= 0 && bytesLength != length()) || (null != expected && !expected.equals(sha256)))
         {
             throw new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file.path() + " has " +
@@ -73,9 +73,9 @@ public final class FileSnapshotWriter implements SnapshotWriter
         final ByteBuffer bytes = SnapshotHeadCodec.encode(head.with(length(), sha256));
         final Sha256 headSha256 = Sha256.digest(bytes.duplicate());
         file.writeAt(bytes, 0);
-        file.force();
+        file.fsync();
         final StoredSnapshot snapshot =
-            folder.publish(file.path(), head.with(length(), sha256), headLength, headSha256);
+            directory.publish(file.path(), head.with(length(), sha256), headLength, headSha256);
         isClosed = true;
         file.close();
 

@@ -9,7 +9,7 @@ import io.belay.journal.Sha256;
  */
 final class SnapshotDigest
 {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final int headLength;
     private final Sha256.Running head = new Sha256.Running();
@@ -35,14 +35,14 @@ final class SnapshotDigest
     }
 
     /** Returns the digest of the header. May be called only once. */
-    Sha256 endOfHead()
+    Sha256 finishHeader()
     {
-        return head.end(NOTHING.duplicate());
+        return head.end(EMPTY.duplicate());
     }
 
     /** Returns the digest of the application's data. May be called only once. */
-    Sha256 endOfBytes()
+    Sha256 finishData()
     {
-        return bytes.end(NOTHING.duplicate());
+        return bytes.end(EMPTY.duplicate());
     }
 }

@@ -21,7 +21,7 @@ import org.agrona.DirectBuffer;
 public final class SnapshotFile implements AutoCloseable
 {
     private static final int STAGE_BYTES = 64 << 10;
-    private static final int FORCE_INTERVAL_BYTES = 4 << 20;
+    private static final int FSYNC_INTERVAL_BYTES = 4 << 20;
 
     private final Path path;
     private final SnapshotConfig config;
@@ -29,8 +29,8 @@ public final class SnapshotFile implements AutoCloseable
     private final FileChannel channel;
     private final byte[] stage = new byte[STAGE_BYTES];
     private long length;
-    private long forcedLength;
-    private boolean isForceFailed;
+    private long fsyncedLength;
+    private boolean isFsyncFailed;
 
     private SnapshotFile(final Path path, final SnapshotConfig config, final Disk disk, final FileChannel channel)
     {
@@ -42,12 +42,12 @@ public final class SnapshotFile implements AutoCloseable
 
     /** Creates a file if there is free space for {@code length} bytes. The start of the file is skipped, to be written last. */
     public static SnapshotFile create(
-        final Path path, final SnapshotConfig config, final Disk disk, final int leftOutLength, final long length)
+        final Path path, final SnapshotConfig config, final Disk disk, final int reservedLength, final long length)
     {
-        new SnapshotFile(path, config, disk, null).requireRoom(length);
+        new SnapshotFile(path, config, disk, null).requireFreeSpace(length);
         final SnapshotFile file = open(path, config, disk, StandardOpenOption.CREATE_NEW);
-        file.length = leftOutLength;
-        file.forcedLength = leftOutLength;
+        file.length = reservedLength;
+        file.fsyncedLength = reservedLength;
 
         return file;
     }
@@ -94,13 +94,13 @@ public final class SnapshotFile implements AutoCloseable
     }
 
     /** Returns whether an fsync has failed. Written data may then be lost even if a later fsync succeeds. */
-    boolean isForceFailed()
+    boolean isFsyncFailed()
     {
-        return isForceFailed;
+        return isFsyncFailed;
     }
 
     /** Throws if writing more bytes would use the free space that is reserved for the journal. */
-    private void requireRoom(final long moreBytes)
+    private void requireFreeSpace(final long moreBytes)
     {
         final long usableBytes;
         try
@@ -130,10 +130,10 @@ public final class SnapshotFile implements AutoCloseable
             digest.update(ByteBuffer.wrap(stage, 0, step), length);
             length += step;
             done += step;
-            if (length - forcedLength >= FORCE_INTERVAL_BYTES)
+            if (length - fsyncedLength >= FSYNC_INTERVAL_BYTES)
             {
-                requireRoom(0);
-                force();
+                requireFreeSpace(0);
+                fsync();
             }
         }
     }
@@ -194,9 +194,9 @@ public final class SnapshotFile implements AutoCloseable
         }
     }
 
-    void force()
+    void fsync()
     {
-        if (isForceFailed)
+        if (isFsyncFailed)
         {
             throw new SnapshotException(SnapshotException.Reason.FAILED, "snapshot " + path +
                 " may have lost data in a failed fsync; it must be written again to a new file");
@@ -204,12 +204,12 @@ public final class SnapshotFile implements AutoCloseable
 
         try
         {
-            disk.forceFile(path, channel);
-            forcedLength = length;
+            disk.fsyncFile(path, channel);
+            fsyncedLength = length;
         }
         catch (final IOException ex)
         {
-            isForceFailed = true;
+            isFsyncFailed = true;
             throw failed("cannot be fsynced", ex);
         }
     }

@@ -103,7 +103,7 @@ public final class SnapshotName
     /** Identifies the snapshot that a partial file will hold when it is complete. */
     public record Part(Sha256 headSha256, int headLength, long totalLength)
     {
-        public boolean isSound()
+        public boolean isValid()
         {
             return headLength >= SnapshotHeadCodec.FIXED_LENGTH && headLength <= SnapshotHeadCodec.LENGTH_MAX &&
                 totalLength >= headLength;

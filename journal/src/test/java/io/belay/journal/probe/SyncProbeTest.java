@@ -14,7 +14,7 @@ import java.util.List;
 
 import io.belay.journal.WriteMode;
 import io.belay.journal.disk.Disk;
-import io.belay.journal.disk.ThroughFile;
+import io.belay.journal.disk.WriteThroughFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,13 +47,13 @@ class SyncProbeTest
         }
 
         @Override
-        public void forceRange(final Path file, final MappedByteBuffer map, final int offset, final int length) throws IOException
+        public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length) throws IOException
         {
             sync(offset, length);
         }
 
         @Override
-        public void writeThrough(final ThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
+        public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
         {
             if (bytes.remaining() < SyncProbe.FILE_BYTES)
             {
@@ -62,12 +62,12 @@ class SyncProbeTest
         }
 
         @Override
-        public void forceFile(final Path file, final FileChannel channel)
+        public void fsyncFile(final Path file, final FileChannel channel)
         {
         }
 
         @Override
-        public void forceDirectory(final Path folder)
+        public void fsyncDirectory(final Path folder)
         {
         }
 

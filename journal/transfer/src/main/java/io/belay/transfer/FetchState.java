@@ -15,11 +15,11 @@ public enum FetchState
     STORED,
     /** The sender has no file to send, and the receiver needs none. */
     CAUGHT_UP,
-    /** The fetch failed; {@link FileReceiver#words()} gives the reason. */
+    /** The fetch failed; {@link FileReceiver#failureReason()} gives the reason. */
     GIVEN_UP;
 
     /** Returns whether no fetch is active, so that the state changes only when a new fetch is started. */
-    public boolean isEnd()
+    public boolean isTerminal()
     {
         return this == IDLE || this == STORED || this == CAUGHT_UP || this == GIVEN_UP;
     }

@@ -21,15 +21,15 @@ public abstract class FileReceiver<F extends IncomingFile>
     protected long session;
     private FetchState state = FetchState.IDLE;
     private String source;
-    private String words = "";
-    private String trouble = "";
-    private long askedOffset;
-    private boolean isAskingOwed;
-    private boolean hasTakenSinceAsked;
-    private int damagedCount;
+    private String failureReason = "";
+    private String senderError = "";
+    private long requestedOffset;
+    private boolean isRequestPending;
+    private boolean hasReceivedSinceRequest;
+    private int failureCount;
     private int badRequestCount;
     private long progressNs;
-    private long askedNs;
+    private long requestedNs;
     private long retryNs;
 
     /** Creates a receiver. The first session must be a number that an earlier process is unlikely to have used. */
@@ -46,39 +46,39 @@ public abstract class FileReceiver<F extends IncomingFile>
     protected abstract F create();
 
     /** Requests the bytes from an offset onward, which also acknowledges those before it. Returns false on back pressure. */
-    protected abstract boolean ask(long offset);
+    protected abstract boolean sendRequest(long offset);
 
     /** Verifies and fsyncs the fully received file, and changes the state to {@link FetchState#STORED}. */
     protected abstract void complete();
 
     /** Returns whether a failure of the file is permanent, so that a retry is pointless. Rethrows any other kind of exception. */
-    protected abstract boolean isFinal(RuntimeException failure);
+    protected abstract boolean isPermanent(RuntimeException failure);
 
     /** Starts a fetch, abandoning the previous one. */
     protected final void begin(final String from, final long nowNs)
     {
         close();
         source = from;
-        damagedCount = 0;
+        failureCount = 0;
         badRequestCount = 0;
-        words = "";
-        trouble = "";
+        failureReason = "";
+        senderError = "";
         progress(nowNs);
         guarded(nowNs, () ->
         {
             file = resume();
-            become(null == file ? FetchState.FETCHING : FetchState.COUNTING);
+            transitionTo(null == file ? FetchState.FETCHING : FetchState.COUNTING);
             if (null == file)
             {
-                askAnew(nowNs);
+                restartRequest(nowNs);
             }
         });
     }
 
     /** Returns whether a response belongs to the current request. */
-    protected final boolean isAwaited(final long answeredSession)
+    protected final boolean isAwaited(final long responseSession)
     {
-        return FetchState.FETCHING == state && session == answeredSession;
+        return FetchState.FETCHING == state && session == responseSession;
     }
 
     /** Appends a chunk if it is the next one, and ignores it otherwise. A gap causes a new request. */
@@ -91,23 +91,23 @@ public abstract class FileReceiver<F extends IncomingFile>
         }
 
         final long nextOffset = receivedLength();
-        if (chunkOffset > nextOffset && hasTakenSinceAsked)
+        if (chunkOffset > nextOffset && hasReceivedSinceRequest)
         {
-            askAnew(nowNs); // Request retransmission immediately, but only once per gap.
+            restartRequest(nowNs); // Request retransmission immediately, but only once per gap.
         }
         else if (chunkOffset == nextOffset && (length > 0 || 0 == file.totalLength()))
         {
             file.append(buffer, offset, length);
             progress(nowNs);
-            hasTakenSinceAsked = true;
+            hasReceivedSinceRequest = true;
             if (file.length() == file.totalLength())
             {
-                become(FetchState.COMPLETE);
+                transitionTo(FetchState.COMPLETE);
             }
-            else if (file.length() - askedOffset >= config.windowLength() / 2)
+            else if (file.length() - requestedOffset >= config.windowLength() / 2)
             {
-                askedOffset = file.length();
-                isAskingOwed = true; // A request in the same session advances the window.
+                requestedOffset = file.length();
+                isRequestPending = true; // A request in the same session advances the window.
             }
         }
     }
@@ -119,42 +119,42 @@ public abstract class FileReceiver<F extends IncomingFile>
         drop();
         if (badRequestCount > 1)
         {
-            giveUp(source + " rejected the request as invalid: check that both run the same version");
+            failFetch(source + " rejected the request as invalid: check that both run the same version");
         }
         else
         {
-            askAnew(nowNs);
+            restartRequest(nowNs);
         }
     }
 
     /** Handles the sender's response that it cannot read the file. */
     protected final void onFailure(final long nowNs)
     {
-        trouble = "; " + source + " failed to read the file: see its log";
+        senderError = "; " + source + " failed to read the file: see its log";
         backOff(nowNs);
     }
 
     private void progress(final long nowNs)
     {
         progressNs = nowNs;
-        askedNs = nowNs;
+        requestedNs = nowNs;
         retryNs = config.retryNs();
     }
 
     /** Doubles the retry interval, up to its maximum. */
     private void backOff(final long nowNs)
     {
-        askedNs = nowNs;
+        requestedNs = nowNs;
         retryNs = Math.min(2 * retryNs, config.retryMaxNs());
     }
 
-    private void askAnew(final long nowNs)
+    private void restartRequest(final long nowNs)
     {
         session++;
-        askedOffset = receivedLength();
-        isAskingOwed = true;
-        hasTakenSinceAsked = false;
-        askedNs = nowNs;
+        requestedOffset = receivedLength();
+        isRequestPending = true;
+        hasReceivedSinceRequest = false;
+        requestedNs = nowNs;
     }
 
     /** Runs one duty cycle: sends or retries a request, digests a partial file, or completes the file. */
@@ -163,7 +163,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         return switch (state)
         {
             case IDLE, STORED, CAUGHT_UP, GIVEN_UP -> 0;
-            case COUNTING -> guarded(nowNs, () -> count(nowNs));
+            case COUNTING -> guarded(nowNs, () -> rehashPartialFile(nowNs));
             case FETCHING -> fetch(nowNs);
             case COMPLETE -> guarded(nowNs, () ->
             {
@@ -173,42 +173,42 @@ public abstract class FileReceiver<F extends IncomingFile>
         };
     }
 
-    private void count(final long nowNs)
+    private void rehashPartialFile(final long nowNs)
     {
         progress(nowNs);
-        if (0 == file.rehash(config.countedAtOnce()))
+        if (0 == file.rehash(config.rehashBytesPerCycle()))
         {
-            become(FetchState.FETCHING);
+            transitionTo(FetchState.FETCHING);
             if (file.length() == file.totalLength())
             {
-                become(FetchState.COMPLETE);
+                transitionTo(FetchState.COMPLETE);
             }
             else
             {
-                askAnew(nowNs);
+                restartRequest(nowNs);
             }
         }
     }
 
     private int fetch(final long nowNs)
     {
-        if (nowNs - progressNs >= config.giveUpNs())
+        if (nowNs - progressNs >= config.timeoutNs())
         {
-            giveUp("no data received from " + source + " for " + config.giveUpNs() / 1_000_000_000L + " s" + trouble +
+            failFetch("no data received from " + source + " for " + config.timeoutNs() / 1_000_000_000L + " s" + senderError +
                 "; the partial file is kept");
 
             return 1;
         }
 
-        if (nowNs - askedNs >= retryNs)
+        if (nowNs - requestedNs >= retryNs)
         {
             backOff(nowNs);
-            askAnew(nowNs);
+            restartRequest(nowNs);
         }
 
-        if (isAskingOwed && ask(askedOffset))
+        if (isRequestPending && sendRequest(requestedOffset))
         {
-            isAskingOwed = false;
+            isRequestPending = false;
 
             return 1;
         }
@@ -227,32 +227,32 @@ public abstract class FileReceiver<F extends IncomingFile>
         }
         catch (final RuntimeException ex)
         {
-            damagedCount++;
-            if (isFinal(ex) || FetchState.IDLE == state)
+            failureCount++;
+            if (isPermanent(ex) || FetchState.IDLE == state)
             {
-                giveUp(ex.getMessage());
+                failFetch(ex.getMessage());
             }
-            else if (damagedCount > config.damagedMax())
+            else if (failureCount > config.restartsMax())
             {
-                giveUp("failed " + damagedCount + " times; last error: " + ex.getMessage());
+                failFetch("failed " + failureCount + " times; last error: " + ex.getMessage());
             }
             else
             {
                 release();
-                become(FetchState.FETCHING);
+                transitionTo(FetchState.FETCHING);
                 backOff(nowNs);
-                askAnew(nowNs);
+                restartRequest(nowNs);
             }
         }
 
         return 1;
     }
 
-    protected final void giveUp(final String reason)
+    protected final void failFetch(final String reason)
     {
         release();
-        words = reason;
-        become(FetchState.GIVEN_UP);
+        failureReason = reason;
+        transitionTo(FetchState.GIVEN_UP);
     }
 
     /** Deletes the partial file. */
@@ -272,7 +272,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         file = null;
     }
 
-    protected final void become(final FetchState next)
+    protected final void transitionTo(final FetchState next)
     {
         if (!state.canBecome(next))
         {
@@ -288,9 +288,9 @@ public abstract class FileReceiver<F extends IncomingFile>
     }
 
     /** Returns the reason why the fetch failed, or an empty string. */
-    public final String words()
+    public final String failureReason()
     {
-        return words;
+        return failureReason;
     }
 
     public final long receivedLength()
@@ -304,7 +304,7 @@ public abstract class FileReceiver<F extends IncomingFile>
         release();
         if (FetchState.IDLE != state)
         {
-            become(FetchState.IDLE);
+            transitionTo(FetchState.IDLE);
         }
     }
 }

@@ -6,7 +6,7 @@ package io.belay.transfer;
 public interface FileRequest
 {
     /** Returns whether another request belongs to the same transfer: it has the same receiver, and may be for the same file. */
-    boolean isLike(FileRequest other);
+    boolean isSameTransfer(FileRequest other);
 
     /** Returns the receiver's session. A new session restarts sending at the offset; the same session advances the window. */
     long session();
@@ -20,5 +20,5 @@ public interface FileRequest
     long windowLength();
 
     /** Returns whether the request is well-formed. An invalid request is rejected. */
-    boolean makesSense();
+    boolean isValid();
 }

@@ -22,7 +22,7 @@ public abstract class FileSender<Q extends FileRequest>
     private FileTransfer<Q> stagedTransfer;
     private long stagedOffset;
     private int stagedLength;
-    private int turn;
+    private int roundRobinIndex;
 
     protected FileSender(final SenderConfig config)
     {
@@ -37,10 +37,10 @@ public abstract class FileSender<Q extends FileRequest>
     public void onRequest(final Q request, final long nowNs)
     {
         FileTransfer<Q> transfer =
-            transfers.stream().filter((known) -> known.request.isLike(request)).findFirst().orElse(null);
+            transfers.stream().filter((known) -> known.request.isSameTransfer(request)).findFirst().orElse(null);
         if (null == transfer)
         {
-            if (!hasRoom())
+            if (!ensureCapacity())
             {
                 return; // The receiver will retry.
             }
@@ -51,14 +51,14 @@ public abstract class FileSender<Q extends FileRequest>
 
         final boolean isSame = null != transfer.request && transfer.request.session() == request.session();
         transfer.request = request;
-        transfer.heardNs = nowNs;
-        if (!request.makesSense())
+        transfer.lastRequestNs = nowNs;
+        if (!request.isValid())
         {
             transfer.refuse(null);
         }
         else if (isSame)
         {
-            goOn(transfer, request.offset());
+            advanceWindow(transfer, request.offset());
         }
         else
         {
@@ -70,11 +70,11 @@ public abstract class FileSender<Q extends FileRequest>
      * Returns whether another transfer can start. At the limit, evicts a transfer whose response has been sent, since it is kept
      * only in case that response was lost.
      */
-    private boolean hasRoom()
+    private boolean ensureCapacity()
     {
         if (transfers.size() == config.transfersMax())
         {
-            transfers.stream().filter((transfer) -> 0 == transfer.totalLength && !transfer.isAnswerOwed)
+            transfers.stream().filter((transfer) -> 0 == transfer.totalLength && !transfer.isResponsePending)
                 .findFirst().ifPresent(this::end);
         }
 
@@ -93,7 +93,7 @@ public abstract class FileSender<Q extends FileRequest>
             }
             else if (transfer.nextOffset != transfer.totalLength)
             {
-                goOn(transfer, transfer.nextOffset);
+                advanceWindow(transfer, transfer.nextOffset);
             }
         }
         catch (final RuntimeException ex)
@@ -102,11 +102,11 @@ public abstract class FileSender<Q extends FileRequest>
         }
     }
 
-    private void goOn(final FileTransfer<Q> transfer, final long offset)
+    private void advanceWindow(final FileTransfer<Q> transfer, final long offset)
     {
         if (0 == transfer.totalLength)
         {
-            transfer.isAnswerOwed = true; // The previous response may have been lost.
+            transfer.isResponsePending = true; // The previous response may have been lost.
         }
         else if (offset > Math.min(transfer.nextOffset, transfer.totalLength))
         {
@@ -129,7 +129,7 @@ public abstract class FileSender<Q extends FileRequest>
         int sent = 0;
         for (int i = transfers.size() - 1; i >= 0; i--)
         {
-            if (nowNs - transfers.get(i).heardNs > config.silenceNs())
+            if (nowNs - transfers.get(i).lastRequestNs > config.timeoutNs())
             {
                 end(transfers.get(i));
             }
@@ -138,8 +138,8 @@ public abstract class FileSender<Q extends FileRequest>
         int idle = 0;
         while (idle < transfers.size() && sent < config.chunksPerCycle())
         {
-            turn = (turn + 1) % transfers.size();
-            final boolean isSent = send(transfers.get(turn));
+            roundRobinIndex = (roundRobinIndex + 1) % transfers.size();
+            final boolean isSent = send(transfers.get(roundRobinIndex));
             sent += isSent ? 1 : 0;
             idle = isSent ? 0 : idle + 1;
         }
@@ -162,9 +162,9 @@ public abstract class FileSender<Q extends FileRequest>
         }
 
         final int length = transfer.nextOffset < transfer.limit ? stagedLength : 0;
-        final boolean isSent = (length > 0 || transfer.isAnswerOwed) && transfer.send(transfer.nextOffset, chunk, length);
+        final boolean isSent = (length > 0 || transfer.isResponsePending) && transfer.send(transfer.nextOffset, chunk, length);
         transfer.nextOffset += isSent ? length : 0;
-        transfer.isAnswerOwed &= !isSent;
+        transfer.isResponsePending &= !isSent;
 
         return isSent;
     }

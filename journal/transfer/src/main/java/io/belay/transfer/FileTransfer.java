@@ -15,8 +15,8 @@ public abstract class FileTransfer<Q extends FileRequest> implements AutoCloseab
     long totalLength;
     long nextOffset;
     long limit;
-    long heardNs;
-    boolean isAnswerOwed;
+    long lastRequestNs;
+    boolean isResponsePending;
 
     /** Finds the requested file and calls {@link #reply}. Returns false if the receiver already has the whole file. */
     protected abstract boolean begin();
@@ -30,7 +30,7 @@ public abstract class FileTransfer<Q extends FileRequest> implements AutoCloseab
         totalLength = length;
         nextOffset = fromOffset;
         limit = fromOffset;
-        isAnswerOwed = 0 == length;
+        isResponsePending = 0 == length;
     }
 
     protected abstract void read(long offset, MutableDirectBuffer target, int length);

@@ -5,20 +5,20 @@ package io.belay.transfer;
  *
  * @param chunkLengthMax maximum length of a chunk in bytes.
  * @param windowLength   maximum number of bytes in flight.
- * @param countedAtOnce  number of bytes of a resumed file to digest in one duty cycle.
+ * @param rehashBytesPerCycle  number of bytes of a resumed file to digest in one duty cycle.
  * @param retryNs        time without a response after which a request is retried; doubles with each retry.
  * @param retryMaxNs     upper limit of the retry interval.
- * @param giveUpNs       time without progress after which the fetch fails.
- * @param damagedMax     maximum number of restarts after the file was corrupt or could not be stored.
+ * @param timeoutNs       time without progress after which the fetch fails.
+ * @param restartsMax     maximum number of restarts after the file was corrupt or could not be stored.
  */
 public record ReceiverConfig(
     int chunkLengthMax,
     int windowLength,
-    int countedAtOnce,
+    int rehashBytesPerCycle,
     long retryNs,
     long retryMaxNs,
-    long giveUpNs,
-    int damagedMax)
+    long timeoutNs,
+    int restartsMax)
 {
     /** The defaults. The timeout is short, because other files may be waiting and the partial file is kept. */
     public static final ReceiverConfig DEFAULT = new ReceiverConfig(
@@ -26,12 +26,12 @@ public record ReceiverConfig(
 
     public ReceiverConfig
     {
-        if (chunkLengthMax < 1 || windowLength < chunkLengthMax || countedAtOnce < 1 || retryNs < 1 ||
-            retryMaxNs < retryNs || giveUpNs < 1 || damagedMax < 0)
+        if (chunkLengthMax < 1 || windowLength < chunkLengthMax || rehashBytesPerCycle < 1 || retryNs < 1 ||
+            retryMaxNs < retryNs || timeoutNs < 1 || restartsMax < 0)
         {
             throw new IllegalArgumentException("invalid receiver settings: chunks of " + chunkLengthMax +
                 " bytes within a window of " + windowLength + ", retries from " + retryNs + " to " + retryMaxNs +
-                " ns, failure after " + giveUpNs + " ns or " + damagedMax + " restarts");
+                " ns, failure after " + timeoutNs + " ns or " + restartsMax + " restarts");
         }
     }
 }

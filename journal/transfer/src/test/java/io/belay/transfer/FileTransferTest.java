@@ -102,7 +102,7 @@ class FileTransferTest
         }
 
         @Override
-        protected boolean ask(final long offset)
+        protected boolean sendRequest(final long offset)
         {
             askedOffsets.add(offset);
             peer.onQuestion(session, offset);
@@ -114,11 +114,11 @@ class FileTransferTest
         protected void complete()
         {
             file.publish();
-            become(FetchState.STORED);
+            transitionTo(FetchState.STORED);
         }
 
         @Override
-        protected boolean isFinal(final RuntimeException failure)
+        protected boolean isPermanent(final RuntimeException failure)
         {
             if (failure instanceof UncheckedIOException)
             {
@@ -152,7 +152,7 @@ class FileTransferTest
 
     private void receiveRest()
     {
-        while (!pull.state().isEnd())
+        while (!pull.state().isTerminal())
         {
             pull.step();
         }
@@ -160,7 +160,7 @@ class FileTransferTest
 
     private void assertWhole() throws IOException
     {
-        assertEquals(FetchState.STORED, pull.state(), pull::words);
+        assertEquals(FetchState.STORED, pull.state(), pull::failureReason);
         assertArrayEquals(bytes, Files.readAllBytes(directory.resolve(PulledFile.name(bytes))));
         assertEquals(1, directory.toFile().list().length);
     }
@@ -209,7 +209,7 @@ class FileTransferTest
         way = (pieces) -> List.of();
         receiveRest();
 
-        assertEquals("no data received from alpha for 5 s; the partial file is kept", pull.words());
+        assertEquals("no data received from alpha for 5 s; the partial file is kept", pull.failureReason());
         way = (pieces) -> pieces;
         askedOffsets.clear();
         pull.from("beta");
@@ -244,14 +244,14 @@ class FileTransferTest
         };
 
         assertEquals(FetchState.GIVEN_UP, pull.from("alpha"));
-        assertTrue(pull.words().startsWith("failed 4 times; last error: "), pull::words);
+        assertTrue(pull.failureReason().startsWith("failed 4 times; last error: "), pull::failureReason);
         assertEquals(0, directory.toFile().list().length);
     }
 
     private record Ask(long session, long offset) implements FileRequest
     {
         @Override
-        public boolean isLike(final FileRequest other)
+        public boolean isSameTransfer(final FileRequest other)
         {
             return true; // Nobody else asks.
         }
@@ -269,7 +269,7 @@ class FileTransferTest
         }
 
         @Override
-        public boolean makesSense()
+        public boolean isValid()
         {
             return true;
         }

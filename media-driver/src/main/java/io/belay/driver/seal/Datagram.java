@@ -20,12 +20,12 @@ public final class Datagram
     /** The longest frame that can be encrypted, rounded down to a multiple of 32 as Aeron requires of an MTU. */
     public static final int MTU_MAX = (LENGTH_MAX - OVERHEAD) & -32;
     /** The offset of the sender session id, which identifies the sender. It is unrelated to Aeron's session id. */
-    public static final int LIFE_OFFSET = 8;
+    public static final int SENDER_SESSION_OFFSET = 8;
 
-    static final int SECOND_OFFSET = 0;
+    static final int SEND_TIME_OFFSET = 0;
     /** Aeron frames have their version, 0, at this offset. A driver without a secret therefore drops encrypted datagrams. */
     static final int VERSION_OFFSET = 4;
-    static final int COUNT_OFFSET = 16;
+    static final int SEQUENCE_OFFSET = 16;
     static final int HEADER_LENGTH = 24;
     static final byte VERSION = (byte)0x81;
 

@@ -33,12 +33,13 @@ final class Gcm
     }
 
     /** Writes the ciphertext and the tag after the header, which must already be at the start of the output array. */
-    void seal(final byte[] nonce, final byte[] text, final int textLength, final byte[] sealed, final int headerLength)
+    void encrypt(final byte[] nonce, final byte[] plaintext, final int plaintextLength, final byte[] datagram,
+        final int headerLength)
     {
         try
         {
-            begin(Cipher.ENCRYPT_MODE, nonce, sealed, headerLength);
-            cipher.doFinal(text, 0, textLength, sealed, headerLength);
+            begin(Cipher.ENCRYPT_MODE, nonce, datagram, headerLength);
+            cipher.doFinal(plaintext, 0, plaintextLength, datagram, headerLength);
         }
         catch (final GeneralSecurityException ex)
         {
@@ -47,12 +48,13 @@ final class Gcm
     }
 
     /** Authenticates and decrypts a datagram. Returns false if it was modified, or was encrypted with a different key. */
-    boolean open(final byte[] nonce, final byte[] sealed, final int headerLength, final int sealedLength, final byte[] text)
+    boolean decrypt(final byte[] nonce, final byte[] datagram, final int headerLength, final int datagramLength,
+        final byte[] plaintext)
     {
         try
         {
-            begin(Cipher.DECRYPT_MODE, nonce, sealed, headerLength);
-            cipher.doFinal(sealed, headerLength, sealedLength - headerLength, text, 0);
+            begin(Cipher.DECRYPT_MODE, nonce, datagram, headerLength);
+            cipher.doFinal(datagram, headerLength, datagramLength - headerLength, plaintext, 0);
 
             return true;
         }

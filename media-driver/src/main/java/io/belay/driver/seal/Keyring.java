@@ -20,7 +20,7 @@ public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPla
     }
 
     /** Returns the driver's own secret, or null if it sends plaintext. */
-    public Secret sealing()
+    public Secret encryptionSecret()
     {
         return sealsFirst ? secrets.get(0) : null;
     }
@@ -60,9 +60,10 @@ public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPla
     @Override
     public String toString()
     {
-        final StringJoiner taken = new StringJoiner(", ");
-        secrets.forEach((secret) -> taken.add(secret.toString()));
+        final StringJoiner accepted = new StringJoiner(", ");
+        secrets.forEach((secret) -> accepted.add(secret.toString()));
 
-        return (sealsFirst ? "seals with " + sealing() : "sends plain") + "; takes " + (takesPlain ? taken.add("plain") : taken);
+        return (sealsFirst ? "seals with " + encryptionSecret() : "sends plain") + "; takes " +
+            (takesPlain ? accepted.add("plain") : accepted);
     }
 }

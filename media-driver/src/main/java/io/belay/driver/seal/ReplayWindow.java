@@ -7,34 +7,34 @@ final class ReplayWindow
 {
     static final int LENGTH = 8_192;
 
-    private final long[] seen = new long[LENGTH / Long.SIZE];
+    private final long[] received = new long[LENGTH / Long.SIZE];
     private long highest;
 
     /** Returns whether a sequence number was received. It must be less than {@link #LENGTH} behind the highest one. */
-    boolean has(final long count)
+    boolean has(final long sequence)
     {
-        return count <= highest && 0 != (seen[word(count)] & 1L << count);
+        return sequence <= highest && 0 != (received[word(sequence)] & 1L << sequence);
     }
 
-    void add(final long count)
+    void add(final long sequence)
     {
-        if (count - highest >= LENGTH)
+        if (sequence - highest >= LENGTH)
         {
-            Arrays.fill(seen, 0);
-            highest = count;
+            Arrays.fill(received, 0);
+            highest = sequence;
         }
 
-        while (highest < count)
+        while (highest < sequence)
         {
             highest++;
-            seen[word(highest)] &= ~(1L << highest);
+            received[word(highest)] &= ~(1L << highest);
         }
 
-        seen[word(count)] |= 1L << count;
+        received[word(sequence)] |= 1L << sequence;
     }
 
-    private static int word(final long count)
+    private static int word(final long sequence)
     {
-        return (int)(count & (LENGTH - 1)) / Long.SIZE;
+        return (int)(sequence & (LENGTH - 1)) / Long.SIZE;
     }
 }

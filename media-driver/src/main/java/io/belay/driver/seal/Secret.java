@@ -115,16 +115,16 @@ public final class Secret
     }
 
     /** Returns a cipher with the key of one sender session. */
-    Gcm cipher(final long life)
+    Gcm cipher(final long senderSessionId)
     {
-        return new Gcm(derive(life, "key", Gcm.KEY_LENGTH));
+        return new Gcm(derive(senderSessionId, "key", Gcm.KEY_LENGTH));
     }
 
-    private byte[] derive(final long life, final String use, final int length)
+    private byte[] derive(final long senderSessionId, final String purpose, final int length)
     {
-        final byte[] salt = ByteBuffer.allocate(Long.BYTES).order(LITTLE_ENDIAN).putLong(life).array();
+        final byte[] salt = ByteBuffer.allocate(Long.BYTES).order(LITTLE_ENDIAN).putLong(senderSessionId).array();
 
-        return Hkdf.derive(salt, bytes, ("belay link 1 " + use + ' ' + cluster).getBytes(UTF_8), length);
+        return Hkdf.derive(salt, bytes, ("belay link 1 " + purpose + ' ' + cluster).getBytes(UTF_8), length);
     }
 
     @Override

@@ -33,41 +33,42 @@ class KeyLimitsTest
 
     private final List<Refusal> refusals = new ArrayList<>();
     private long sendersMs = NOW_MS;
-    private final Sealer sealer = newSealer();
-    private final Opener opener = newOpener();
-    private final Opener.Socket socket = opener.newSocket();
+    private final DatagramEncryptor datagramEncryptor = newSealer();
+    private final DatagramDecryptor datagramDecryptor = newOpener();
+    private final DatagramDecryptor.Socket socket = datagramDecryptor.newSocket();
 
-    private Sealer newSealer()
+    private DatagramEncryptor newSealer()
     {
-        return new Sealer(() -> KEYRING, () -> sendersMs, DATAGRAMS_PER_KEY * (FRAME_BYTES + Datagram.OVERHEAD));
+        return new DatagramEncryptor(() -> KEYRING, () -> sendersMs, DATAGRAMS_PER_KEY * (FRAME_BYTES + Datagram.OVERHEAD));
     }
 
-    private Opener newOpener()
+    private DatagramDecryptor newOpener()
     {
-        return new Opener(() -> KEYRING, () -> NOW_MS, () -> 0, refusals::add, FAILURES_MAX);
+        return new DatagramDecryptor(() -> KEYRING, () -> NOW_MS, () -> 0, refusals::add, FAILURES_MAX);
     }
 
-    private static byte[] next(final Sealer from, final Secret secret)
+    private static byte[] next(final DatagramEncryptor from, final Secret secret)
     {
-        final ByteBuffer datagram = from.seal(ByteBuffer.allocate(FRAME_BYTES), secret);
+        final ByteBuffer datagram = from.encrypt(ByteBuffer.allocate(FRAME_BYTES), secret);
 
         return Arrays.copyOf(datagram.array(), datagram.remaining());
     }
 
     private List<byte[]> next(final int count)
     {
-        return Stream.generate(() -> next(sealer, NODE)).limit(count).toList();
+        return Stream.generate(() -> next(datagramEncryptor, NODE)).limit(count).toList();
     }
 
     /** Returns null if it is accepted. */
-    private Refusal open(final Opener.Socket at, final byte[] datagram)
+    private Refusal open(final DatagramDecryptor.Socket at, final byte[] datagram)
     {
-        return Opener.REFUSED == at.open(new UnsafeBuffer(datagram.clone()), datagram.length, null) ? refusals.remove(0) : null;
+        return DatagramDecryptor.REFUSED == at.decrypt(new UnsafeBuffer(datagram.clone()), datagram.length, null) ?
+            refusals.remove(0) : null;
     }
 
     private static long lifeOf(final byte[] datagram)
     {
-        return new UnsafeBuffer(datagram).getLong(Datagram.LIFE_OFFSET, LITTLE_ENDIAN);
+        return new UnsafeBuffer(datagram).getLong(Datagram.SENDER_SESSION_OFFSET, LITTLE_ENDIAN);
     }
 
     private static byte[] altered(final byte[] datagram)
@@ -91,14 +92,14 @@ class KeyLimitsTest
         assertNull(open(socket, sent.get(1)), "below the limit");
         assertEquals(Refusal.FOREIGN, open(socket, altered(sent.get(2))));
         assertEquals(Refusal.FOREIGN, open(socket, sent.get(2)), "authentic, but its key is used up");
-        assertEquals(FAILURES_MAX, opener.failureCount());
+        assertEquals(FAILURES_MAX, datagramDecryptor.failureCount());
         assertNull(open(socket, sent.get(DATAGRAMS_PER_KEY)), "the sender's next key");
     }
 
     @Test
     void shouldAcceptDelayedDatagramsOfAnOldKeyOnceAndOnlyWithinTheWindow()
     {
-        final Opener.Socket idle = opener.newSocket();
+        final DatagramDecryptor.Socket idle = datagramDecryptor.newSocket();
         final List<byte[]> sent = next(DATAGRAMS_PER_KEY + 1);
         assertNull(open(socket, sent.get(0)));
         assertNull(open(socket, sent.get(DATAGRAMS_PER_KEY)));
@@ -114,16 +115,17 @@ class KeyLimitsTest
     {
         for (final Secret victim : List.of(NODE, TRADER))
         {
-            final Sealer victims = newSealer();
+            final DatagramEncryptor victims = newSealer();
             final byte[] first = next(victims, victim);
             assertNull(open(socket, first));
 
-            final Workspace space = new Workspace();
-            space.sealed.putBytes(0, first, 0, Datagram.HEADER_LENGTH);
-            space.sealed.putInt(Datagram.VERSION_OFFSET, Datagram.versionAndId(RISK.id()), LITTLE_ENDIAN);
-            space.sealed.putLong(Datagram.COUNT_OFFSET, Long.MAX_VALUE, LITTLE_ENDIAN);
-            RISK.cipher(lifeOf(first)).seal(space.nonce(), space.frame, 0, space.sealed.byteArray(), Datagram.HEADER_LENGTH);
-            assertNull(open(socket, Arrays.copyOf(space.sealed.byteArray(), Datagram.OVERHEAD)));
+            final CipherBuffers space = new CipherBuffers();
+            space.encrypted.putBytes(0, first, 0, Datagram.HEADER_LENGTH);
+            space.encrypted.putInt(Datagram.VERSION_OFFSET, Datagram.versionAndId(RISK.id()), LITTLE_ENDIAN);
+            space.encrypted.putLong(Datagram.SEQUENCE_OFFSET, Long.MAX_VALUE, LITTLE_ENDIAN);
+            RISK.cipher(lifeOf(first))
+                .encrypt(space.nonce(), space.frame, 0, space.encrypted.byteArray(), Datagram.HEADER_LENGTH);
+            assertNull(open(socket, Arrays.copyOf(space.encrypted.byteArray(), Datagram.OVERHEAD)));
 
             assertNull(open(socket, next(victims, victim)), victim::toString);
         }
@@ -132,15 +134,15 @@ class KeyLimitsTest
     @Test
     void shouldNotLetAClientEvictANode()
     {
-        final byte[] ofNode = next(sealer, NODE);
+        final byte[] ofNode = next(datagramEncryptor, NODE);
         assertNull(open(socket, ofNode));
-        final Sealer clients = new Sealer(() -> KEYRING, () -> NOW_MS, 0);
-        for (int i = 0; i <= Senders.LIVES_MAX; i++)
+        final DatagramEncryptor clients = new DatagramEncryptor(() -> KEYRING, () -> NOW_MS, 0);
+        for (int i = 0; i <= KnownSenders.SESSIONS_MAX; i++)
         {
             assertNull(open(socket, next(clients, RISK)));
         }
 
-        assertEquals(1 + Senders.LIVES_MAX, opener.senderCount());
+        assertEquals(1 + KnownSenders.SESSIONS_MAX, datagramDecryptor.senderCount());
         assertEquals(Refusal.REPEATED, open(socket, ofNode));
     }
 
@@ -151,8 +153,8 @@ class KeyLimitsTest
             next(4 * DATAGRAMS_PER_KEY).stream().collect(Collectors.groupingBy(KeyLimitsTest::lifeOf, Collectors.counting()));
 
         assertEquals(Collections.nCopies(4, (long)DATAGRAMS_PER_KEY), List.copyOf(countByLife.values()));
-        assertEquals(3, sealer.rekeyCount());
-        assertTrue(16 * Sealer.KEY_BYTES_MAX < Math.pow(2, 24.5) * (1 << 14), "the limit of TLS 1.3");
+        assertEquals(3, datagramEncryptor.rekeyCount());
+        assertTrue(16 * DatagramEncryptor.KEY_BYTES_MAX < Math.pow(2, 24.5) * (1 << 14), "the limit of TLS 1.3");
     }
 
     /** Release 4599dc31 does not know that lives follow each other. It treats each as a new sender. */
@@ -161,15 +163,15 @@ class KeyLimitsTest
     {
         for (int i = 0; i < 4 * DATAGRAMS_PER_KEY; i++)
         {
-            assertNull(open(newOpener().newSocket(), next(sealer, 0 == i % 2 ? NODE : RISK)));
+            assertNull(open(newOpener().newSocket(), next(datagramEncryptor, 0 == i % 2 ? NODE : RISK)));
         }
     }
 
     @Test
     void shouldFollowAKnownSenderToItsNextKeyDespiteClockDriftAndAFlood()
     {
-        assertNull(open(socket, next(sealer, NODE)));
-        for (int i = 0; i < Opener.VAIN_TRIES_MAX; i++)
+        assertNull(open(socket, next(datagramEncryptor, NODE)));
+        for (int i = 0; i < DatagramDecryptor.FAILED_ATTEMPTS_MAX; i++)
         {
             assertEquals(Refusal.FOREIGN, open(socket, altered(next(newSealer(), NODE))));
         }

@@ -46,7 +46,8 @@ class KnownAnswersTest
     private static String tag(final String key, final String nonce, final String header, final String text)
     {
         final byte[] sealed = HEX.parseHex(header + "00".repeat(text.length() / 2 + Gcm.TAG_LENGTH));
-        new Gcm(HEX.parseHex(key)).seal(HEX.parseHex(nonce), HEX.parseHex(text), text.length() / 2, sealed, header.length() / 2);
+        new Gcm(HEX.parseHex(key))
+            .encrypt(HEX.parseHex(nonce), HEX.parseHex(text), text.length() / 2, sealed, header.length() / 2);
 
         return HEX.formatHex(sealed, sealed.length - Gcm.TAG_LENGTH, sealed.length);
     }
@@ -60,8 +61,8 @@ class KnownAnswersTest
         final UnsafeBuffer datagram = new UnsafeBuffer(HEX.parseHex(
             "00d2496b81b3b45688776655443322110700000000000000dc180f40f2eea7c93258d6b2ddcf74fe1f7ec4da13440ea2ca6d1861bc"));
 
-        final int length = new Opener(() -> keyring, () -> 1_800_000_000_000L, () -> 0, (refusal) -> {})
-            .newSocket().open(datagram, datagram.capacity(), null);
+        final int length = new DatagramDecryptor(() -> keyring, () -> 1_800_000_000_000L, () -> 0, (refusal) -> {})
+            .newSocket().decrypt(datagram, datagram.capacity(), null);
 
         assertEquals("56b4b3", secret.toString());
         assertEquals("buy 100 at 42", datagram.getStringWithoutLengthAscii(0, length));

@@ -36,7 +36,7 @@ final class AeronInboundStream implements InboundStream
      * client, it may zero log buffers that the client is still reading. Without the copy, a process that was paused between
      * validating a message and using it would store zeros.
      */
-    private final UnsafeBuffer whole = new UnsafeBuffer(new byte[MESSAGE_BYTES]);
+    private final UnsafeBuffer messageCopy = new UnsafeBuffer(new byte[MESSAGE_BYTES]);
 
     private Subscription subscription;
     private MessageHandler handler;
@@ -89,7 +89,7 @@ final class AeronInboundStream implements InboundStream
     {
         final int streamId = image.subscription().streamId();
 
-        return Channels.isReceived(image.subscription().channel()) ?
+        return Channels.isFromNetwork(image.subscription().channel()) ?
             Sleeper.Route.fromNetwork(image.sessionId(), streamId) : Sleeper.Route.toThreads(image.sessionId(), streamId);
     }
 
@@ -200,14 +200,14 @@ final class AeronInboundStream implements InboundStream
             return assembler.onFragment(buffer, offset, length, header);
         }
 
-        if (length > whole.capacity())
+        if (length > messageCopy.capacity())
         {
-            whole.wrap(new byte[BitUtil.findNextPositivePowerOfTwo(length)]);
+            messageCopy.wrap(new byte[BitUtil.findNextPositivePowerOfTwo(length)]);
         }
 
-        whole.putBytes(0, buffer, offset, length);
+        messageCopy.putBytes(0, buffer, offset, length);
 
-        return onMessage(whole, 0, length, header);
+        return onMessage(messageCopy, 0, length, header);
     }
 
     /**

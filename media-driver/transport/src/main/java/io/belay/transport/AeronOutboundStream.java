@@ -23,7 +23,7 @@ final class AeronOutboundStream implements OutboundStream
     private final BufferClaim claim = new BufferClaim();
     private final Sleeper sleeper;
     private final Sleeper.Route route;
-    private final LongMessages longMessages;
+    private final LongMessagePublisher longMessagePublisher;
     private final int messageLengthMax;
     private long driverWokenPosition;
     private boolean isClaimed;
@@ -39,7 +39,7 @@ final class AeronOutboundStream implements OutboundStream
     {
         this.publication = publication;
         this.sleeper = sleeper;
-        longMessages = new LongMessages(publication);
+        longMessagePublisher = new LongMessagePublisher(publication);
         messageLengthMax = Channels.messageLengthMax(
             publication.termBufferLength(), publication.maxPayloadLength() + DataHeaderFlyweight.HEADER_LENGTH);
         route = (Channels.isIpc(publication.channel()) ?
@@ -87,12 +87,12 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public void commit()
     {
-        takeClaim();
+        endClaim();
         claim.commit();
-        wrote();
+        onPublished();
     }
 
-    private void wrote()
+    private void onPublished()
     {
         if (null != sleeper)
         {
@@ -110,7 +110,7 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public void abort()
     {
-        takeClaim();
+        endClaim();
         claim.abort();
     }
 
@@ -124,7 +124,7 @@ final class AeronOutboundStream implements OutboundStream
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
         {
             result = length <= publication.maxMessageLength() ?
-                publication.offer(buffer, offset, length) : longMessages.offer(buffer, offset, length);
+                publication.offer(buffer, offset, length) : longMessagePublisher.offer(buffer, offset, length);
         }
 
         if (!isAccepted(result, startPosition))
@@ -132,7 +132,7 @@ final class AeronOutboundStream implements OutboundStream
             return false;
         }
 
-        wrote();
+        onPublished();
 
         return true;
     }
@@ -192,7 +192,7 @@ final class AeronOutboundStream implements OutboundStream
     }
 
     /** Ends the open claim. Committing without one would write to a log position that may belong to another message. */
-    private void takeClaim()
+    private void endClaim()
     {
         if (publication.isClosed())
         {
@@ -224,7 +224,7 @@ final class AeronOutboundStream implements OutboundStream
 
         if (publication.position() > startPosition)
         {
-            wrote(); // Padding was written. It occupies the window until the readers consume it.
+            onPublished(); // Padding was written. It occupies the window until the readers consume it.
         }
 
         if (null != sleeper && Publication.BACK_PRESSURED == result)

@@ -14,7 +14,7 @@ import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
-import io.belay.wake.ConductorSleep;
+import io.belay.wake.ClientConductorIdleStrategy;
 import io.belay.wake.Sleeper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.CountersReader;
@@ -49,20 +49,21 @@ public final class AeronStreams implements Streams, AutoCloseable
     private static final String HEARTBEAT_CLOSED = "unexpected close of heartbeat timestamp counter";
 
     /** The longest interval at which a client checks the driver's heartbeat and updates its own. */
-    private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long KEEPALIVE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Aeron aeron;
     private final boolean isOwner;
-    private final DriverWatch watch;
-    private final ConductorSleep sleep;
+    private final DriverLossDetector lossDetector;
+    private final ClientConductorIdleStrategy conductorIdle;
 
-    private AeronStreams(final Aeron aeron, final boolean isOwner, final DriverWatch watch, final ConductorSleep sleep)
+    private AeronStreams(final Aeron aeron, final boolean isOwner, final DriverLossDetector lossDetector,
+        final ClientConductorIdleStrategy conductorIdle)
     {
         this.aeron = aeron;
         this.isOwner = isOwner;
-        this.watch = watch;
-        this.sleep = sleep;
-        aeron.addCloseHandler(watch::onClosed);
+        this.lossDetector = lossDetector;
+        this.conductorIdle = conductorIdle;
+        aeron.addCloseHandler(lossDetector::onClosed);
     }
 
     /**
@@ -80,7 +81,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     public static AeronStreams connect(
         final Aeron.Context context, final ErrorHandler errorHandler, final DriverListener listener)
     {
-        final DriverTime time = new DriverTime(context);
+        final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
         time.awaitDriver();
 
         return connect(context, time, errorHandler, listener);
@@ -89,11 +90,11 @@ public final class AeronStreams implements Streams, AutoCloseable
     /**
      * Like {@link #connect(Aeron.Context, ErrorHandler, DriverListener)}, but the caller decides how long to wait for a driver.
      *
-     * @param context      the client's configuration. Its error handler and epoch clock are replaced.
-     * @param errorHandler receives the errors that Aeron reports, on Aeron's conductor thread.
-     * @param listener     notified once if the driver is lost.
-     * @param isToGoOn     called every 10 ms while no driver is running, with the nanoseconds waited so far; returns whether to
-     *                     keep waiting.
+     * @param context           the client's configuration. Its error handler and epoch clock are replaced.
+     * @param errorHandler      receives the errors that Aeron reports, on Aeron's conductor thread.
+     * @param listener          notified once if the driver is lost.
+     * @param shouldKeepWaiting called every 10 ms while no driver is running, with the nanoseconds waited so far; returns whether
+     *                          to keep waiting.
      * @return the streams, which the caller must close.
      * @throws DriverTimeoutException if the predicate returns false, or the driver does not respond.
      */
@@ -101,10 +102,10 @@ public final class AeronStreams implements Streams, AutoCloseable
         final Aeron.Context context,
         final ErrorHandler errorHandler,
         final DriverListener listener,
-        final LongPredicate isToGoOn)
+        final LongPredicate shouldKeepWaiting)
     {
-        final DriverTime time = new DriverTime(context);
-        time.awaitDriver(isToGoOn);
+        final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
+        time.awaitDriver(shouldKeepWaiting);
 
         return connect(context, time, errorHandler, listener);
     }
@@ -124,7 +125,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     {
         try
         {
-            return connect(ofProgram(directory, clientName), errorHandler, (cause) -> {},
+            return connect(daemonContext(directory, clientName), errorHandler, (cause) -> {},
                 (waitedNs) -> waitedNs < timeoutNs && !Interrupts.isPending());
         }
         catch (final AeronException ex)
@@ -134,7 +135,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     }
 
     /** Returns a context with daemon threads, for a client in an application that may exit without closing it. */
-    static Aeron.Context ofProgram(final String directory, final String clientName)
+    static Aeron.Context daemonContext(final String directory, final String clientName)
     {
         return new Aeron.Context().aeronDirectoryName(directory).clientName(clientName)
             .threadFactory(Daemons.factory("aeron-client"));
@@ -143,20 +144,21 @@ public final class AeronStreams implements Streams, AutoCloseable
     /** Connects a new Aeron client to a driver that is already known to be running. */
     static AeronStreams connect(
         final Aeron.Context context,
-        final DriverTime time,
+        final DriverHeartbeatClock time,
         final ErrorHandler errorHandler,
         final DriverListener listener)
     {
-        final DriverWatch watch = new DriverWatch(errorHandler, listener);
-        context.keepAliveIntervalNs(Math.min(context.keepAliveIntervalNs(), LOOK_INTERVAL_NS));
+        final DriverLossDetector lossDetector = new DriverLossDetector(errorHandler, listener);
+        context.keepAliveIntervalNs(Math.min(context.keepAliveIntervalNs(), KEEPALIVE_INTERVAL_NS));
 
-        final ConductorSleep sleep = new ConductorSleep(context.idleSleepDurationNs());
+        final ClientConductorIdleStrategy conductorIdle = new ClientConductorIdleStrategy(context.idleSleepDurationNs());
         if (null == context.idleStrategy())
         {
-            context.idleStrategy(sleep);
+            context.idleStrategy(conductorIdle);
         }
 
-        return new AeronStreams(Aeron.connect(context.errorHandler(watch).epochClock(time)), true, watch, sleep);
+        return new AeronStreams(Aeron.connect(context.errorHandler(lossDetector).epochClock(time)), true, lossDetector,
+            conductorIdle);
     }
 
     /**
@@ -168,7 +170,7 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public static AeronStreams around(final Aeron aeron, final DriverListener listener)
     {
-        return new AeronStreams(aeron, false, new DriverWatch((ex) -> {}, listener), new ConductorSleep(0));
+        return new AeronStreams(aeron, false, new DriverLossDetector((ex) -> {}, listener), new ClientConductorIdleStrategy(0));
     }
 
     /**
@@ -250,8 +252,9 @@ public final class AeronStreams implements Streams, AutoCloseable
             @Override
             public OutboundStream outboundSoon(final String channel, final int streamId, final ErrorHandler onRefusal)
             {
-                return new OpeningStream(
-                    aeron, opened(() -> aeron.asyncAddExclusivePublication(channel, streamId)), sleeper, driverThread, onRefusal);
+                return new AsyncOutboundStream(
+                    aeron, openStream(() -> aeron.asyncAddExclusivePublication(channel, streamId)), sleeper, driverThread,
+                    onRefusal);
             }
 
             @Override
@@ -271,35 +274,35 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public Streams ofCaller(final Sleeper sleeper)
     {
-        return aeron.context().useConductorAgentInvoker() ? ofThread(sleeper) : new CallerStreams(this, sleeper);
+        return aeron.context().useConductorAgentInvoker() ? ofThread(sleeper) : new InterruptSafeStreams(this, sleeper);
     }
 
     private OutboundStream outbound(final String channel, final int streamId, final Sleeper sleeper, final Sleeper driverThread)
     {
-        return new AeronOutboundStream(opened(() -> aeron.addExclusivePublication(channel, streamId)), sleeper, driverThread);
+        return new AeronOutboundStream(openStream(() -> aeron.addExclusivePublication(channel, streamId)), sleeper, driverThread);
     }
 
     private InboundStream inbound(
         final String channel, final int streamId, final SourceListener listener, final Sleeper sleeper)
     {
         final AeronInboundStream stream = new AeronInboundStream(listener, sleeper);
-        stream.subscription(opened(() ->
+        stream.subscription(openStream(() ->
             aeron.addSubscription(channel, streamId, stream::onImageAvailable, stream::onImageUnavailable)));
 
         return stream;
     }
 
     /** Opens a stream and detects the loss of the driver, which Aeron then throws to the waiting thread instead of reporting. */
-    <T> T opened(final Supplier<T> opening)
+    <T> T openStream(final Supplier<T> opening)
     {
-        sleep.beBrief();
+        conductorIdle.onStreamOpening();
         try
         {
             return opening.get();
         }
         catch (final AeronException ex)
         {
-            watch.onRefused(ex, hasEnded());
+            lossDetector.onOpenFailed(ex, hasEnded());
             throw ex;
         }
     }
@@ -374,7 +377,7 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public boolean isDriverAlive()
     {
-        return !watch.isLost() && !aeron.isClosed();
+        return !lossDetector.isLost() && !aeron.isClosed();
     }
 
     /**
@@ -383,7 +386,7 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public Throwable loss()
     {
-        return watch.loss();
+        return lossDetector.loss();
     }
 
     /**
@@ -395,13 +398,13 @@ public final class AeronStreams implements Streams, AutoCloseable
     public boolean wasPaused()
     {
         final long startNs = System.nanoTime();
-        while (!watch.wasPaused() && !isDriverLost(watch.loss()) && !aeron.isClosed() && hasEnded() &&
+        while (!lossDetector.wasPaused() && !isDriverLost(lossDetector.loss()) && !aeron.isClosed() && hasEnded() &&
             System.nanoTime() - startNs < REPORT_NS)
         {
             LockSupport.parkNanos(REPORT_POLL_NS);
         }
 
-        return watch.wasPaused();
+        return lossDetector.wasPaused();
     }
 
     /**
@@ -419,7 +422,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     @Override
     public void close()
     {
-        watch.expectClose();
+        lossDetector.expectClose();
         if (isOwner)
         {
             Interrupts.runCleared(aeron::close); // Aeron does not join its thread while interrupted.

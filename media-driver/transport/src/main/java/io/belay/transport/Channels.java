@@ -198,7 +198,7 @@ public final class Channels
     }
 
     /** Returns whether a subscription receives from the network. IPC subscriptions and spies read the publisher's log. */
-    static boolean isReceived(final String channel)
+    static boolean isFromNetwork(final String channel)
     {
         return !isIpc(channel) && !channel.startsWith(CommonContext.SPY_PREFIX);
     }

@@ -39,9 +39,9 @@ public final class CncFile implements AutoCloseable
     }
 
     /** Like {@link #open}, for a prospective client of the driver. Throws if this user lacks read or write permission. */
-    static CncFile openToJoin(final Path directory) throws AccessDeniedException
+    static CncFile openAsClient(final Path directory) throws AccessDeniedException
     {
-        return of(SharedFile.mapToJoin(
+        return of(SharedFile.mapIfWritable(
             directory.resolve(CncFileDescriptor.CNC_FILE), CncFileDescriptor.END_OF_METADATA_OFFSET));
     }
 

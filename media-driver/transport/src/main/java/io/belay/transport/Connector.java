@@ -46,7 +46,7 @@ public final class Connector
         final SourceListener listener,
         final Supplier<OutboundStream> requests) throws IOException
     {
-        final String channel = Channels.udp(HostAddress.ownTowards(server) + ":0");
+        final String channel = Channels.udp(HostAddress.localAddressFor(server) + ":0");
 
         return open(streams.inbound(channel, replyStreamId, listener), false, requests);
     }

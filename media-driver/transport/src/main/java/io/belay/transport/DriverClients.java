@@ -47,7 +47,7 @@ public final class DriverClients
      *
      * @param clientId the id of the dead client.
      */
-    public void bury(final long clientId)
+    public void closeDeadClient(final long clientId)
     {
         new DriverProxy(aeron.context().toDriverBuffer(), clientId).clientClose();
     }

@@ -24,7 +24,7 @@ import org.agrona.concurrent.IdleStrategy;
 public final class DriverNodes implements Nodes
 {
     /** The waiting thread parks between polls, to leave the CPU to a node that is starting. */
-    private static final long LOOK_INTERVAL_NS = 1_000_000;
+    private static final long POLL_INTERVAL_NS = 1_000_000;
 
     private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
 
@@ -62,7 +62,7 @@ public final class DriverNodes implements Nodes
      * @return the streams, which the caller must close.
      * @throws NodeNotFoundException if the node could not be reached.
      */
-    public NodeConnection reach(final NodeSearch search, final long timeoutNs, final SourceListener listener)
+    public NodeConnection connectToNode(final NodeSearch search, final long timeoutNs, final SourceListener listener)
     {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         NodeConnection connection = null;
@@ -71,7 +71,7 @@ public final class DriverNodes implements Nodes
             while (true)
             {
                 // Look the node up on each pass. If it restarts, it has a newer counter and possibly a different stream id.
-                final NodeCounter newest = NodeCounter.newest(announced(), search.nodeName());
+                final NodeCounter newest = NodeCounter.newest(registeredNodes(), search.nodeName());
                 if (null != newest && (null == connection || !newest.equals(connection.node())))
                 {
                     CloseHelper.quietClose(connection);
@@ -83,10 +83,10 @@ public final class DriverNodes implements Nodes
                 }
                 if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
                 {
-                    throw notReached(search, connection);
+                    throw notFoundError(search, connection);
                 }
 
-                LockSupport.parkNanos(LOOK_INTERVAL_NS);
+                LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
         }
         catch (final TransportException ex)
@@ -102,12 +102,12 @@ public final class DriverNodes implements Nodes
     }
 
     @Override
-    public List<NodeCounter> present()
+    public List<NodeCounter> available()
     {
         final Map<String, NodeCounter> newest = new TreeMap<>();
         try
         {
-            for (final NodeCounter node : announced())
+            for (final NodeCounter node : registeredNodes())
             {
                 newest.merge(node.nodeName(), node, (a, b) -> a.registrationId() > b.registrationId() ? a : b);
             }
@@ -121,7 +121,7 @@ public final class DriverNodes implements Nodes
     }
 
     /** Reads the nodes from the driver's counters, which can become unavailable during the read if the driver is lost. */
-    private List<NodeCounter> announced()
+    private List<NodeCounter> registeredNodes()
     {
         try
         {
@@ -158,7 +158,7 @@ public final class DriverNodes implements Nodes
     }
 
     /** Returns the stream factory for the client's thread. */
-    Streams ofThread()
+    Streams callerStreams()
     {
         return streams.ofCaller(sleeper);
     }
@@ -171,8 +171,8 @@ public final class DriverNodes implements Nodes
         {
             final int responseStreamId =
                 RESPONSE_STREAM_BIT | (int)(streams.aeron().nextCorrelationId() & (RESPONSE_STREAM_BIT - 1));
-            final ServerConnection connection = Connector.connectLocal(ofThread(), responseStreamId, listener,
-                () -> ofThread().outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()));
+            final ServerConnection connection = Connector.connectLocal(callerStreams(), responseStreamId, listener,
+                () -> callerStreams().outbound(Channels.ipc(Channels.REQUEST_TERM_BYTES), node.appendStreamId()));
 
             return new NodeConnection(node, connection.requests(), connection.replies(), responseStreamId);
         }
@@ -216,7 +216,7 @@ public final class DriverNodes implements Nodes
         return streams.aeron().context().aeronDirectoryName();
     }
 
-    private NodeNotFoundException notReached(final NodeSearch search, final NodeConnection connection)
+    private NodeNotFoundException notFoundError(final NodeSearch search, final NodeConnection connection)
     {
         if (null != connection)
         {
@@ -229,13 +229,13 @@ public final class DriverNodes implements Nodes
             search.nodeName() + "' does not use") + " the media driver in " + directory() +
             "; it may still be starting. Otherwise start it with 'belay node FILE', or specify the directory of the driver " +
             "that it uses" +
-            others());
+            otherNodesHint());
     }
 
     /** Suggests the other nodes of the driver, since the market may have been handed over to one of them. */
-    private String others()
+    private String otherNodesHint()
     {
-        final List<String> names = present().stream().map(NodeCounter::nodeName).toList();
+        final List<String> names = available().stream().map(NodeCounter::nodeName).toList();
 
         return names.isEmpty() ? "" :
             ". Appends can go through " + String.join(" or ", names) + ", too: any node redirects a client to the owner of a " +
@@ -253,25 +253,25 @@ public final class DriverNodes implements Nodes
     private static AeronStreams connect(final NodeSearch search, final long deadlineNs)
     {
         final String directory = driverDirectory(search.aeronDirectoryName());
-        final Aeron.Context context = AeronStreams.ofProgram(directory, "belay-client");
+        final Aeron.Context context = AeronStreams.daemonContext(directory, "belay-client");
         try
         {
             // Wait for the driver before connecting. Aeron's own connect timeout also serves as the driver liveness timeout.
-            final DriverTime time = new DriverTime(context);
+            final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
             while (!time.isDriverAlive())
             {
                 if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
                 {
-                    throw new NodeNotFoundException(Reason.NO_DRIVER, noDriver(directory));
+                    throw new NodeNotFoundException(Reason.NO_DRIVER, noDriverMessage(directory));
                 }
-                LockSupport.parkNanos(LOOK_INTERVAL_NS);
+                LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
 
             return AeronStreams.connect(context, time, search.errorHandler(), (cause) -> {});
         }
         catch (final AeronException ex)
         {
-            throw new NodeNotFoundException(Reason.NO_DRIVER, noDriver(directory), ex);
+            throw new NodeNotFoundException(Reason.NO_DRIVER, noDriverMessage(directory), ex);
         }
         catch (final UncheckedIOException ex)
         {
@@ -279,7 +279,7 @@ public final class DriverNodes implements Nodes
         }
     }
 
-    private static String noDriver(final String directory)
+    private static String noDriverMessage(final String directory)
     {
         return "no media driver runs in " + directory +
             "; start one with 'belay driver', or specify the directory of the driver that the node uses. A node with " +

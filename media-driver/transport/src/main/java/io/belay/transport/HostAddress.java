@@ -20,12 +20,12 @@ public final class HostAddress
     /** Matches only valid IP address literals. Java would resolve anything else, such as 999.1, as a host name. */
     private static final Pattern NUMERIC =
         Pattern.compile("(" + OCTET + "(\\." + OCTET + "){3}|\\[[0-9A-Fa-f:.]+(%\\w+)?]):[0-9]{1,5}");
-    private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int PORT_MAX = 65_535;
 
     private final String host;
     private final int port;
-    private final KnownHost known;
+    private final CachedHost cachedHost;
 
     /**
      * Parses an endpoint of the form {@code host:port}, and starts resolving the host.
@@ -40,8 +40,8 @@ public final class HostAddress
         final int colon = endpoint.lastIndexOf(':');
         host = endpoint.substring(0, colon);
         port = Integer.parseInt(endpoint.substring(colon + 1));
-        known = new KnownHost(host);
-        known.find(0, 0); // Start the lookup now, so that the address is likely to be ready at first use.
+        cachedHost = new CachedHost(host);
+        cachedHost.find(0, 0); // Start the lookup now, so that the address is likely to be ready at first use.
     }
 
     /**
@@ -75,13 +75,13 @@ public final class HostAddress
      */
     public String endpoint()
     {
-        final InetAddress address = known.find(0, LOOK_INTERVAL_NS);
+        final InetAddress address = cachedHost.find(0, REFRESH_INTERVAL_NS);
         if (null == address)
         {
             throw new TransportException("no address is known for host '" + host + "' yet");
         }
 
-        return inWords(address) + ':' + port;
+        return format(address) + ':' + port;
     }
 
     /**
@@ -90,7 +90,7 @@ public final class HostAddress
      * @param endpoint the remote address and port.
      * @throws IOException if there is no route to that address.
      */
-    public static String ownTowards(final String endpoint) throws IOException
+    public static String localAddressFor(final String endpoint) throws IOException
     {
         final int colon = endpoint.lastIndexOf(':');
         try (DatagramSocket socket = new DatagramSocket())
@@ -99,11 +99,11 @@ public final class HostAddress
                 InetAddress.getByName(endpoint.substring(0, Math.max(0, colon))),
                 Integer.parseInt(endpoint.substring(colon + 1))));
 
-            return inWords(socket.getLocalAddress());
+            return format(socket.getLocalAddress());
         }
     }
 
-    private static String inWords(final InetAddress address)
+    private static String format(final InetAddress address)
     {
         return address instanceof Inet6Address ? '[' + address.getHostAddress() + ']' : address.getHostAddress();
     }

@@ -10,7 +10,7 @@ public interface Nodes extends AutoCloseable
     /**
      * Returns the newest advertisement of each node name. A node that has died may be included for some seconds.
      */
-    List<NodeCounter> present();
+    List<NodeCounter> available();
 
     /**
      * Opens streams to a node. Blocks until the driver has opened them, but does not wait for the node to subscribe.

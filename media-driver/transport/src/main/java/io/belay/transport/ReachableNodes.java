@@ -17,11 +17,11 @@ public final class ReachableNodes implements Nodes
     private static final int FRAGMENT_HEADER_BYTES = 32;
 
     private final DriverNodes local;
-    private final Map<String, Place> places = new TreeMap<>();
-    private long placeCount;
+    private final Map<String, RemoteEntry> remoteEntries = new TreeMap<>();
+    private long entryCount;
 
     /** A node on another machine. It has no local counter, so it is given a negative registration id. */
-    private record Place(NodeCounter node, String endpoint, HostAddress address, boolean isNamed)
+    private record RemoteEntry(NodeCounter node, String endpoint, HostAddress address, boolean isConfigured)
     {
     }
 
@@ -29,30 +29,31 @@ public final class ReachableNodes implements Nodes
      * Creates the set of reachable nodes.
      *
      * @param local the nodes on this machine; closed with this object.
-     * @param named the configured endpoints of remote nodes by name. They take precedence over advertised endpoints.
+     * @param configured the configured endpoints of remote nodes by name. They take precedence over advertised endpoints.
      */
-    public ReachableNodes(final DriverNodes local, final Map<String, String> named)
+    public ReachableNodes(final DriverNodes local, final Map<String, String> configured)
     {
         this.local = local;
-        named.forEach((name, endpoint) -> put(name, endpoint, true));
-        learn();
+        configured.forEach((name, endpoint) -> put(name, endpoint, true));
+        addAdvertisedNodes();
     }
 
-    private void put(final String name, final String endpoint, final boolean isNamed)
+    private void put(final String name, final String endpoint, final boolean isConfigured)
     {
-        placeCount++;
-        places.put(name, new Place(
-            new NodeCounter(0, RemoteNode.REQUEST_STREAM_ID, name, -placeCount), endpoint, new HostAddress(endpoint), isNamed));
+        entryCount++;
+        remoteEntries.put(name, new RemoteEntry(
+            new NodeCounter(0, RemoteNode.REQUEST_STREAM_ID, name, -entryCount), endpoint, new HostAddress(endpoint),
+            isConfigured));
     }
 
-    private void learn()
+    private void addAdvertisedNodes()
     {
-        for (final RemoteNode told : local.remoteNodes())
+        for (final RemoteNode advertised : local.remoteNodes())
         {
-            final Place known = places.get(told.name());
-            if (null == known || !(known.isNamed || known.endpoint.equals(told.endpoint())))
+            final RemoteEntry known = remoteEntries.get(advertised.name());
+            if (null == known || !(known.isConfigured || known.endpoint.equals(advertised.endpoint())))
             {
-                put(told.name(), told.endpoint(), false);
+                put(advertised.name(), advertised.endpoint(), false);
             }
         }
     }
@@ -60,56 +61,56 @@ public final class ReachableNodes implements Nodes
     /**
      * Returns the names and endpoints of the remote nodes for display, or an empty string if none is known.
      */
-    public String remoteInWords()
+    public String describeRemoteNodes()
     {
-        learn();
+        addAdvertisedNodes();
 
-        return String.join(", ", places.values().stream()
-            .map((place) -> "'" + place.node.nodeName() + "' at " + place.endpoint).toList());
+        return String.join(", ", remoteEntries.values().stream()
+            .map((entry) -> "'" + entry.node.nodeName() + "' at " + entry.endpoint).toList());
     }
 
     /** Returns local and remote nodes. A node that is both is reached locally. */
     @Override
-    public List<NodeCounter> present()
+    public List<NodeCounter> available()
     {
-        learn();
-        final List<NodeCounter> present = new ArrayList<>(local.present());
-        for (final Place place : places.values())
+        addAdvertisedNodes();
+        final List<NodeCounter> available = new ArrayList<>(local.available());
+        for (final RemoteEntry entry : remoteEntries.values())
         {
-            if (present.stream().noneMatch((node) -> node.nodeName().equals(place.node.nodeName())))
+            if (available.stream().noneMatch((node) -> node.nodeName().equals(entry.node.nodeName())))
             {
-                present.add(place.node);
+                available.add(entry.node);
             }
         }
 
-        return present;
+        return available;
     }
 
     @Override
     public NodeConnection open(final NodeCounter node, final SourceListener listener)
     {
-        final Place place = places.get(node.nodeName());
+        final RemoteEntry entry = remoteEntries.get(node.nodeName());
 
-        return null == place || !node.equals(place.node) ? local.open(node, listener) : open(place, listener);
+        return null == entry || !node.equals(entry.node) ? local.open(node, listener) : open(entry, listener);
     }
 
-    private NodeConnection open(final Place place, final SourceListener listener)
+    private NodeConnection open(final RemoteEntry entry, final SourceListener listener)
     {
-        final Streams thread = local.ofThread();
+        final Streams thread = local.callerStreams();
         try
         {
-            final String endpoint = place.address.endpoint();
+            final String endpoint = entry.address.endpoint();
             final String channel = Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.REQUEST_TERM_BYTES);
             final ServerConnection connection = Connector.connect(thread, endpoint, RemoteNode.RESPONSE_STREAM_ID, listener,
                 () -> thread.outbound(channel, RemoteNode.REQUEST_STREAM_ID));
 
             return new NodeConnection(
-                place.node, connection.requests(), connection.replies(), RemoteNode.RESPONSE_STREAM_ID,
+                entry.node, connection.requests(), connection.replies(), RemoteNode.RESPONSE_STREAM_ID,
                 connection.replyEndpoint());
         }
         catch (final IOException | AeronException | TransportException ex)
         {
-            throw new TransportException("node '" + place.node.nodeName() + "' cannot be reached at " + place.endpoint + ": " +
+            throw new TransportException("node '" + entry.node.nodeName() + "' cannot be reached at " + entry.endpoint + ": " +
                 ex.getMessage(), ex);
         }
     }

@@ -12,7 +12,7 @@ public class ServerSession implements AutoCloseable
     /** Set by the table. */
     long id;
     String endpoint;
-    private long heardNs;
+    private long lastReceivedNs;
 
     /** Creates a session that owns the given reply stream and closes it with the session. */
     public ServerSession(final OutboundStream replies)
@@ -39,15 +39,15 @@ public class ServerSession implements AutoCloseable
     }
 
     /** Records a message from the client, which restarts the timeout. */
-    public final void onHeard(final long nowNs)
+    public final void onReceived(final long nowNs)
     {
-        heardNs = nowNs;
+        lastReceivedNs = nowNs;
     }
 
     /** Returns the time of the client's last message. */
-    public final long heardNs()
+    public final long lastReceivedNs()
     {
-        return heardNs;
+        return lastReceivedNs;
     }
 
     /**
@@ -55,7 +55,7 @@ public class ServerSession implements AutoCloseable
      *
      * @param isTimedOut whether the client has sent nothing for the table's timeout.
      */
-    protected boolean isOver(final long nowNs, final boolean isTimedOut)
+    protected boolean isExpired(final long nowNs, final boolean isTimedOut)
     {
         return isTimedOut;
     }

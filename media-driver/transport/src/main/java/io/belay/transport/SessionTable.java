@@ -80,7 +80,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
             return add(endpoint, false, nowNs, opener);
         }
 
-        known.onHeard(nowNs);
+        known.onReceived(nowNs);
 
         return known;
     }
@@ -123,7 +123,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         {
             final S session = opener.apply(endpoint);
             session.endpoint = endpoint;
-            session.onHeard(nowNs);
+            session.onReceived(nowNs);
             sessions.add(session);
 
             return session;
@@ -148,13 +148,13 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         return sessions.get(index);
     }
 
-    /** Closes the sessions that have {@linkplain ServerSession#isOver expired}. */
+    /** Closes the sessions that have {@linkplain ServerSession#isExpired expired}. */
     public void expire(final long nowNs)
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
             final S session = sessions.get(i);
-            if (session.isOver(nowNs, nowNs - session.heardNs() >= timeoutNs))
+            if (session.isExpired(nowNs, nowNs - session.lastReceivedNs() >= timeoutNs))
             {
                 remove(session);
             }

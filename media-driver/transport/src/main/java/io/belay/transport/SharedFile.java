@@ -21,7 +21,7 @@ import io.belay.wake.SharedAccess;
  */
 public final class SharedFile
 {
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private SharedFile()
     {
@@ -37,7 +37,7 @@ public final class SharedFile
      * @return a writable mapping.
      * @throws IOException if the file cannot be written.
      */
-    public static MappedByteBuffer make(final Path file, final long length) throws IOException
+    public static MappedByteBuffer createMapped(final Path file, final long length) throws IOException
     {
         return Interrupts.deferDuring(() -> create(file, length));
     }
@@ -49,10 +49,10 @@ public final class SharedFile
             file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE))
         {
             SharedAccess.grant(file);
-            final ByteBuffer zeros = ByteBuffer.allocate(PIECE_BYTES);
+            final ByteBuffer zeros = ByteBuffer.allocate(CHUNK_BYTES);
             while (channel.position() < length)
             {
-                channel.write(zeros.clear().limit((int)Math.min(PIECE_BYTES, length - channel.position())));
+                channel.write(zeros.clear().limit((int)Math.min(CHUNK_BYTES, length - channel.position())));
             }
 
             return channel.map(FileChannel.MapMode.READ_WRITE, 0, length);
@@ -63,14 +63,14 @@ public final class SharedFile
      * Maps a file read-only.
      *
      * @param file        the file that another process publishes.
-     * @param leastLength the minimum length of a usable file, in bytes.
+     * @param lengthMin the minimum length of a usable file, in bytes.
      * @return the mapping, or null if the file is missing, too short or not readable by this user.
      */
-    public static MappedByteBuffer map(final Path file, final int leastLength)
+    public static MappedByteBuffer map(final Path file, final int lengthMin)
     {
         try
         {
-            return map(file, leastLength, Set.of(StandardOpenOption.READ));
+            return map(file, lengthMin, Set.of(StandardOpenOption.READ));
         }
         catch (final AccessDeniedException ex)
         {
@@ -79,12 +79,12 @@ public final class SharedFile
     }
 
     /** Like {@link #map(Path, int)}, but throws unless this user may also write the file. The mapping is still read-only. */
-    static MappedByteBuffer mapToJoin(final Path file, final int leastLength) throws AccessDeniedException
+    static MappedByteBuffer mapIfWritable(final Path file, final int lengthMin) throws AccessDeniedException
     {
-        return map(file, leastLength, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return map(file, lengthMin, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
-    private static MappedByteBuffer map(final Path file, final int leastLength, final Set<StandardOpenOption> access)
+    private static MappedByteBuffer map(final Path file, final int lengthMin, final Set<StandardOpenOption> access)
         throws AccessDeniedException
     {
         try
@@ -95,7 +95,7 @@ public final class SharedFile
                 {
                     final long length = channel.size();
 
-                    return length < leastLength ? null : channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
+                    return length < lengthMin ? null : channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
                 }
             });
         }

@@ -25,14 +25,14 @@ public final class UdpPorts
     private static final int FIRST = 22_000;
     private static final int BLOCK_COUNT = 50;
 
-    private static UdpPorts ofThisProcess;
+    private static UdpPorts instance;
 
-    private final Socket holder;
+    private final Socket reservation;
     private int next;
 
     UdpPorts()
     {
-        holder = holdBlock();
+        reservation = reserveBlock();
     }
 
     /** Returns a port that is currently free. Successive calls return different ports. */
@@ -44,12 +44,12 @@ public final class UdpPorts
     /** Returns the first of a range of consecutive ports that are currently free. Successive calls return different ranges. */
     public static synchronized int free(final int count)
     {
-        if (null == ofThisProcess)
+        if (null == instance)
         {
-            ofThisProcess = new UdpPorts();
+            instance = new UdpPorts();
         }
 
-        return ofThisProcess.take(count);
+        return instance.take(count);
     }
 
     int take(final int count)
@@ -57,7 +57,7 @@ public final class UdpPorts
         for (int i = 0; i < BLOCK_LENGTH; i++)
         {
             final int offset = (next + i) % BLOCK_LENGTH;
-            final int first = holder.getLocalPort() + offset;
+            final int first = reservation.getLocalPort() + offset;
             if (offset + count <= BLOCK_LENGTH &&
                 IntStream.range(first, first + count).allMatch((port) -> isFree(loopback(port))))
             {
@@ -66,16 +66,16 @@ public final class UdpPorts
             }
         }
 
-        throw new TransportException("too few of the " + BLOCK_LENGTH + " UDP ports starting at " + holder.getLocalPort() +
+        throw new TransportException("too few of the " + BLOCK_LENGTH + " UDP ports starting at " + reservation.getLocalPort() +
             " are free on loopback: stop the programs that use them");
     }
 
     void release()
     {
-        CloseHelper.quietClose(holder);
+        CloseHelper.quietClose(reservation);
     }
 
-    private static Socket holdBlock()
+    private static Socket reserveBlock()
     {
         final int start = ThreadLocalRandom.current().nextInt(BLOCK_COUNT);
         IOException refusal = null;

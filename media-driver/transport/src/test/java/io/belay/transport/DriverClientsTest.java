@@ -70,7 +70,7 @@ class DriverClientsTest
             final int counterId = dead.addCounter(7777, "of the dead").id();
             assertNotEquals(DriverClients.NO_CLIENT, clients.heartbeatMs(dead.clientId()));
             final long startNs = System.nanoTime();
-            clients.bury(dead.clientId());
+            clients.closeDeadClient(dead.clientId());
             Await.until(
                 "the client is gone", () -> DriverClients.NO_CLIENT == clients.heartbeatMs(dead.clientId()));
             assertTrue(System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(9), "that was the liveness timeout");
@@ -87,7 +87,7 @@ class DriverClientsTest
         try (DriverFixture fixture = new DriverFixture(folder))
         {
             final DriverClients clients = new DriverClients(fixture.streams.aeron());
-            clients.bury(987_654_321L);
+            clients.closeDeadClient(987_654_321L);
             final long clientId = living(fixture);
             final long before = clients.heartbeatMs(clientId);
             Await.until("the next heartbeat", () -> clients.heartbeatMs(clientId) > before);

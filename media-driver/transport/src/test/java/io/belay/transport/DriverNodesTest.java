@@ -40,11 +40,11 @@ class DriverNodesTest
             final DriverNodes nodes = DriverNodes.connect(search);
             fixture.driver.close();
             final NodeNotFoundException refusal = assertThrows(
-                NodeNotFoundException.class, () -> nodes.reach(search, search.timeoutNs(), NO_LISTENER));
+                NodeNotFoundException.class, () -> nodes.connectToNode(search, search.timeoutNs(), NO_LISTENER));
 
             assertEquals(Reason.NO_DRIVER, refusal.reason());
             assertTrue(refusal.getMessage().endsWith("driver is lost; connect again"), refusal::getMessage);
-            assertEquals(List.of(), nodes.present());
+            assertEquals(List.of(), nodes.available());
         }
     }
 }

@@ -37,6 +37,6 @@ class HostAddressTest
     void shouldKnowAnAddressAtOnceAndWhereThisMachineIsSeenFromThere() throws IOException
     {
         assertEquals("127.0.0.1:20125", new HostAddress("127.0.0.1:20125").endpoint());
-        assertEquals("127.0.0.1", HostAddress.ownTowards("127.0.0.1:20125"));
+        assertEquals("127.0.0.1", HostAddress.localAddressFor("127.0.0.1:20125"));
     }
 }

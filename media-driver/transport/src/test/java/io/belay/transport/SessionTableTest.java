@@ -40,9 +40,9 @@ class SessionTableTest
         }
 
         @Override
-        protected boolean isOver(final long nowNs, final boolean isTimedOut)
+        protected boolean isExpired(final long nowNs, final boolean isTimedOut)
         {
-            return isEnded || (super.isOver(nowNs, isTimedOut) && !isKept);
+            return isEnded || (super.isExpired(nowNs, isTimedOut) && !isKept);
         }
     }
 
@@ -165,7 +165,7 @@ class SessionTableTest
         final long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < rounds; i++)
         {
-            table.find(1L << 40).onHeard(i);
+            table.find(1L << 40).onReceived(i);
             table.findOrOpen(A, i, opener);
             table.expire(i);
         }

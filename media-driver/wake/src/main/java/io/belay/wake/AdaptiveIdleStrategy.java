@@ -24,7 +24,7 @@ import org.agrona.concurrent.SystemNanoClock;
 public class AdaptiveIdleStrategy implements IdleStrategy
 {
     static final long YIELD_NS = 1_000_000;
-    static final long YIELD_AFTER_SILENCE_NS = YIELD_NS / 10;
+    static final long YIELD_NS_MIN = YIELD_NS / 10;
     static final long PARK_NS_MIN = 1_000;
     static final long PARK_NS_MAX = 1_000_000;
 
@@ -33,7 +33,7 @@ public class AdaptiveIdleStrategy implements IdleStrategy
     private final LongConsumer parking;
     private boolean isIdle;
     private long idleSinceNs;
-    private boolean isAfterSilence;
+    private boolean isAfterIdlePeriod;
     private long busySinceNs;
     private long yieldNs;
     private long parkNs;
@@ -41,7 +41,7 @@ public class AdaptiveIdleStrategy implements IdleStrategy
     /** Creates a strategy in the busy state. */
     public AdaptiveIdleStrategy()
     {
-        this(SystemNanoClock.INSTANCE, AdaptiveIdleStrategy::giveWay, LockSupport::parkNanos);
+        this(SystemNanoClock.INSTANCE, AdaptiveIdleStrategy::yieldCpu, LockSupport::parkNanos);
     }
 
     AdaptiveIdleStrategy(final NanoClock clock, final Runnable yielding, final LongConsumer parking)
@@ -53,7 +53,7 @@ public class AdaptiveIdleStrategy implements IdleStrategy
     }
 
     @SuppressWarnings("ThreadPriorityCheck")
-    private static void giveWay()
+    private static void yieldCpu()
     {
         Thread.yield();
     }
@@ -87,9 +87,9 @@ public class AdaptiveIdleStrategy implements IdleStrategy
         {
             isIdle = true;
             idleSinceNs = nowNs;
-            busySinceNs = isAfterSilence ? nowNs : busySinceNs;
-            isAfterSilence = false;
-            yieldNs = Math.max(YIELD_AFTER_SILENCE_NS, Math.min(YIELD_NS, nowNs - busySinceNs));
+            busySinceNs = isAfterIdlePeriod ? nowNs : busySinceNs;
+            isAfterIdlePeriod = false;
+            yieldNs = Math.max(YIELD_NS_MIN, Math.min(YIELD_NS, nowNs - busySinceNs));
         }
 
         if (nowNs - idleSinceNs >= yieldNs)
@@ -103,7 +103,7 @@ public class AdaptiveIdleStrategy implements IdleStrategy
     @Override
     public void reset()
     {
-        isAfterSilence |= PARK_NS_MAX == parkNs;
+        isAfterIdlePeriod |= PARK_NS_MAX == parkNs;
         isIdle = false;
         parkNs = 0;
     }

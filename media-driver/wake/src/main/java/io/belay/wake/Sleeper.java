@@ -53,36 +53,36 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      * After finding work without a signal this many times in a row, the thread stops relying on signals. A few such events are
      * normal: timers cause them, and so do messages that arrive just as a sleep times out.
      */
-    private static final int UNANNOUNCED_MAX = 32;
-    private static final long DISTRUST_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int UNSIGNALLED_MAX = 32;
+    private static final long PARK_FALLBACK_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final boolean ringsAtOnce;
+    private final boolean notifiesImmediately;
     private final long sleepMsMin;
     private final WakeTable table;
-    private final Ringer ringer;
+    private final WakeNotifier notifier;
     private final long id;
-    private final int line;
-    private final Bell bell;
+    private final int slot;
+    private final WakeSignal signal;
     /**
      * Routes that this thread reads and whose writer has not registered to send signals, either not yet or because its version
      * does not support them.
      */
-    private final List<Route> silent;
-    private final boolean isLodger;
+    private final List<Route> unsignalledRoutes;
+    private final boolean isSecondary;
     private final Predicate<Route> hasWriter;
     private Route[] written = new Route[8];
     private int writtenCount;
     private boolean isDriverNeeded;
-    private long driverLines;
+    private long driverSlots;
     private boolean isExpecting;
-    private boolean isDeaf;
+    private boolean ignoresCallers;
     private boolean isDeferring;
     private boolean movesNetwork;
     private int busyCount;
-    private boolean hasRaised;
-    private boolean hasSleptOut;
-    private int unannouncedCount;
-    private long trustNs;
+    private boolean isFlagSet;
+    private boolean hasTimedOut;
+    private int unsignalledCount;
+    private long parkUntilNs;
     private long sleepMs;
     private long parkNs = PARK_NS_MIN;
 
@@ -97,7 +97,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         private final boolean isFromNetwork;
         /** The thread that runs the stream's driver; null for the driver that owns the wake table. */
         private final Sleeper driverThread;
-        private boolean isNoted;
+        private boolean isPending;
 
         private Route(final int offset, final boolean isToNetwork, final boolean isFromNetwork)
         {
@@ -161,26 +161,26 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     }
 
     private Sleeper(
-        final boolean ringsAtOnce,
+        final boolean notifiesImmediately,
         final long sleepMsMin,
         final WakeTable table,
         final long id,
-        final int line,
-        final Bell bell,
-        final Sleeper host)
+        final int slot,
+        final WakeSignal signal,
+        final Sleeper primary)
     {
-        isLodger = null != host;
-        silent = isLodger ? host.silent : new CopyOnWriteArrayList<>();
-        this.ringsAtOnce = ringsAtOnce;
+        isSecondary = null != primary;
+        unsignalledRoutes = isSecondary ? primary.unsignalledRoutes : new CopyOnWriteArrayList<>();
+        this.notifiesImmediately = notifiesImmediately;
         this.sleepMsMin = sleepMsMin;
         sleepMs = sleepMsMin;
         this.table = table;
         this.id = id;
-        this.line = line;
-        this.bell = bell;
-        ringer = null == table ? null : new Ringer(table, !ringsAtOnce);
+        this.slot = slot;
+        this.signal = signal;
+        notifier = null == table ? null : new WakeNotifier(table, !notifiesImmediately);
         hasWriter = (route) -> route.isFromNetwork ? 0 != table.drivers() : table.hasWriter(route.offset);
-        trustNs = System.nanoTime();
+        parkUntilNs = System.nanoTime();
     }
 
     /**
@@ -191,7 +191,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public static Sleeper ofAgent(final Path driverDirectory)
     {
-        return in(driverDirectory, false, SLEEP_MS_MIN);
+        return create(driverDirectory, false, SLEEP_MS_MIN);
     }
 
     /**
@@ -202,23 +202,23 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public static Sleeper ofCaller(final Path driverDirectory)
     {
-        return in(driverDirectory, true, SLEEP_MS_MIN);
+        return create(driverDirectory, true, SLEEP_MS_MIN);
     }
 
-    static Sleeper in(final Path driverDirectory, final boolean ringsAtOnce, final long sleepMsMin)
+    static Sleeper create(final Path driverDirectory, final boolean notifiesImmediately, final long sleepMsMin)
     {
         final long id = ThreadLocalRandom.current().nextLong() | 1;
         WakeTable table = null;
-        Bell bell = null;
+        WakeSignal signal = null;
         try
         {
             table = WakeTable.open(driverDirectory);
-            bell = new Bell(table.bell(id));
-            Ringer.freeTheDead(table);
-            final int line = table.take(id);
-            if (line >= 0)
+            signal = new WakeSignal(table.socketPath(id));
+            WakeNotifier.freeDeadSlots(table);
+            final int slot = table.allocateSlot(id);
+            if (slot >= 0)
             {
-                return new Sleeper(ringsAtOnce, sleepMsMin, table, id, line, bell, null);
+                return new Sleeper(notifiesImmediately, sleepMsMin, table, id, slot, signal, null);
             }
         }
         catch (final IOException | RuntimeException ignore)
@@ -226,13 +226,13 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
             // Fall back to parking. The thread can still wake others if the table was opened.
         }
 
-        CloseHelper.quietClose(bell);
+        CloseHelper.quietClose(signal);
         if (null != table)
         {
-            table.removeBell(id);
+            table.deleteSocket(id);
         }
 
-        return new Sleeper(ringsAtOnce, sleepMsMin, table, 0, -1, null, null);
+        return new Sleeper(notifiesImmediately, sleepMsMin, table, 0, -1, null, null);
     }
 
     /**
@@ -244,21 +244,21 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public Sleeper ofLodger()
     {
-        return new Sleeper(ringsAtOnce, sleepMsMin, table, id, line, bell, this);
+        return new Sleeper(notifiesImmediately, sleepMsMin, table, id, slot, signal, this);
     }
 
     /** Returns whether blocking is available and the driver's thread blocks too, as it does under a CPU quota. */
-    boolean isBesideSleepers()
+    boolean isDriverBlocking()
     {
-        return null != bell && 0 != table.drivers();
+        return null != signal && 0 != table.drivers();
     }
 
     /** Registers this thread as one that runs the driver, so that it is woken when there is data to send to other machines. */
     public void movesNetwork()
     {
-        if (null != bell)
+        if (null != signal)
         {
-            table.addDriver(line);
+            table.addDriver(slot);
             movesNetwork = true;
         }
     }
@@ -271,9 +271,9 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void watch(final SelectableChannel channel) throws ClosedChannelException
     {
-        if (null != bell)
+        if (null != signal)
         {
-            bell.watch(channel);
+            signal.watch(channel);
         }
     }
 
@@ -284,9 +284,9 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void forgetClosed() throws IOException
     {
-        if (null != bell)
+        if (null != signal)
         {
-            bell.forgetClosed();
+            signal.deregisterClosed();
         }
     }
 
@@ -297,11 +297,11 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void reads(final Route route)
     {
-        if (null != bell)
+        if (null != signal)
         {
-            table.addReader(route.offset, line);
-            silent.add(route);
-            bell.ring(); // Wake the thread to poll for messages that were published before the registration.
+            table.addReader(route.offset, slot);
+            unsignalledRoutes.add(route);
+            signal.signal(); // Wake the thread to poll for messages that were published before the registration.
         }
     }
 
@@ -315,7 +315,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public int readerCount(final Route route, final Route other)
     {
-        if (!isBesideSleepers())
+        if (!isDriverBlocking())
         {
             return 0;
         }
@@ -336,19 +336,19 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void readsNoMore(final Route route)
     {
-        silent.removeIf((each) -> each.offset == route.offset);
+        unsignalledRoutes.removeIf((each) -> each.offset == route.offset);
     }
 
-    private boolean isAnySilent()
+    private boolean hasUnsignalledRoutes()
     {
-        if (silent.isEmpty())
+        if (unsignalledRoutes.isEmpty())
         {
             return false;
         }
 
-        silent.removeIf(hasWriter);
+        unsignalledRoutes.removeIf(hasWriter);
 
-        return !silent.isEmpty();
+        return !unsignalledRoutes.isEmpty();
     }
 
     /**
@@ -372,9 +372,9 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void wrote(final Route route)
     {
-        if (!route.isNoted)
+        if (!route.isPending)
         {
-            route.isNoted = true;
+            route.isPending = true;
             if (writtenCount == written.length)
             {
                 written = Arrays.copyOf(written, 2 * writtenCount);
@@ -383,7 +383,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
             written[writtenCount++] = route;
         }
 
-        if (ringsAtOnce)
+        if (notifiesImmediately)
         {
             ring();
         }
@@ -397,10 +397,10 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void letCallersWait(final boolean isToWait)
     {
-        if (isDeaf != isToWait)
+        if (ignoresCallers != isToWait)
         {
-            lower(); // The next idle call sets the flag in the new mode, and the thread polls once more.
-            isDeaf = isToWait;
+            clearFlag(); // The next idle call sets the flag in the new mode, and the thread polls once more.
+            ignoresCallers = isToWait;
         }
     }
 
@@ -422,8 +422,8 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     /** Records that a write was back pressured, so that the machine's driver is woken to advance the flow control limit. */
     public void heldBack()
     {
-        noteDriver(null);
-        if (ringsAtOnce)
+        markDriverNeeded(null);
+        if (notifiesImmediately)
         {
             ring();
         }
@@ -436,23 +436,23 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     public void needsDriver(final Route route)
     {
-        noteDriver(route.driverThread);
-        if (ringsAtOnce)
+        markDriverNeeded(route.driverThread);
+        if (notifiesImmediately)
         {
             ring();
         }
     }
 
-    private void noteDriver(final Sleeper driverThread)
+    private void markDriverNeeded(final Sleeper driverThread)
     {
         isDriverNeeded = true;
         if (null == driverThread)
         {
-            driverLines |= null == table ? 0 : table.drivers();
+            driverSlots |= null == table ? 0 : table.drivers();
         }
-        else if (null != driverThread.bell)
+        else if (null != driverThread.signal)
         {
-            driverLines |= 1L << driverThread.line;
+            driverSlots |= 1L << driverThread.slot;
         }
     }
 
@@ -487,21 +487,21 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         for (int i = 0; i < writtenCount; i++)
         {
             final Route route = written[i];
-            route.isNoted = false;
+            route.isPending = false;
             readers |= table.readers(route.offset);
             if (route.isToNetwork)
             {
-                noteDriver(route.driverThread);
+                markDriverNeeded(route.driverThread);
             }
         }
 
         writtenCount = 0;
         busyCount = 0;
         isDriverNeeded = false;
-        final long others = null == bell ? -1 : ~(1L << line);
-        ringer.wake(driverLines & others); // The driver is woken first, because the network path is the longest.
-        driverLines = 0;
-        ringer.wake(readers & others);
+        final long others = null == signal ? -1 : ~(1L << slot);
+        notifier.wake(driverSlots & others); // The driver is woken first, because the network path is the longest.
+        driverSlots = 0;
+        notifier.wake(readers & others);
     }
 
     @Override
@@ -549,28 +549,28 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
             isDeferring = false;
             park(DEFER_NS);
         }
-        else if (null == bell || System.nanoTime() - trustNs < 0)
+        else if (null == signal || System.nanoTime() - parkUntilNs < 0)
         {
             park(parkNs);
             parkNs = Math.min(2 * parkNs, PARK_NS_MAX);
         }
-        else if (hasRaised && table.isAsleep(line))
+        else if (isFlagSet && table.isAsleep(slot))
         {
             sleep(Math.min(isExpecting ? sleepMsMin : sleepMs, leftNs / SLEEP_NS_MIN));
             isExpecting = false;
-            sleepMs = isAnySilent() ? sleepMsMin : Math.max(sleepMs, Math.min(2 * sleepMs, SLEEP_MS_MAX));
+            sleepMs = hasUnsignalledRoutes() ? sleepMsMin : Math.max(sleepMs, Math.min(2 * sleepMs, SLEEP_MS_MAX));
         }
         else
         {
-            bell.drain();
-            hasRaised = true;
-            table.sleep(line, isDeaf);
+            signal.drain();
+            isFlagSet = true;
+            table.setAsleep(slot, ignoresCallers);
         }
     }
 
     private void park(final long ns)
     {
-        lower();
+        clearFlag();
         LockSupport.parkNanos(ns);
     }
 
@@ -578,16 +578,16 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     {
         try
         {
-            final boolean hasRung = bell.await(timeoutMs);
-            if (hasRung || hasSleptOut)
+            final boolean isSignalled = signal.await(timeoutMs);
+            if (isSignalled || hasTimedOut)
             {
-                unannouncedCount = 0;
+                unsignalledCount = 0;
             }
 
-            hasSleptOut = !hasRung && !isDeaf;
-            if (hasRung)
+            hasTimedOut = !isSignalled && !ignoresCallers;
+            if (isSignalled)
             {
-                lower();
+                clearFlag();
             }
         }
         catch (final IOException ex)
@@ -596,28 +596,28 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
-    private void lower()
+    private void clearFlag()
     {
-        if (hasRaised)
+        if (isFlagSet)
         {
-            hasRaised = false;
-            table.wake(line, true);
+            isFlagSet = false;
+            table.tryClearAsleep(slot, true);
         }
     }
 
     @Override
     public void reset()
     {
-        if (hasSleptOut)
+        if (hasTimedOut)
         {
-            hasSleptOut = false;
-            if (++unannouncedCount >= UNANNOUNCED_MAX)
+            hasTimedOut = false;
+            if (++unsignalledCount >= UNSIGNALLED_MAX)
             {
-                trustNs = System.nanoTime() + DISTRUST_NS;
+                parkUntilNs = System.nanoTime() + PARK_FALLBACK_NS;
             }
         }
 
-        lower();
+        clearFlag();
         sleepMs = sleepMsMin;
         parkNs = PARK_NS_MIN;
     }
@@ -632,12 +632,12 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     @Override
     public void close()
     {
-        if (null != bell && !isLodger)
+        if (null != signal && !isSecondary)
         {
-            table.free(line, id);
-            CloseHelper.quietClose(bell);
+            table.free(slot, id);
+            CloseHelper.quietClose(signal);
         }
 
-        CloseHelper.quietClose(ringer);
+        CloseHelper.quietClose(notifier);
     }
 }

@@ -19,26 +19,27 @@ public final class WaitBackoff
     private int skipsLeft;
 
     /**
-     * Returns whether to wait this time. Call it once per opportunity, and report each wait to {@link #ended} before the next.
+     * Returns whether to wait this time. Call it once per opportunity, and report each wait to {@link #onWaitEnded} before the
+     * next.
      */
-    public boolean isToWait()
+    public boolean shouldWait()
     {
-        final boolean isToWait = 0 == skipsLeft;
-        skipsLeft -= isToWait ? 0 : 1;
+        final boolean shouldWait = 0 == skipsLeft;
+        skipsLeft -= shouldWait ? 0 : 1;
 
-        return isToWait;
+        return shouldWait;
     }
 
     /**
      * Records the result of a wait.
      *
-     * @param hasPaid whether the awaited event happened.
+     * @param hasSucceeded whether the awaited event happened.
      * @param tookNs  the duration of the wait.
      */
-    public void ended(final boolean hasPaid, final long tookNs)
+    public void onWaitEnded(final boolean hasSucceeded, final long tookNs)
     {
         final boolean isLate = tookNs >= LATE_NS;
-        skips = hasPaid && !isLate ? 0 : (int)Math.min(Math.max(2L * skips + 1, isLate ? tookNs / SKIP_NS : 0), SKIPS_MAX);
+        skips = hasSucceeded && !isLate ? 0 : (int)Math.min(Math.max(2L * skips + 1, isLate ? tookNs / SKIP_NS : 0), SKIPS_MAX);
         skipsLeft = skips;
     }
 }

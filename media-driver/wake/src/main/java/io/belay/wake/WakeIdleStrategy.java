@@ -30,15 +30,15 @@ public final class WakeIdleStrategy implements IdleStrategy
         this.maySleep = maySleep;
     }
 
-    private boolean isToSleep()
+    private boolean shouldSleep()
     {
-        return maySleep && sleeper.isBesideSleepers();
+        return maySleep && sleeper.isDriverBlocking();
     }
 
     @Override
     public void idle(final int workCount)
     {
-        if (isToSleep())
+        if (shouldSleep())
         {
             sleeper.idle(workCount);
         }
@@ -62,7 +62,7 @@ public final class WakeIdleStrategy implements IdleStrategy
      */
     public void idle(final long leftNs)
     {
-        if (isToSleep())
+        if (shouldSleep())
         {
             sleeper.idle(leftNs);
         }

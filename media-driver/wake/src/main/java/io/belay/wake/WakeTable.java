@@ -31,15 +31,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class WakeTable
 {
-    static final int LINES = Long.SIZE - 1;
+    static final int SLOTS = Long.SIZE - 1;
     static final String FILE_NAME = "belay-wake.table";
 
-    private static final int LINES_OFFSET = BitUtil.CACHE_LINE_LENGTH;
-    private static final int LINE_LENGTH = BitUtil.CACHE_LINE_LENGTH;
+    private static final int SLOTS_OFFSET = BitUtil.CACHE_LINE_LENGTH;
+    private static final int SLOT_LENGTH = BitUtil.CACHE_LINE_LENGTH;
     private static final int ASLEEP_OFFSET = Long.BYTES;
     private static final int FOR_ALL = 1;
     private static final int FOR_AGENTS = 2;
-    private static final int ROUTES_OFFSET = LINES_OFFSET + LINES * LINE_LENGTH;
+    private static final int ROUTES_OFFSET = SLOTS_OFFSET + SLOTS * SLOT_LENGTH;
     private static final int ROUTES = 4096;
     private static final int LENGTH = ROUTES_OFFSET + ROUTES * Long.BYTES;
 
@@ -58,7 +58,7 @@ final class WakeTable
         final Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file))
         {
-            make(file);
+            create(file);
         }
 
         final boolean wasInterrupted = Thread.interrupted(); // An interrupt would close the channel.
@@ -80,7 +80,7 @@ final class WakeTable
     }
 
     /** Creates the file atomically, so that no process sees it incomplete. */
-    private static void make(final Path file) throws IOException
+    private static void create(final Path file) throws IOException
     {
         final Path unfinished = file.resolveSibling(FILE_NAME + "." + randomId());
         try
@@ -105,22 +105,22 @@ final class WakeTable
     }
 
     /** Returns the path of the Unix socket of a wake-up signal. */
-    Path bell(final long id)
+    Path socketPath(final long id)
     {
         return directory.resolve("belay-wake." + Long.toHexString(id));
     }
 
     /** Allocates a slot for a wake-up signal. Returns -1 if all slots are in use. */
-    int take(final long id)
+    int allocateSlot(final long id)
     {
-        for (int line = 0; line < LINES; line++)
+        for (int slot = 0; slot < SLOTS; slot++)
         {
-            if (0 == id(line) && buffer.compareAndSetLong(offset(line), 0, id))
+            if (0 == id(slot) && buffer.compareAndSetLong(offset(slot), 0, id))
             {
-                buffer.putIntVolatile(offset(line) + ASLEEP_OFFSET, 0);
-                forget(line);
+                buffer.putIntVolatile(offset(slot) + ASLEEP_OFFSET, 0);
+                clearRegistrations(slot);
 
-                return line;
+                return slot;
             }
         }
 
@@ -128,19 +128,19 @@ final class WakeTable
     }
 
     /** Frees a slot and deletes its socket, if the slot still belongs to the given id. */
-    void free(final int line, final long id)
+    void free(final int slot, final long id)
     {
-        if (buffer.compareAndSetLong(offset(line), id, 0))
+        if (buffer.compareAndSetLong(offset(slot), id, 0))
         {
-            removeBell(id);
+            deleteSocket(id);
         }
     }
 
-    void removeBell(final long id)
+    void deleteSocket(final long id)
     {
         try
         {
-            Files.deleteIfExists(bell(id));
+            Files.deleteIfExists(socketPath(id));
         }
         catch (final IOException ignore)
         {
@@ -149,37 +149,37 @@ final class WakeTable
     }
 
     /** Removes the registrations of the slot's previous owner. */
-    private void forget(final int line)
+    private void clearRegistrations(final int slot)
     {
-        remove(0, line);
+        remove(0, slot);
         for (int route = 0; route < ROUTES; route++)
         {
-            remove(ROUTES_OFFSET + route * Long.BYTES, line);
+            remove(ROUTES_OFFSET + route * Long.BYTES, slot);
         }
     }
 
-    private void remove(final int offset, final int line)
+    private void remove(final int offset, final int slot)
     {
-        final long others = ~(1L << line);
-        for (long lines = buffer.getLongVolatile(offset); lines != (lines & others); lines = buffer.getLongVolatile(offset))
+        final long others = ~(1L << slot);
+        for (long slots = buffer.getLongVolatile(offset); slots != (slots & others); slots = buffer.getLongVolatile(offset))
         {
-            buffer.compareAndSetLong(offset, lines, lines & others);
+            buffer.compareAndSetLong(offset, slots, slots & others);
         }
     }
 
-    private void add(final int offset, final int line)
+    private void add(final int offset, final int slot)
     {
-        final long one = 1L << line;
-        for (long lines = buffer.getLongVolatile(offset); 0 == (lines & one); lines = buffer.getLongVolatile(offset))
+        final long one = 1L << slot;
+        for (long slots = buffer.getLongVolatile(offset); 0 == (slots & one); slots = buffer.getLongVolatile(offset))
         {
-            buffer.compareAndSetLong(offset, lines, lines | one);
+            buffer.compareAndSetLong(offset, slots, slots | one);
         }
     }
 
     /** Registers the thread of a slot as one that runs the driver. */
-    void addDriver(final int line)
+    void addDriver(final int slot)
     {
-        add(0, line);
+        add(0, slot);
     }
 
     long drivers()
@@ -194,19 +194,19 @@ final class WakeTable
         return ROUTES_OFFSET + (hash >>> 20) * Long.BYTES;
     }
 
-    void addReader(final int route, final int line)
+    void addReader(final int route, final int slot)
     {
-        add(route, line);
+        add(route, slot);
     }
 
     long readers(final int route)
     {
-        return buffer.getLong(route) & ~(1L << LINES);
+        return buffer.getLong(route) & ~(1L << SLOTS);
     }
 
     void addWriter(final int route)
     {
-        add(route, LINES);
+        add(route, SLOTS);
     }
 
     boolean hasWriter(final int route)
@@ -214,33 +214,33 @@ final class WakeTable
         return buffer.getLong(route) < 0;
     }
 
-    long id(final int line)
+    long id(final int slot)
     {
-        return buffer.getLongVolatile(offset(line));
+        return buffer.getLongVolatile(offset(slot));
     }
 
-    boolean isAsleep(final int line)
+    boolean isAsleep(final int slot)
     {
-        return 0 != buffer.getIntVolatile(offset(line) + ASLEEP_OFFSET);
+        return 0 != buffer.getIntVolatile(offset(slot) + ASLEEP_OFFSET);
     }
 
     /** Sets the asleep flag with a volatile write, which is visible to other threads before the caller's next read. */
-    void sleep(final int line, final boolean isForAgentsOnly)
+    void setAsleep(final int slot, final boolean isForAgentsOnly)
     {
-        buffer.putIntVolatile(offset(line) + ASLEEP_OFFSET, isForAgentsOnly ? FOR_AGENTS : FOR_ALL);
+        buffer.putIntVolatile(offset(slot) + ASLEEP_OFFSET, isForAgentsOnly ? FOR_AGENTS : FOR_ALL);
     }
 
     /** Clears the asleep flag if this kind of caller may wake the thread. If it returns true, the caller must send the signal. */
-    boolean wake(final int line, final boolean isAgent)
+    boolean tryClearAsleep(final int slot, final boolean isAgent)
     {
-        final int offset = offset(line) + ASLEEP_OFFSET;
+        final int offset = offset(slot) + ASLEEP_OFFSET;
         final int asleep = buffer.getInt(offset);
 
         return 0 != asleep && (isAgent || FOR_ALL == asleep) && buffer.compareAndSetInt(offset, asleep, 0);
     }
 
-    private static int offset(final int line)
+    private static int offset(final int slot)
     {
-        return LINES_OFFSET + line * LINE_LENGTH;
+        return SLOTS_OFFSET + slot * SLOT_LENGTH;
     }
 }

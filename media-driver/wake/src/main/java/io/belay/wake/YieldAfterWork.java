@@ -13,7 +13,7 @@ public final class YieldAfterWork
 
     private final NanoClock clock;
     private final Runnable yielding;
-    private final WaitBackoff waits = new WaitBackoff();
+    private final WaitBackoff backoff = new WaitBackoff();
     private boolean hasWorked;
     private boolean isWaiting;
     private long sinceNs;
@@ -33,16 +33,16 @@ public final class YieldAfterWork
     /**
      * Returns the work count to pass to the idle strategy after a duty cycle: the actual count, or 1 to keep the thread awake.
      */
-    public int after(final int work)
+    public int afterDutyCycle(final int work)
     {
         if (isWaiting && (work > 0 || waitedNs >= WAIT_NS))
         {
             isWaiting = false;
-            waits.ended(work > 0, waitedNs);
+            backoff.onWaitEnded(work > 0, waitedNs);
         }
         else if (hasWorked && 0 == work)
         {
-            isWaiting = waits.isToWait();
+            isWaiting = backoff.shouldWait();
             sinceNs = clock.nanoTime();
         }
 

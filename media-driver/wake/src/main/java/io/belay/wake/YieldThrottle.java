@@ -26,7 +26,7 @@ public final class YieldThrottle
         pauseEndNs = clock.nanoTime();
     }
 
-    public void letOthersRun()
+    public void maybeYield()
     {
         final long startNs = clock.nanoTime();
         if (startNs - pauseEndNs >= 0)

@@ -29,7 +29,7 @@ class SleeperTest
 
     private Sleeper agent()
     {
-        return Sleeper.in(directory, false, MINUTE_MS);
+        return Sleeper.create(directory, false, MINUTE_MS);
     }
 
     private static void await(final Sleeper sleeper, final BooleanSupplier condition)
@@ -64,7 +64,7 @@ class SleeperTest
             }
         });
         other.start();
-        try (Sleeper sleeper = Sleeper.in(directory, true, MINUTE_MS))
+        try (Sleeper sleeper = Sleeper.create(directory, true, MINUTE_MS))
         {
             sleeper.reads(Sleeper.Route.toThreads(2, 10));
             final Sleeper.Route pings = Sleeper.Route.toThreads(1, 10);
@@ -167,7 +167,7 @@ class SleeperTest
     @Test
     void shouldGoOnSleepingThoughWorkCameAFewTimesWhenASleepWasOver()
     {
-        try (Sleeper sleeper = Sleeper.in(directory, false, 5))
+        try (Sleeper sleeper = Sleeper.create(directory, false, 5))
         {
             for (int i = 0; i < 10; i++)
             {
@@ -240,13 +240,13 @@ class SleeperTest
         try (Sleeper writer = agent())
         {
             final WakeTable table = WakeTable.open(directory);
-            final int line = table.take(77);
+            final int line = table.allocateSlot(77);
             table.addReader(WakeTable.route(3, 4), line);
-            table.sleep(line, false);
+            table.setAsleep(line, false);
             writer.wrote(Sleeper.Route.toThreads(3, 4));
             writer.ring();
             assertEquals(0, table.id(line));
-            assertEquals(line, table.take(78));
+            assertEquals(line, table.allocateSlot(78));
         }
     }
 
@@ -256,15 +256,15 @@ class SleeperTest
         final WakeTable table = WakeTable.open(directory);
         try (Sleeper living = agent())
         {
-            for (int id = 2; table.take(id) >= 0; id++)
+            for (int id = 2; table.allocateSlot(id) >= 0; id++)
             {
-                assertTrue(id <= WakeTable.LINES);
+                assertTrue(id <= WakeTable.SLOTS);
             }
 
-            assertEquals(-1, table.take(99));
+            assertEquals(-1, table.allocateSlot(99));
             try (Sleeper next = agent())
             {
-                assertEquals(0, table.id(WakeTable.LINES - 1), next::alias);
+                assertEquals(0, table.id(WakeTable.SLOTS - 1), next::alias);
                 assertTrue(0 != table.id(0), living::alias);
             }
         }
@@ -276,7 +276,7 @@ class SleeperTest
     {
         final AtomicLong written = new AtomicLong();
         final Sleeper.Route route = Sleeper.Route.toThreads(1, 10);
-        try (Sleeper caller = Sleeper.in(directory, true, MINUTE_MS); Sleeper reader = agent())
+        try (Sleeper caller = Sleeper.create(directory, true, MINUTE_MS); Sleeper reader = agent())
         {
             reader.reads(Sleeper.Route.toThreads(1, 10));
             reader.letCallersWait(true);
@@ -333,14 +333,14 @@ class SleeperTest
     void shouldNotWaitForAReaderThatHearsNoBell() throws IOException
     {
         final WakeTable table = WakeTable.open(directory);
-        final int line = table.take(77);
-        try (Bell deaf = new Bell(table.bell(77)); Sleeper writer = agent())
+        final int line = table.allocateSlot(77);
+        try (WakeSignal deaf = new WakeSignal(table.socketPath(77)); Sleeper writer = agent())
         {
             table.addReader(WakeTable.route(3, 4), line);
             final Sleeper.Route route = Sleeper.Route.toThreads(3, 4);
             for (int i = 0; i < 100_000; i++)
             {
-                table.sleep(line, false);
+                table.setAsleep(line, false);
                 writer.wrote(route);
                 writer.ring();
             }
@@ -354,12 +354,12 @@ class SleeperTest
     void shouldServeMoreThreadsThanTheTableHasLines()
     {
         final List<Sleeper> sleepers = new ArrayList<>();
-        for (int i = 0; i <= WakeTable.LINES; i++)
+        for (int i = 0; i <= WakeTable.SLOTS; i++)
         {
             sleepers.add(agent());
         }
 
-        sleepers.get(WakeTable.LINES).idle(0);
+        sleepers.get(WakeTable.SLOTS).idle(0);
         sleepers.forEach(Sleeper::close);
     }
 }

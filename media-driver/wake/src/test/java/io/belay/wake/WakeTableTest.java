@@ -36,16 +36,16 @@ class WakeTableTest
     void shouldRefuseALineWhenAllAreTaken()
     {
         final WakeTable table = open();
-        for (int line = 0; line < WakeTable.LINES; line++)
+        for (int line = 0; line < WakeTable.SLOTS; line++)
         {
-            assertEquals(line, table.take(1000 + line));
+            assertEquals(line, table.allocateSlot(1000 + line));
         }
 
-        assertEquals(-1, table.take(7));
+        assertEquals(-1, table.allocateSlot(7));
         table.free(5, 8);
-        assertEquals(-1, table.take(7), "it was another one's");
+        assertEquals(-1, table.allocateSlot(7), "it was another one's");
         table.free(5, 1005);
-        assertEquals(5, table.take(7));
+        assertEquals(5, table.allocateSlot(7));
     }
 
     /** A driver and a node of two users have a group in common, and each its own umask. */
@@ -53,9 +53,9 @@ class WakeTableTest
     void shouldLetTheGroupUseWhatLiesInTheDriversDirectory() throws IOException
     {
         final WakeTable table = open();
-        try (Bell bell = new Bell(table.bell(7)); Stream<Path> files = Files.list(directory))
+        try (WakeSignal wakeSignal = new WakeSignal(table.socketPath(7)); Stream<Path> files = Files.list(directory))
         {
-            bell.ring();
+            wakeSignal.signal();
             for (final Path file : files.toList())
             {
                 assertEquals(
@@ -68,17 +68,17 @@ class WakeTableTest
     void shouldForgetWhatTheLastHolderOfALineHasRead()
     {
         final WakeTable table = open();
-        final int first = table.take(1);
-        final int second = table.take(2);
+        final int first = table.allocateSlot(1);
+        final int second = table.allocateSlot(2);
         final int route = WakeTable.route(-17, 1001);
         table.addReader(route, first);
         table.addReader(route, second);
         table.addDriver(first);
-        table.sleep(first, false);
+        table.setAsleep(first, false);
         assertEquals(0b11, table.readers(route));
 
         table.free(first, 1);
-        assertEquals(first, table.take(3));
+        assertEquals(first, table.allocateSlot(3));
         assertEquals(0b10, table.readers(route));
         assertEquals(0, table.drivers());
         assertFalse(table.isAsleep(first));
@@ -88,10 +88,11 @@ class WakeTableTest
     void shouldBeOneForAllWhoOpenItAtOnce() throws IOException
     {
         final List<WakeTable> tables = Stream.generate(() -> 0).limit(8).parallel().map((each) -> open()).toList();
-        assertEquals(8, LongStream.rangeClosed(1, 8).mapToInt((id) -> tables.get((int)id - 1).take(id)).distinct().count());
-        tables.get(3).sleep(2, false);
-        assertTrue(tables.get(5).wake(2, true));
-        assertFalse(tables.get(6).wake(2, true), "one rings");
+        assertEquals(8, LongStream.rangeClosed(1, 8).mapToInt((id) -> tables.get((int)id - 1).allocateSlot(id)).distinct()
+            .count());
+        tables.get(3).setAsleep(2, false);
+        assertTrue(tables.get(5).tryClearAsleep(2, true));
+        assertFalse(tables.get(6).tryClearAsleep(2, true), "one rings");
         try (Stream<Path> files = Files.list(directory))
         {
             assertEquals(List.of(WakeTable.FILE_NAME), files.map((file) -> file.getFileName().toString()).toList());

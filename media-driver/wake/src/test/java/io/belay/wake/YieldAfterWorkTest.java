@@ -18,7 +18,7 @@ class YieldAfterWorkTest
     @Test
     void shouldLetAThreadSleepThatHasHadNoWork()
     {
-        assertEquals(0, awake.after(0));
+        assertEquals(0, awake.afterDutyCycle(0));
         assertEquals(0, nowNs);
     }
 
@@ -46,8 +46,8 @@ class YieldAfterWorkTest
 
         for (int i = 0; i < 3; i++)
         {
-            assertEquals(7, awake.after(7));
-            assertEquals(1, awake.after(0));
+            assertEquals(7, awake.afterDutyCycle(7));
+            assertEquals(1, awake.afterDutyCycle(0));
         }
 
         assertEquals(3, yieldsAfterWork());
@@ -61,8 +61,8 @@ class YieldAfterWorkTest
         yieldNs = 3_000_000;
         for (int i = 0; i < 1000; i++)
         {
-            awake.after(1);
-            awake.after(0);
+            awake.afterDutyCycle(1);
+            awake.afterDutyCycle(0);
         }
 
         assertEquals(6 * yieldNs, nowNs, "though work had come after each");
@@ -71,8 +71,8 @@ class YieldAfterWorkTest
     private int yieldsAfterWork()
     {
         int count = 0;
-        awake.after(1);
-        while (awake.after(0) > 0)
+        awake.afterDutyCycle(1);
+        while (awake.afterDutyCycle(0) > 0)
         {
             count++;
         }

@@ -21,7 +21,7 @@ class YieldThrottleTest
         }, () -> nowNs);
         for (int i = 0; i < pieces; i++)
         {
-            throttle.letOthersRun();
+            throttle.maybeYield();
             nowNs += WORK_NS;
         }
 

@@ -91,7 +91,7 @@ public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
             tokens.add(token(cursor));
         }
 
-        return new Ir(schemaId, schemaVersion, messagesAmong(tokens));
+        return new Ir(schemaId, schemaVersion, groupByMessage(tokens));
     }
 
     private static IrToken token(final IrCursor cursor)
@@ -119,7 +119,7 @@ public record Ir(int schemaId, int schemaVersion, List<List<IrToken>> messages)
             nullValue);
     }
 
-    private static List<List<IrToken>> messagesAmong(final List<IrToken> tokens)
+    private static List<List<IrToken>> groupByMessage(final List<IrToken> tokens)
     {
         final List<List<IrToken>> messages = new ArrayList<>();
         for (int i = 0; i < tokens.size(); i += tokens.get(i).spanTokens())

@@ -39,7 +39,7 @@ final class MemoryNodeStreams implements ReplicationStreams
     }
 
     @Override
-    public InboundStream ownWal(final int otherNodeId, final SourceListener listener)
+    public InboundStream localWal(final int otherNodeId, final SourceListener listener)
     {
         return from("wal-" + nodeId + "-" + otherNodeId, listener);
     }
@@ -57,7 +57,7 @@ final class MemoryNodeStreams implements ReplicationStreams
     }
 
     @Override
-    public InboundStream ownAcks()
+    public InboundStream localAcks()
     {
         return from("own-acks-" + nodeId, SourceListener.NONE);
     }

@@ -157,7 +157,7 @@ final class MemoryPair
     {
         if (index > STEPS_MAX)
         {
-            throw new IllegalStateException("market is " + view.state() + " " + view.trouble() + "; " + durable +
+            throw new IllegalStateException("market is " + view.state() + " " + view.problem() + "; " + durable +
                 " of " + sequence + " are durable");
         }
 

@@ -48,8 +48,8 @@ public final class PartsMain
      */
     public static void main(final String[] args)
     {
-        StandardOutput.watch();
-        System.exit(StandardOutput.conclude(run(args), System.err));
+        StandardOutput.install();
+        System.exit(StandardOutput.finalExitStatus(run(args), System.err));
     }
 
     /** JMH itself would not notice that a disk is full. */
@@ -58,7 +58,7 @@ public final class PartsMain
         final String file = System.getProperty(JSON_PROPERTY);
         if (null != file)
         {
-            OutputFile.inNewFolder(Path.of(file)).write((out) -> ResultFormatFactory
+            OutputFile.withParentDirectories(Path.of(file)).write((out) -> ResultFormatFactory
                 .getInstance(ResultFormatType.JSON, new PrintStream(out, true, StandardCharsets.UTF_8)).writeOut(results));
         }
     }

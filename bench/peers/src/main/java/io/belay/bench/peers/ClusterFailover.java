@@ -136,7 +136,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         {
             if (!member.isAlive())
             {
-                throw new LoadException(member.name() + " of Aeron Cluster has ended: " + member.lastWords());
+                throw new LoadException(member.name() + " of Aeron Cluster has ended: " + member.lastOutput());
             }
 
             areAllIn &= member.isReady();

@@ -86,13 +86,13 @@ public final class AppendCommand implements Callable<Integer>
 
     @Option(names = "--stop",
         description = "Stop at the first line that is not DURABLE (default: continue, and print one outcome per line).")
-    private boolean isToStop;
+    private boolean stopsOnFailure;
 
     @Option(names = "--held",
         description = "Also print the time until the early acknowledgement, when both nodes had received the line but not yet " +
             "fsynced it: held-us in text, heldNs in JSON. There is no early acknowledgement at W=1, or before the owner's next " +
             "heartbeat has requested it from the standby.")
-    private boolean isHeldShown;
+    private boolean printsHeldTime;
 
     @Option(names = "--format", defaultValue = "text", description = "Output format: text or json (default: ${DEFAULT-VALUE}).")
     private Format format;
@@ -117,9 +117,9 @@ public final class AppendCommand implements Callable<Integer>
             context.node(nodeName);
         }
 
-        nameRemoteNodes(context);
+        configureRemoteNodes(context);
         final OutcomePrinter printer = new OutcomePrinter(spec.commandLine().getOut(), Format.JSON == format);
-        if (isHeldShown)
+        if (printsHeldTime)
         {
             context.heldHandler(printer);
         }
@@ -127,18 +127,18 @@ public final class AppendCommand implements Callable<Integer>
         try (InputStream input = open();
             BelayClient client = BelayClient.connect(context))
         {
-            return new LineAppender(client, printer, spec.commandLine().getErr(), isToStop)
-                .run(marketName, new ByteLines(input, client.frameLengthMax()));
+            return new LineAppender(client, printer, spec.commandLine().getErr(), stopsOnFailure)
+                .run(marketName, new ByteLineReader(input, client.frameLengthMax()));
         }
     }
 
-    private void nameRemoteNodes(final BelayClient.Context context)
+    private void configureRemoteNodes(final BelayClient.Context context)
     {
         context.remote(isRemote);
         if (isRemote || !remoteNodes.isEmpty())
         {
             context.link(link.config())
-                .aeronDirectoryName(remoteNodes.isEmpty() ? aeronDirectory : link.driverOrOwn(aeronDirectory));
+                .aeronDirectoryName(remoteNodes.isEmpty() ? aeronDirectory : link.driverDirectoryOrNull(aeronDirectory));
         }
 
         try

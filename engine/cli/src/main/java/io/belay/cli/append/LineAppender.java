@@ -24,56 +24,56 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class LineAppender
 {
-    private static final long FAREWELL_S = 5;
+    private static final long SHUTDOWN_TIMEOUT_S = 5;
 
     private final BelayClient client;
     private final OutcomePrinter printer;
     private final PrintWriter err;
-    private final boolean isToStop;
+    private final boolean stopsOnFailure;
     private final Map<OutcomeKind, Long> counts = new EnumMap<>(OutcomeKind.class);
     private final UnsafeBuffer buffer = new UnsafeBuffer();
     /** Locked while an append is in flight, so that the shutdown hook reports accurate counts. */
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock appendLock = new ReentrantLock();
     private long lineNumber;
     private boolean isLineSent = true;
-    private boolean isEnd;
-    private boolean isTold;
+    private boolean isEndOfInput;
+    private boolean isSummaryPrinted;
 
     /**
      * @param client   the client to append with.
      * @param printer  prints the outcomes.
      * @param err      receives a summary unless all lines are durable.
-     * @param isToStop whether to stop at the first line that is not durable.
+     * @param stopsOnFailure whether to stop at the first line that is not durable.
      */
     LineAppender(
-        final BelayClient client, final OutcomePrinter printer, final PrintWriter err, final boolean isToStop)
+        final BelayClient client, final OutcomePrinter printer, final PrintWriter err, final boolean stopsOnFailure)
     {
         this.client = client;
         this.printer = printer;
         this.err = err;
-        this.isToStop = isToStop;
+        this.stopsOnFailure = stopsOnFailure;
     }
 
     /** Appends the lines, and returns the exit status. */
-    int run(final String marketName, final ByteLines lines)
+    int run(final String marketName, final ByteLineReader lines)
     {
-        final ShutdownHook farewell = new ShutdownHook("belay-append-end", this::endEarly);
-        farewell.register();
+        final ShutdownHook shutdownHook = new ShutdownHook("belay-append-end", this::onShutdown);
+        shutdownHook.register();
         try
         {
             return appendAll(marketName, lines);
         }
         finally
         {
-            farewell.close();
-            turn.lock();
+            shutdownHook.close();
+            appendLock.lock();
             try
             {
-                tellCounts();
+                printSummary();
             }
             finally
             {
-                turn.unlock();
+                appendLock.unlock();
             }
         }
     }
@@ -82,22 +82,23 @@ final class LineAppender
      * Runs as a shutdown hook, possibly while the main thread waits for input. Never releases the lock, so that no further line
      * is sent after the summary.
      */
-    private void endEarly()
+    private void onShutdown()
     {
-        if (Interrupts.await(() -> turn.tryLock(FAREWELL_S, TimeUnit.SECONDS))) // The output may be blocked forever.
+        // The output may be blocked forever.
+        if (Interrupts.await(() -> appendLock.tryLock(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS)))
         {
-            tellCounts();
+            printSummary();
         }
     }
 
-    private int appendAll(final String marketName, final ByteLines lines)
+    private int appendAll(final String marketName, final ByteLineReader lines)
     {
         try
         {
             appendAll(client.market(marketName), lines);
-            if (!isEnd && !client.isUsable())
+            if (!isEndOfInput && !client.isUsable())
             {
-                return tellLoss(gone());
+                return reportNodeLoss(nodeLossMessage());
             }
         }
         catch (final IOException ex)
@@ -110,44 +111,44 @@ final class LineAppender
         {
             if (BelayException.Code.NODE_LOST != ex.code() && BelayException.Code.DRIVER_LOST != ex.code())
             {
-                isTold = 0 == lineNumber; // An error about the market needs no summary.
+                isSummaryPrinted = 0 == lineNumber; // An error about the market needs no summary.
                 throw ex;
             }
 
-            return tellLoss(!client.isUsable() ? gone() : ex.getMessage() +
+            return reportNodeLoss(!client.isUsable() ? nodeLossMessage() : ex.getMessage() +
                 ". Restart the owner, or make another node the owner with 'belay promote'");
         }
 
-        return !isEnd && printer.isClosed() ? ExitCodes.OUTPUT_CLOSED :
+        return !isEndOfInput && printer.isClosed() ? ExitCodes.OUTPUT_CLOSED :
             isAllDurable() ? ExitCodes.OK : ExitCodes.NOT_DURABLE;
     }
 
-    private String gone()
+    private String nodeLossMessage()
     {
         return client.wasPaused() ? AeronStreams.PAUSED + "; check 'belay status'" :
             "node '" + client.nodeName() + "' or its media driver has stopped; restart it";
     }
 
-    private void appendAll(final Market market, final ByteLines lines) throws IOException
+    private void appendAll(final Market market, final ByteLineReader lines) throws IOException
     {
-        boolean isGoingOn = true;
-        while (isGoingOn)
+        boolean shouldContinue = true;
+        while (shouldContinue)
         {
             final byte[] line = lines.next();
             if (null == line)
             {
-                isEnd = true;
+                isEndOfInput = true;
                 return;
             }
 
-            turn.lock();
+            appendLock.lock();
             try
             {
-                isGoingOn = append(market, line, lines.isTooLong()) && !printer.isClosed();
+                shouldContinue = append(market, line, lines.isTooLong()) && !printer.isClosed();
             }
             finally
             {
-                turn.unlock();
+                appendLock.unlock();
             }
         }
     }
@@ -163,16 +164,16 @@ final class LineAppender
             return false;
         }
 
-        final OutcomeKind kind = isTooLong ? refuse() : append(market, line);
+        final OutcomeKind kind = isTooLong ? rejectTooLong() : append(market, line);
         isLineSent = true;
         counts.merge(kind, 1L, Long::sum);
 
-        return (OutcomeKind.DURABLE == kind || !isToStop) && client.isUsable();
+        return (OutcomeKind.DURABLE == kind || !stopsOnFailure) && client.isUsable();
     }
 
-    private OutcomeKind refuse()
+    private OutcomeKind rejectTooLong()
     {
-        printer.tooLong(lineNumber);
+        printer.printTooLong(lineNumber);
 
         return OutcomeKind.REFUSED;
     }
@@ -187,7 +188,7 @@ final class LineAppender
         return outcome.kind();
     }
 
-    private int tellLoss(final String loss)
+    private int reportNodeLoss(final String loss)
     {
         err.println("belay: " + loss + ". Then append the remaining lines");
 
@@ -195,19 +196,19 @@ final class LineAppender
     }
 
     /** Prints the counts of outcomes, at most once, unless the whole input was appended durably. */
-    private void tellCounts()
+    private void printSummary()
     {
-        if (!isTold && !(isEnd && isAllDurable()))
+        if (!isSummaryPrinted && !(isEndOfInput && isAllDurable()))
         {
             err.println("belay: " + count(OutcomeKind.DURABLE) + " DURABLE, " + count(OutcomeKind.UNKNOWN) +
-                " UNKNOWN, " + count(OutcomeKind.REFUSED) + " REFUSED; " + (isEnd ? "all input was processed" :
+                " UNKNOWN, " + count(OutcomeKind.REFUSED) + " REFUSED; " + (isEndOfInput ? "all input was processed" :
                 "line " + (isLineSent ? lineNumber + 1 : lineNumber) + " and later lines were not sent") +
                 (0 == count(OutcomeKind.UNKNOWN) ? "" : ". An UNKNOWN line may have been stored: check with 'belay dump' " +
                 "before you append it again. With a longer --timeout, 'belay append' retries the line itself without creating " +
                 "a duplicate, unless the media driver has stopped"));
         }
 
-        isTold = true;
+        isSummaryPrinted = true;
         err.flush();
     }
 

@@ -7,7 +7,7 @@ import io.belay.client.HeldHandler;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeKind;
 import io.belay.client.RefusalCode;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.text.JsonLine;
 
 /**
@@ -28,7 +28,7 @@ final class OutcomePrinter implements HeldHandler
     }
 
     /** Prints the refusal of a line that was not sent because it exceeds the maximum frame length. */
-    void tooLong(final long line)
+    void printTooLong(final long line)
     {
         if (isJson)
         {
@@ -49,38 +49,39 @@ final class OutcomePrinter implements HeldHandler
      * Prints the outcome of an append that started at {@code startNs} and has just completed. The given reason is printed only if
      * the outcome is UNKNOWN.
      */
-    void print(final Outcome outcome, final long line, final long startNs, final String whyUnknown)
+    void print(final Outcome outcome, final long line, final long startNs, final String unknownReason)
     {
         final long latencyNs = System.nanoTime() - startNs;
         final long heldNs = heldTimeNs - startNs;
-        write(isJson ? json(outcome, line, latencyNs, heldNs, whyUnknown) :
-            text(outcome, line, latencyNs, whyUnknown) + (isHeld ? " held-us=" + heldNs / 1000 : ""));
+        write(isJson ? json(outcome, line, latencyNs, heldNs, unknownReason) :
+            text(outcome, line, latencyNs, unknownReason) + (isHeld ? " held-us=" + heldNs / 1000 : ""));
         isHeld = false;
     }
 
     /** Returns whether the output has been closed by its reader. */
     boolean isClosed()
     {
-        return OutputReader.isGone(out);
+        return OutputPipeMonitor.isClosed(out);
     }
 
     private static String text(
-        final Outcome outcome, final long line, final long latencyNs, final String whyUnknown)
+        final Outcome outcome, final long line, final long latencyNs, final String unknownReason)
     {
         if (outcome.isDurable())
         {
             return "DURABLE txid=" + outcome.txid() + " w=" + outcome.w() + " us=" + latencyNs / 1000;
         }
 
-        return outcome.kind() + " " + (outcome.isUnknown() ? whyUnknown : outcome.code()) + " line=" + line;
+        return outcome.kind() + " " + (outcome.isUnknown() ? unknownReason : outcome.code()) + " line=" + line;
     }
 
-    private String json(final Outcome outcome, final long line, final long latencyNs, final long heldNs, final String whyUnknown)
+    private String json(final Outcome outcome, final long line, final long latencyNs, final long heldNs,
+        final String unknownReason)
     {
         beginJson(line, outcome.kind(), outcome.code());
         if (outcome.isUnknown())
         {
-            json.text("why", whyUnknown);
+            json.text("why", unknownReason);
         }
 
         json.number("txid", outcome.txid());

@@ -8,7 +8,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 public final class AssignCommand implements Callable<Integer>
 {
     @ArgGroup(multiplicity = "1")
-    private Which which;
+    private TargetMarkets selection;
 
     @Option(names = "--standby", required = true, paramLabel = "NODE", description = "Name of the new standby, or 'none'.")
     private String standby;
@@ -57,7 +57,7 @@ public final class AssignCommand implements Callable<Integer>
     @Option(names = "--old-disk-is-wiped",
         description = "Proceed without the confirmation of an unreachable old standby. You guarantee that its disk is wiped " +
             "before it is used again. This is recorded in the journal.")
-    private boolean isVouched;
+    private boolean isOldDiskWiped;
 
     @Option(names = "--dry-run", description = ChangeOptions.DRY_RUN)
     private boolean isDryRun;
@@ -69,7 +69,7 @@ public final class AssignCommand implements Callable<Integer>
     private CommandSpec spec;
 
     /** Selects the markets: one by name, or all that have a given standby. */
-    static final class Which
+    static final class TargetMarkets
     {
         @Option(names = "--market", paramLabel = "NAME", description = "Market to change.")
         private String market;
@@ -91,34 +91,35 @@ public final class AssignCommand implements Callable<Integer>
         }
 
         options.checkNodeName("--standby", standby);
-        if (null == which.market)
+        if (null == selection.market)
         {
-            options.checkNodeName("--all-of", which.standby);
+            options.checkNodeName("--all-of", selection.standby);
         }
         else
         {
-            options.checkMarketName(which.market);
+            options.checkMarketName(selection.market);
         }
 
         try (BelayClient client = options.connect())
         {
-            final List<NodeStatus.Market> shown = null != which.market && !isDryRun ? List.of() :
-                ShownMarkets.settled(options.aeronDirectory(), client.nodeName());
-            final List<String> markets = null == which.market ? marketsOfStandby(shown) : List.of(which.market);
+            final List<NodeStatus.Market> statuses = null != selection.market && !isDryRun ? List.of() :
+                PublishedMarkets.awaitStable(options.aeronDirectory(), client.nodeName());
+            final List<String> markets = null == selection.market ? marketsOfStandby(statuses) : List.of(selection.market);
             if (markets.isEmpty())
             {
                 spec.commandLine().getErr().println("belay: node " + client.nodeName() + " owns no market whose standby is " +
-                    which.standby + ChangeOptions.rightNames(
-                        client.nodeName(), shown, (market) -> market.isOwner() ? market.standby() : "") +
-                    ". If " + which.standby + " owns markets itself, first move them with 'belay handover' or 'belay promote'");
+                    selection.standby + ChangeOptions.suggestAllOf(
+                        client.nodeName(), statuses, (market) -> market.isOwner() ? market.standby() : "") +
+                    ". If " + selection.standby +
+                    " owns markets itself, first move them with 'belay handover' or 'belay promote'");
 
                 return ExitCodes.PRECONDITION;
             }
 
             if (isDryRun)
             {
-                return options.foretell(client.nodeName(), shown, (node) ->
-                    markets.stream().map((market) -> node.assign(market, standby, isLossAccepted, isVouched)).toList());
+                return options.dryRun(client.nodeName(), statuses, (node) ->
+                    markets.stream().map((market) -> node.assign(market, standby, isLossAccepted, isOldDiskWiped)).toList());
             }
 
             boolean isDone = true;
@@ -131,10 +132,10 @@ public final class AssignCommand implements Callable<Integer>
         }
     }
 
-    private List<String> marketsOfStandby(final List<NodeStatus.Market> shown)
+    private List<String> marketsOfStandby(final List<NodeStatus.Market> statuses)
     {
-        return shown.stream()
-            .filter((market) -> market.isOwner() && which.standby.equals(market.standby()))
+        return statuses.stream()
+            .filter((market) -> market.isOwner() && selection.standby.equals(market.standby()))
             .map(NodeStatus.Market::name)
             .toList();
     }
@@ -142,8 +143,8 @@ public final class AssignCommand implements Callable<Integer>
     private boolean assign(final BelayClient client, final String market, final long timeoutNs)
     {
         final Change change = client.operator()
-            .assign(market, "none".equals(standby) ? "" : standby, isLossAccepted, isVouched, timeoutNs);
-        options.tell("assign standby " + standby + " to " + market, change);
+            .assign(market, "none".equals(standby) ? "" : standby, isLossAccepted, isOldDiskWiped, timeoutNs);
+        options.printResult("assign standby " + standby + " to " + market, change);
 
         return change.isDone();
     }

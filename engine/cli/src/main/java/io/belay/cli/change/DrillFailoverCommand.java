@@ -10,12 +10,12 @@ import java.util.concurrent.locks.LockSupport;
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.MarketPair;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class DrillFailoverCommand implements Callable<Integer>
 {
-    private static final long LOOK_NS = 5_000_000;
+    private static final long POLL_INTERVAL_NS = 5_000_000;
 
     @Option(names = "--market", required = true, paramLabel = "NAME", description = "Market to use for the drill.")
     private String market;
@@ -61,9 +61,9 @@ final class DrillFailoverCommand implements Callable<Integer>
     private CommandSpec spec;
     private String self;
     private long timeoutNs;
-    private Change there;
-    private Change back;
-    private long heldNs;
+    private Change handOverResult;
+    private Change handBackResult;
+    private long holdElapsedNs;
 
     @Override
     public Integer call() throws IOException
@@ -71,81 +71,83 @@ final class DrillFailoverCommand implements Callable<Integer>
         final long holdNs = ChangeOptions.durationNs(spec, "--hold", hold);
         timeoutNs = options.timeoutNs();
         options.checkMarketName(market);
-        try (Stop stop = new Stop(); BelayClient client = options.connect())
+        try (GracefulStop gracefulStop = new GracefulStop(); BelayClient client = options.connect())
         {
             self = client.nodeName();
-            final NodeStatus.Market shown = find(ShownMarkets.settled(options.aeronDirectory(), self));
-            if (null == shown)
+            final NodeStatus.Market status = find(PublishedMarkets.awaitStable(options.aeronDirectory(), self));
+            if (null == status)
             {
                 throw new IOException("node " + self + " has no replica of market " + market + ": 'belay status' lists its " +
                     "markets");
             }
 
-            final MarketPair home = MarketPair.of(shown);
-            if (!MarketPair.isLive(shown) || !(self.equals(home.owner()) || self.equals(home.standby())))
+            final MarketPair original = MarketPair.of(status);
+            if (!MarketPair.isLive(status) || !(self.equals(original.owner()) || self.equals(original.standby())))
             {
-                warn("market " + market + " is not live at W=2 on node " + self + " (" + shown.state() + ", W=" +
-                    shown.w() + "), so the drill was not started. Run it on the owner or the standby once 'belay status' shows " +
+                warn("market " + market + " is not live at W=2 on node " + self + " (" + status.state() + ", W=" +
+                    status.w() + "), so the drill was not started. Run it on the owner or the standby once 'belay status' " +
+                    "shows " +
                     "the market as healthy");
 
                 return ExitCodes.NEGATIVE;
             }
 
-            return stop.isAsked() ? ExitCodes.NEGATIVE : drill(client, home, holdNs, stop);
+            return gracefulStop.isRequested() ? ExitCodes.NEGATIVE : drill(client, original, holdNs, gracefulStop);
         }
     }
 
-    private int drill(final BelayClient client, final MarketPair home, final long holdNs, final Stop stop)
+    private int drill(final BelayClient client, final MarketPair original, final long holdNs, final GracefulStop gracefulStop)
     {
-        boolean isHome = false;
+        boolean isRestored = false;
         try
         {
-            there = swap(client, home, "over");
-            if (there.isDone())
+            handOverResult = swap(client, original, "over");
+            if (handOverResult.isDone())
             {
-                hold(home, holdNs, stop);
-                isHome = handBack(client, home);
+                hold(original, holdNs, gracefulStop);
+                isRestored = handBack(client, original);
             }
             else
             {
-                isHome = home.owner().equals(there.owner());
+                isRestored = original.owner().equals(handOverResult.owner());
             }
         }
         finally
         {
-            if (!isHome)
+            if (!isRestored)
             {
-                warn("market " + market + " may not be back at its original owner. " + wayBack(home));
+                warn("market " + market + " may not be back at its original owner. " + recoveryAdvice(original));
             }
         }
 
-        final boolean isPassed = isHome && isOnTwoDisks(there) && isOnTwoDisks(back);
-        report(isPassed, isHome, home);
+        final boolean isPassed = isRestored && isDoneWithTwoReplicas(handOverResult) && isDoneWithTwoReplicas(handBackResult);
+        report(isPassed, isRestored, original);
 
         return isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    private Change swap(final BelayClient client, final MarketPair pair, final String way)
+    private Change swap(final BelayClient client, final MarketPair pair, final String direction)
     {
         final Change change = pair.swap(self, client.operator(), timeoutNs);
-        options.tell("hand " + market + " " + way + " to " + pair.standby(), change);
+        options.printResult("hand " + market + " " + direction + " to " + pair.standby(), change);
 
         return change;
     }
 
-    private void hold(final MarketPair home, final long holdNs, final Stop stop)
+    private void hold(final MarketPair original, final long holdNs, final GracefulStop gracefulStop)
     {
-        warn(home.standby() + " owns " + market + " for " + hold + "; Ctrl-C hands it back at once");
+        warn(original.standby() + " owns " + market + " for " + hold + "; Ctrl-C hands it back at once");
         final long startNs = System.nanoTime();
-        while (heldNs < holdNs && !stop.isAsked())
+        while (holdElapsedNs < holdNs && !gracefulStop.isRequested())
         {
-            LockSupport.parkNanos(holdNs - heldNs);
-            heldNs = System.nanoTime() - startNs;
+            LockSupport.parkNanos(holdNs - holdElapsedNs);
+            holdElapsedNs = System.nanoTime() - startNs;
         }
 
-        if (stop.isAsked())
+        if (gracefulStop.isRequested())
         {
-            warn("interrupted: handing the market back. If that step does not report DONE, recover as follows. " + wayBack(home));
+            warn("interrupted: handing the market back. If that step does not report DONE, recover as follows. " +
+                recoveryAdvice(original));
             Thread.interrupted(); // Clear the interrupt: it ended the wait, and must not abort the failback.
         }
     }
@@ -154,14 +156,14 @@ final class DrillFailoverCommand implements Callable<Integer>
      * Hands the market back, but only once it is live at W=2. Otherwise the promotion could be a real failover from an
      * unresponsive owner. Returns whether the market is live at its original owner.
      */
-    private boolean handBack(final BelayClient client, final MarketPair home)
+    private boolean handBack(final BelayClient client, final MarketPair original)
     {
-        if (awaitLive(home.swapped()))
+        if (awaitLive(original.swapped()))
         {
-            back = swap(client, home.swapped(), "back");
+            handBackResult = swap(client, original.swapped(), "back");
         }
 
-        return (null != back && back.isDone()) ? awaitLive(home) : isLive(home);
+        return (null != handBackResult && handBackResult.isDone()) ? awaitLive(original) : isLive(original);
     }
 
     private boolean awaitLive(final MarketPair pair)
@@ -174,7 +176,7 @@ final class DrillFailoverCommand implements Callable<Integer>
                 return false;
             }
 
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
 
         return true;
@@ -182,9 +184,9 @@ final class DrillFailoverCommand implements Callable<Integer>
 
     private boolean isLive(final MarketPair pair)
     {
-        final NodeStatus.Market shown = find(ShownMarkets.of(options.aeronDirectory(), self));
+        final NodeStatus.Market status = find(PublishedMarkets.of(options.aeronDirectory(), self));
 
-        return null != shown && MarketPair.isLive(shown) && pair.equals(MarketPair.of(shown));
+        return null != status && MarketPair.isLive(status) && pair.equals(MarketPair.of(status));
     }
 
     private NodeStatus.Market find(final List<NodeStatus.Market> markets)
@@ -192,37 +194,38 @@ final class DrillFailoverCommand implements Callable<Integer>
         return markets.stream().filter((each) -> market.equals(each.name())).findAny().orElse(null);
     }
 
-    private String wayBack(final MarketPair home)
+    private String recoveryAdvice(final MarketPair original)
     {
-        return "Check 'belay status'. To restore the original owner, run 'belay promote --node " + home.owner() +
-            " --market " + market + "' on the machine of " + home.owner();
+        return "Check 'belay status'. To restore the original owner, run 'belay promote --node " + original.owner() +
+            " --market " + market + "' on the machine of " + original.owner();
     }
 
     /** Returns whether a step completed at W=2. A promoted standby runs at W=1 if the owner does not respond in time. */
-    private static boolean isOnTwoDisks(final Change change)
+    private static boolean isDoneWithTwoReplicas(final Change change)
     {
         return null != change && change.isDone() && 2 == change.w();
     }
 
-    private void report(final boolean isPassed, final boolean isHome, final MarketPair home)
+    private void report(final boolean isPassed, final boolean isRestored, final MarketPair original)
     {
         final PrintWriter out = spec.commandLine().getOut();
-        out.println(options.isJson() ? json(isPassed, isHome) :
-            (isPassed ? "passed" : "NOT PASSED") + ": pause " + pause(there) + " over, " + pause(back) + " back; " +
-                (isHome ? home.owner() + " owns " + market : market + " is not back at its original owner with W=2"));
+        out.println(options.isJson() ? json(isPassed, isRestored) :
+            (isPassed ? "passed" : "NOT PASSED") + ": pause " + pause(handOverResult) + " over, " + pause(handBackResult) +
+            " back; " +
+                (isRestored ? original.owner() + " owns " + market : market + " is not back at its original owner with W=2"));
         out.flush();
     }
 
-    private String json(final boolean isPassed, final boolean isHome)
+    private String json(final boolean isPassed, final boolean isRestored)
     {
         final JsonLine line = new JsonLine();
         line.text("drill", "failover");
         line.text("market", market);
         line.flag("passed", isPassed);
-        line.flag("back", isHome);
-        line.numberOrNull("pauseOverNs", pauseNs(there));
-        line.numberOrNull("pauseBackNs", pauseNs(back));
-        line.number("heldNs", heldNs);
+        line.flag("back", isRestored);
+        line.numberOrNull("pauseOverNs", pauseNs(handOverResult));
+        line.numberOrNull("pauseBackNs", pauseNs(handBackResult));
+        line.number("heldNs", holdElapsedNs);
 
         return line.take();
     }
@@ -237,8 +240,8 @@ final class DrillFailoverCommand implements Callable<Integer>
         return null == pauseNs(change) ? "-" : String.format(Locale.ROOT, "%.1f ms", change.durationNs() / 1e6);
     }
 
-    private void warn(final String words)
+    private void warn(final String message)
     {
-        FilesAction.warn(spec.commandLine().getErr(), words);
+        FilesAction.warn(spec.commandLine().getErr(), message);
     }
 }

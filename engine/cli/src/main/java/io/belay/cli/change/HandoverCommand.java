@@ -52,7 +52,7 @@ public final class HandoverCommand implements Callable<Integer>
         options.checkNodeName("--to", target);
         if (isDryRun)
         {
-            return options.foretell((node) -> List.of(node.handOver(market, target)));
+            return options.dryRun((node) -> List.of(node.handOver(market, target)));
         }
 
         return options.run("hand " + market + " over to " + target,

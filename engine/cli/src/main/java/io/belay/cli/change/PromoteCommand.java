@@ -8,7 +8,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 public final class PromoteCommand implements Callable<Integer>
 {
     @ArgGroup(multiplicity = "1")
-    private Which which;
+    private TargetMarkets selection;
 
     @Option(names = "--accept-loss",
         description = "Promote even though appends that another node acknowledged may be lost. All nodes are first asked which " +
@@ -62,7 +62,7 @@ public final class PromoteCommand implements Callable<Integer>
     private CommandSpec spec;
 
     /** Selects the markets: one by name, or all that have a given owner. */
-    static final class Which
+    static final class TargetMarkets
     {
         @Option(names = "--market", paramLabel = "NAME", description = "Market to take over.")
         private String market;
@@ -75,35 +75,35 @@ public final class PromoteCommand implements Callable<Integer>
     public Integer call()
     {
         final long timeoutNs = options.timeoutNs();
-        if (null == which.market)
+        if (null == selection.market)
         {
-            options.checkNodeName("--all-of", which.owner);
+            options.checkNodeName("--all-of", selection.owner);
 
             return isDryRun ?
-                options.foretell((node) -> node.promoteAllOf(which.owner, isLossAccepted)) : promoteAll(timeoutNs);
+                options.dryRun((node) -> node.promoteAllOf(selection.owner, isLossAccepted)) : promoteAll(timeoutNs);
         }
 
-        options.checkMarketName(which.market);
+        options.checkMarketName(selection.market);
         if (isDryRun)
         {
-            return options.foretell((node) -> List.of(node.promote(which.market, isLossAccepted)));
+            return options.dryRun((node) -> List.of(node.promote(selection.market, isLossAccepted)));
         }
 
-        return options.run("promote " + which.market,
-            (operator) -> operator.promote(which.market, isLossAccepted, timeoutNs));
+        return options.run("promote " + selection.market,
+            (operator) -> operator.promote(selection.market, isLossAccepted, timeoutNs));
     }
 
     private int promoteAll(final long timeoutNs)
     {
         try (BelayClient client = options.connect())
         {
-            final Change change = client.operator().promoteAllOf(which.owner, isLossAccepted, timeoutNs);
-            options.tell("promote all of " + which.owner, change);
-            final List<NodeStatus.Market> markets = ShownMarkets.of(options.aeronDirectory(), client.nodeName());
-            if (!change.isDone() && markets.stream().noneMatch((market) -> which.owner.equals(market.owner())))
+            final Change change = client.operator().promoteAllOf(selection.owner, isLossAccepted, timeoutNs);
+            options.printResult("promote all of " + selection.owner, change);
+            final List<NodeStatus.Market> markets = PublishedMarkets.of(options.aeronDirectory(), client.nodeName());
+            if (!change.isDone() && markets.stream().noneMatch((market) -> selection.owner.equals(market.owner())))
             {
-                spec.commandLine().getErr().println("belay: " + which.owner + " owns no market that has a replica on node " +
-                    client.nodeName() + ChangeOptions.rightNames(
+                spec.commandLine().getErr().println("belay: " + selection.owner + " owns no market that has a replica on node " +
+                    client.nodeName() + ChangeOptions.suggestAllOf(
                     client.nodeName(), markets, NodeStatus.Market::owner));
             }
 

@@ -13,7 +13,7 @@ import io.belay.client.Change;
 import io.belay.client.Operator;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class RebalanceCommand implements Callable<Integer>
 {
-    private static final int NAMED_MAX = 8;
+    private static final int LISTED_MARKETS_MAX = 8;
 
     @Option(names = "--dry-run", description = "Print the planned hand-overs without changing anything.")
     private boolean isDryRun;
@@ -67,12 +67,13 @@ public final class RebalanceCommand implements Callable<Integer>
         try (BelayClient client = options.connect())
         {
             final String self = client.nodeName();
-            final List<RebalancePlan.Place> places = ShownMarkets.settled(options.aeronDirectory(), self).stream()
-                .filter((market) -> ShownMarkets.isChangingRole(market) ||
+            final List<RebalancePlan.MarketPlacement> placements = PublishedMarkets.awaitStable(options.aeronDirectory(), self)
+                .stream()
+                .filter((market) -> PublishedMarkets.isChangingRole(market) ||
                     (!market.isSpare() && (self.equals(market.owner()) || self.equals(market.standby()))))
-                .map((market) -> place(market, self))
+                .map((market) -> placement(market, self))
                 .toList();
-            if (places.isEmpty())
+            if (placements.isEmpty())
             {
                 spec.commandLine().getErr().println(
                     "belay: node " + self + " is neither owner nor standby of any market; run the command on a node that is");
@@ -80,8 +81,8 @@ public final class RebalanceCommand implements Callable<Integer>
                 return ExitCodes.PRECONDITION;
             }
 
-            final RebalancePlan plan = new RebalancePlan(places);
-            RebalancePlan.Place next = plan.next();
+            final RebalancePlan plan = new RebalancePlan(placements);
+            RebalancePlan.MarketPlacement next = plan.next();
             while (null != next && move(plan, next, self, client.operator(), timeoutNs))
             {
                 next = plan.next();
@@ -100,11 +101,11 @@ public final class RebalanceCommand implements Callable<Integer>
     }
 
     /** Returns a market's placement. A market whose role is still changing counts for its owner, but cannot be moved. */
-    private static RebalancePlan.Place place(final NodeStatus.Market market, final String self)
+    private static RebalancePlan.MarketPlacement placement(final NodeStatus.Market market, final String self)
     {
         final String standby = market.isOwner() ? market.standby() : self;
 
-        return new RebalancePlan.Place(
+        return new RebalancePlan.MarketPlacement(
             market.name(), market.owner(), standby, market.configuredOwner(), MarketPair.isLive(market));
     }
 
@@ -114,40 +115,41 @@ public final class RebalanceCommand implements Callable<Integer>
      */
     private boolean move(
         final RebalancePlan plan,
-        final RebalancePlan.Place place,
+        final RebalancePlan.MarketPlacement placement,
         final String self,
         final Operator operator,
         final long timeoutNs)
     {
-        final String what = "hand " + place.market() + " over to " + place.standby();
+        final String description = "hand " + placement.market() + " over to " + placement.standby();
         if (isDryRun)
         {
-            print(options.isJson() ? plannedJson(what) : "would " + what);
-            moved(plan, place);
+            print(options.isJson() ? plannedJson(description) : "would " + description);
+            recordMove(plan, placement);
 
             return true;
         }
 
-        final Change change = new MarketPair(place.market(), place.owner(), place.standby()).swap(self, operator, timeoutNs);
-        options.tell(what, change);
+        final Change change = new MarketPair(placement.market(), placement.owner(), placement.standby())
+            .swap(self, operator, timeoutNs);
+        options.printResult(description, change);
         if (change.isDone())
         {
-            moved(plan, place);
+            recordMove(plan, placement);
         }
         else
         {
-            plan.refused(place);
+            plan.refused(placement);
         }
 
-        final boolean isAlone = change.isDone() && 1 == change.w(); // The owner did not respond in time.
-        isRefused |= isAlone || !change.isDone();
+        final boolean isDegraded = change.isDone() && 1 == change.w(); // The owner did not respond in time.
+        isRefused |= isDegraded || !change.isDone();
 
-        return !isAlone && Change.Ending.FAILED != change.ending();
+        return !isDegraded && Change.Ending.FAILED != change.ending();
     }
 
-    private void moved(final RebalancePlan plan, final RebalancePlan.Place place)
+    private void recordMove(final RebalancePlan plan, final RebalancePlan.MarketPlacement placement)
     {
-        plan.moved(place);
+        plan.moved(placement);
         movedCount++;
     }
 
@@ -163,18 +165,18 @@ public final class RebalanceCommand implements Callable<Integer>
         final String counts = plan.counts().entrySet().stream()
             .map((node) -> node.getKey() + " " + node.getValue()).collect(Collectors.joining(", "));
         final List<String> stuck = plan.stuck();
-        final String named = stuck.stream().limit(NAMED_MAX).collect(Collectors.joining(", ")) +
-            (stuck.size() > NAMED_MAX ? " and " + (stuck.size() - NAMED_MAX) + " more" : "");
+        final String named = stuck.stream().limit(LISTED_MARKETS_MAX).collect(Collectors.joining(", ")) +
+            (stuck.size() > LISTED_MARKETS_MAX ? " and " + (stuck.size() - LISTED_MARKETS_MAX) + " more" : "");
 
         return (plan.isBalanced() ? "balanced" : "NOT BALANCED") + (isDryRun ? " then" : "") + ": " + movedCount +
             " moved; markets owned: " + counts +
             (stuck.isEmpty() ? "" : "; refused, or not live at W=2: " + named + " (see 'belay status')");
     }
 
-    private static String plannedJson(final String what)
+    private static String plannedJson(final String description)
     {
         final JsonLine line = new JsonLine();
-        line.text("change", what);
+        line.text("change", description);
         line.text("ending", "PLANNED");
 
         return line.take();

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  */
 final class RebalancePlan
 {
-    private final List<Place> places;
+    private final List<MarketPlacement> placements;
     private final Map<String, Integer> counts = new TreeMap<>();
 
     /**
@@ -21,19 +21,19 @@ final class RebalancePlan
      * @param market  the market's name.
      * @param owner   the current owner.
      * @param standby the current standby, or empty if there is none.
-     * @param home    the owner according to the configuration.
+     * @param configuredOwner    the owner according to the configuration.
      * @param isReady whether the market can be handed over now.
      */
-    record Place(String market, String owner, String standby, String home, boolean isReady)
+    record MarketPlacement(String market, String owner, String standby, String configuredOwner, boolean isReady)
     {
-        private Place moved()
+        private MarketPlacement moved()
         {
-            return new Place(market, /* owner= */ standby, /* standby= */ owner, home, isReady);
+            return new MarketPlacement(market, /* owner= */ standby, /* standby= */ owner, configuredOwner, isReady);
         }
 
-        private Place refused()
+        private MarketPlacement refused()
         {
-            return new Place(market, owner, standby, home, false);
+            return new MarketPlacement(market, owner, standby, configuredOwner, false);
         }
 
         /**
@@ -42,62 +42,63 @@ final class RebalancePlan
          */
         private int rank()
         {
-            return home.equals(standby) ? 0 : home.equals(owner) ? 2 : 1;
+            return configuredOwner.equals(standby) ? 0 : configuredOwner.equals(owner) ? 2 : 1;
         }
     }
 
-    RebalancePlan(final List<Place> places)
+    RebalancePlan(final List<MarketPlacement> placements)
     {
-        this.places = new ArrayList<>(places);
-        for (final Place place : places)
+        this.placements = new ArrayList<>(placements);
+        for (final MarketPlacement placement : placements)
         {
-            counts.merge(place.owner(), 1, Integer::sum);
-            if (!place.standby().isEmpty())
+            counts.merge(placement.owner(), 1, Integer::sum);
+            if (!placement.standby().isEmpty())
             {
-                counts.merge(place.standby(), 0, Integer::sum);
+                counts.merge(placement.standby(), 0, Integer::sum);
             }
         }
     }
 
     /** Returns the next market to hand over, or null if no possible move improves the balance. */
-    Place next()
+    MarketPlacement next()
     {
-        return places.stream()
-            .filter((place) -> place.isReady() && surplus(place) > 1)
-            .min(Comparator.comparingInt(Place::rank)
-                .thenComparingInt((place) -> -surplus(place))
-                .thenComparing(Place::market))
+        return placements.stream()
+            .filter((placement) -> placement.isReady() && surplus(placement) > 1)
+            .min(Comparator.comparingInt(MarketPlacement::rank)
+                .thenComparingInt((placement) -> -surplus(placement))
+                .thenComparing(MarketPlacement::market))
             .orElse(null);
     }
 
-    private int surplus(final Place place)
+    private int surplus(final MarketPlacement placement)
     {
-        return place.standby().isEmpty() ? 0 : counts.get(place.owner()) - counts.get(place.standby());
+        return placement.standby().isEmpty() ? 0 : counts.get(placement.owner()) - counts.get(placement.standby());
     }
 
     /** Records that the market's owner and standby have swapped roles. */
-    void moved(final Place place)
+    void moved(final MarketPlacement placement)
     {
-        places.set(places.indexOf(place), place.moved());
-        counts.merge(place.owner(), -1, Integer::sum);
-        counts.merge(place.standby(), 1, Integer::sum);
+        placements.set(placements.indexOf(placement), placement.moved());
+        counts.merge(placement.owner(), -1, Integer::sum);
+        counts.merge(placement.standby(), 1, Integer::sum);
     }
 
     /** Records that the hand-over was refused, so that the market is not chosen again. */
-    void refused(final Place place)
+    void refused(final MarketPlacement placement)
     {
-        places.set(places.indexOf(place), place.refused());
+        placements.set(placements.indexOf(placement), placement.refused());
     }
 
     /** Returns the markets whose hand-over would improve the balance, but is not possible now. */
     List<String> stuck()
     {
-        return places.stream().filter((place) -> !place.isReady() && surplus(place) > 1).map(Place::market).sorted().toList();
+        return placements.stream().filter((placement) -> !placement.isReady() && surplus(placement) > 1)
+            .map(MarketPlacement::market).sorted().toList();
     }
 
     boolean isBalanced()
     {
-        return places.stream().noneMatch((place) -> surplus(place) > 1);
+        return placements.stream().noneMatch((placement) -> surplus(placement) > 1);
     }
 
     /** Returns the number of markets that each node owns, by node name. */

@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import io.belay.cli.common.CoordinatorQuery;
 import io.belay.cli.common.UnreachableException;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,18 +44,19 @@ public final class ClusterCommand implements Callable<Integer>
     }
 
     /** Prints which coordinator supplied the data if there is no leader, because that coordinator's state may be stale. */
-    static void printSource(final CoordinatorInquiry.Findings findings, final PrintWriter out)
+    static void printStaleStateWarning(final CoordinatorAdminClient.CoordinatorQueryResult queryResult, final PrintWriter out)
     {
-        if (null == findings.leader())
+        if (null == queryResult.leader())
         {
-            out.println("local state of " + findings.source().name() + ", which may be stale because there is no leader");
+            out.println("local state of " + queryResult.source().name() + ", which may be stale because there is no leader");
         }
     }
 
-    static int exitCodeOf(final List<GroupMembers.Member> required, final CoordinatorInquiry.Findings findings)
+    static int exitStatusOf(final List<GroupMembers.Member> required,
+        final CoordinatorAdminClient.CoordinatorQueryResult queryResult)
     {
-        return null == findings.leader() ? ExitCodes.UNREACHABLE :
-            required.stream().allMatch(findings::takesPart) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return null == queryResult.leader() ? ExitCodes.UNREACHABLE :
+            required.stream().allMatch(queryResult::isParticipating) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     /** The {@code belay cluster members} command, which lists the coordinators. */
@@ -76,15 +77,15 @@ public final class ClusterCommand implements Callable<Integer>
         protected int run(final PrintWriter out)
         {
             final List<GroupMembers.Member> required = isSelfOnly ? List.of(localMember()) : members().all();
-            final CoordinatorInquiry.Findings findings = look();
-            print(findings, out);
+            final CoordinatorAdminClient.CoordinatorQueryResult queryResult = queryStatus();
+            print(queryResult, out);
 
-            return exitCodeOf(required, findings);
+            return exitStatusOf(required, queryResult);
         }
 
-        void print(final CoordinatorInquiry.Findings findings, final PrintWriter out)
+        void print(final CoordinatorAdminClient.CoordinatorQueryResult queryResult, final PrintWriter out)
         {
-            CoordinatorTable.print(members(), findings, out);
+            CoordinatorTable.print(members(), queryResult, out);
         }
     }
 
@@ -100,14 +101,14 @@ public final class ClusterCommand implements Callable<Integer>
     static final class Keepers extends Members
     {
         @Override
-        void print(final CoordinatorInquiry.Findings findings, final PrintWriter out)
+        void print(final CoordinatorAdminClient.CoordinatorQueryResult queryResult, final PrintWriter out)
         {
-            super.print(findings, out);
-            if (null != findings.state() && !findings.state().rights().isEmpty())
+            super.print(queryResult, out);
+            if (null != queryResult.state() && !queryResult.state().permits().isEmpty())
             {
                 out.println();
-                KeeperTable.print(findings.state().rights(), nodeNames(), out);
-                printSource(findings, out);
+                PlacementTable.print(queryResult.state().permits(), nodeNames(), out);
+                printStaleStateWarning(queryResult, out);
             }
         }
     }
@@ -128,16 +129,16 @@ public final class ClusterCommand implements Callable<Integer>
         @Override
         protected int run(final PrintWriter out)
         {
-            final CoordinatorInquiry.Findings findings = look();
-            if (null == findings.state())
+            final CoordinatorAdminClient.CoordinatorQueryResult queryResult = queryStatus();
+            if (null == queryResult.state())
             {
                 throw new UnreachableException("no coordinator responds, so the snapshot files cannot be listed");
             }
 
-            FileTable.print(findings.state().files().all(), nodeNames(), out);
-            printSource(findings, out);
+            SnapshotFileTable.print(queryResult.state().files().all(), nodeNames(), out);
+            printStaleStateWarning(queryResult, out);
 
-            return null == findings.leader() ? ExitCodes.UNREACHABLE : ExitCodes.OK;
+            return null == queryResult.leader() ? ExitCodes.UNREACHABLE : ExitCodes.OK;
         }
     }
 
@@ -157,7 +158,7 @@ public final class ClusterCommand implements Callable<Integer>
         @Override
         protected int run(final PrintWriter out)
         {
-            if (!ask((inquiry) -> inquiry.snapshot(TIMEOUT_NS)))
+            if (!query((inquiry) -> inquiry.snapshot(TIMEOUT_NS)))
             {
                 throw new UnreachableException("no coordinator responds as the leader, so no snapshot was taken");
             }

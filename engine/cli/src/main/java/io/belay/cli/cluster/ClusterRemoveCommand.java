@@ -5,7 +5,7 @@ import java.util.Map;
 
 import io.belay.cli.common.CoordinatorQuery;
 import io.belay.cli.common.UnreachableException;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.TerminalText;
 import io.belay.wire.Epoch;
@@ -31,9 +31,9 @@ final class ClusterRemoveCommand extends CoordinatorQuery
     @Override
     protected int run(final PrintWriter out)
     {
-        final int nodeId = id();
+        final int nodeId = resolveNodeId();
         final String name = nodeNames().getOrDefault(nodeId, node);
-        final CoordinatorInquiry.Removal removal = ask((inquiry) -> inquiry.remove(nodeId, TIMEOUT_NS));
+        final CoordinatorAdminClient.Removal removal = query((inquiry) -> inquiry.remove(nodeId, TIMEOUT_NS));
         if (null == removal)
         {
             throw new UnreachableException("no coordinator responds as the leader, so nothing was removed");
@@ -56,14 +56,14 @@ final class ClusterRemoveCommand extends CoordinatorQuery
         return ExitCodes.NEGATIVE;
     }
 
-    private int id()
+    private int resolveNodeId()
     {
         final Map<Integer, String> names = nodeNames();
-        for (final Map.Entry<Integer, String> known : names.entrySet())
+        for (final Map.Entry<Integer, String> entry : names.entrySet())
         {
-            if (node.equals(known.getValue()))
+            if (node.equals(entry.getValue()))
             {
-                return known.getKey();
+                return entry.getKey();
             }
         }
 

@@ -11,16 +11,16 @@ import io.belay.cli.common.LinkOptions;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.journal.output.Format;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.status.StatusCommand;
 import io.belay.cli.status.StatusWatch;
-import io.belay.cli.watch.ClusterLook;
+import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.ClusterView;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.ClusterStatusMode;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -89,7 +89,7 @@ final class ClusterStatusCommand implements Callable<Integer>
 
     @Option(names = "--watch", description = "Refreshes the output until interrupted. With --format json, prints one object " +
         "per line.")
-    private boolean isToWatch;
+    private boolean isWatching;
 
     @Option(names = "--interval", paramLabel = "DURATION", defaultValue = "250ms",
         description = "With --watch: time between updates (default: ${DEFAULT-VALUE}). When writing text to a file or pipe, " +
@@ -105,13 +105,13 @@ final class ClusterStatusCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    private List<Object> shownStates = List.of();
+    private List<Object> lastPrintedStates = List.of();
 
     @Override
     public Integer call()
     {
         final long intervalNs = StatusCommand.intervalNs(spec, interval);
-        final Map<String, String> defines = linkOptions.defines(!options.isFileNamed());
+        final Map<String, String> defines = linkOptions.defines(!options.hasConfigOption());
         if (null != members)
         {
             defines.put(CoordinatorConfig.MEMBERS, members);
@@ -124,29 +124,30 @@ final class ClusterStatusCommand implements Callable<Integer>
         }
 
         final PrintWriter out = spec.commandLine().getOut();
-        try (Stop stop = new Stop(); ClusterLook look = new ClusterLook(settings))
+        try (GracefulStop gracefulStop = new GracefulStop(); ClusterPoller poller = new ClusterPoller(settings))
         {
-            ClusterView view = look.look();
-            if (null != look.findings())
+            ClusterView view = poller.poll();
+            if (null != poller.queryResult())
             {
-                CoordinatorQuery.requireLeaderNamed(look.findings(), spec);
+                CoordinatorQuery.requireLeaderListed(poller.queryResult(), spec);
             }
 
-            final Terminal terminal = isToWatch ? Terminal.ofStandardOutput() : Terminal.NONE;
+            final Terminal terminal = isWatching ? Terminal.ofStandardOutput() : Terminal.NONE;
             terminal.clear(out);
-            show(view, look, settings, terminal);
-            for (long looks = 1; isToWatch && looks != count && StatusWatch.pause(intervalNs) && !stop.isAsked(); looks++)
+            print(view, poller, settings, terminal);
+            for (long pollCount = 1; isWatching && pollCount != count && StatusWatch.pause(intervalNs) &&
+                !gracefulStop.isRequested(); pollCount++)
             {
-                if (OutputReader.isGone(out))
+                if (OutputPipeMonitor.isClosed(out))
                 {
                     return ExitCodes.OUTPUT_CLOSED;
                 }
 
-                view = look.look();
-                show(view, look, settings, terminal);
+                view = poller.poll();
+                print(view, poller, settings, terminal);
             }
 
-            return switch (view.verdict())
+            return switch (view.health())
             {
                 case WELL -> ExitCodes.OK;
                 case AT_RISK -> ExitCodes.NEGATIVE;
@@ -164,31 +165,32 @@ final class ClusterStatusCommand implements Callable<Integer>
         final SavedDefaults saved = (SavedDefaults)spec.commandLine().getDefaultValueProvider();
 
         return ClusterStatusMode.from(
-            null != settings.find(ClusterStatusMode.KEY) ? settings : saved.nearestWith(ClusterStatusMode.KEY));
+            null != settings.find(ClusterStatusMode.KEY) ? settings : saved.firstSourceWith(ClusterStatusMode.KEY));
     }
 
-    private void show(final ClusterView view, final ClusterLook look, final Settings settings, final Terminal terminal)
+    private void print(final ClusterView view, final ClusterPoller poller, final Settings settings, final Terminal terminal)
     {
         final PrintWriter out = spec.commandLine().getOut();
         if (Format.JSON == format)
         {
-            out.println(view.json(look.secrets()));
+            out.println(view.json(poller.secrets()));
         }
         else
         {
-            final List<String> lines = new ClusterText(view, look, CoordinatorQuery.nodeNames(settings), isAll).lines();
-            final List<Object> states = List.of(view.reasons(), view.coordinators(), look.secrets(),
-                view.markets().stream().map((market) -> List.of(market.owner(), market.standby(), market.loss())).toList());
-            if (!isToWatch)
+            final List<String> lines = new ClusterText(view, poller, CoordinatorQuery.nodeNames(settings), isAll).lines();
+            final List<Object> states = List.of(view.reasons(), view.coordinators(), poller.secrets(),
+                view.markets().stream().map((market) -> List.of(market.owner(), market.standby(), market.nextFailureEffect()))
+                .toList());
+            if (!isWatching)
             {
                 lines.forEach(out::println);
             }
-            else if (terminal.isScreen() || !states.equals(shownStates))
+            else if (terminal.isScreen() || !states.equals(lastPrintedStates))
             {
                 terminal.draw(out, lines.subList(0, Math.min(lines.size(), Math.max(1, terminal.rows() - 1))));
             }
 
-            shownStates = states;
+            lastPrintedStates = states;
         }
 
         out.flush();

@@ -14,14 +14,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.status.BackupTable;
-import io.belay.cli.watch.ClusterLook;
+import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.ClusterView;
 import io.belay.cli.watch.MarketView;
 import io.belay.cli.watch.NodeView;
-import io.belay.coordination.Right;
+import io.belay.coordination.DegradedPermit;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
@@ -40,16 +40,16 @@ final class ClusterText
     private static final int ENDPOINT_LENGTH_MAX = 22;
 
     private final ClusterView view;
-    private final ClusterLook look;
+    private final ClusterPoller poller;
     private final Map<Integer, String> nodeNames;
     private final boolean isAll;
     private final StringWriter text = new StringWriter();
     private final PrintWriter out = new PrintWriter(text);
 
-    ClusterText(final ClusterView view, final ClusterLook look, final Map<Integer, String> nodeNames, final boolean isAll)
+    ClusterText(final ClusterView view, final ClusterPoller poller, final Map<Integer, String> nodeNames, final boolean isAll)
     {
         this.view = view;
-        this.look = look;
+        this.poller = poller;
         this.nodeNames = nodeNames;
         this.isAll = isAll;
     }
@@ -58,22 +58,23 @@ final class ClusterText
     {
         if (!view.nodes().isEmpty())
         {
-            out.println(view.verdict().words() + " at " + view.time().truncatedTo(ChronoUnit.SECONDS));
+            out.println(view.health().displayName() + " at " + view.time().truncatedTo(ChronoUnit.SECONDS));
             view.reasons().forEach((reason) -> out.println("- " + TerminalText.of(reason)));
             out.println();
             nodes();
         }
 
-        if (null != look.members())
+        if (null != poller.members())
         {
             out.print(view.nodes().isEmpty() ? "" : System.lineSeparator());
             CoordinatorTable.print(
-                look.members(), look.findings(), view.nodes().isEmpty() ? Terminal.NONE.columns() : Paragraph.COLUMNS, out);
+                poller.members(), poller.queryResult(), view.nodes().isEmpty() ? Terminal.NONE.columns() : Paragraph.COLUMNS,
+                out);
         }
 
         markets();
         backups();
-        keepers();
+        placement();
         secrets();
 
         // If no node is configured, the output consists of the coordinators' lines only. Scripts for earlier releases may parse
@@ -84,67 +85,68 @@ final class ClusterText
     }
 
     /** Shortens a name by removing its beginning, because names tend to differ at the end. */
-    private static String cut(final String name, final int lengthMax)
+    private static String abbreviate(final String name, final int lengthMax)
     {
-        final String shown = name.isEmpty() ? "-" : TerminalText.of(name);
+        final String printable = name.isEmpty() ? "-" : TerminalText.of(name);
 
-        return shown.length() <= lengthMax ? shown : "~" + shown.substring(shown.length() - lengthMax + 1);
+        return printable.length() <= lengthMax ? printable : "~" + printable.substring(printable.length() - lengthMax + 1);
     }
 
-    static String cutHost(final String endpoint)
+    static String abbreviateHost(final String endpoint)
     {
-        return cutHost(endpoint, ENDPOINT_LENGTH_MAX);
+        return abbreviateHost(endpoint, ENDPOINT_LENGTH_MAX);
     }
 
     /**
      * Shortens the host of an endpoint by removing its end, because host names tend to differ at the beginning. The port is kept.
      */
-    static String cutHost(final String endpoint, final int lengthMax)
+    static String abbreviateHost(final String endpoint, final int lengthMax)
     {
         final String port = endpoint.substring(Math.max(0, endpoint.lastIndexOf(':')));
 
-        return cut(endpoint.length() <= lengthMax ? endpoint :
+        return abbreviate(endpoint.length() <= lengthMax ? endpoint :
             endpoint.substring(0, Math.max(0, lengthMax - port.length() - 1)) + '~' + port, lengthMax);
     }
 
     private void nodes()
     {
         final TextTable<NodeView> table = new TextTable<>(view.nodes());
-        final BiConsumer<String, Function<NodeView, String>> figure =
+        final BiConsumer<String, Function<NodeView, String>> addMetricColumn =
             (heading, cell) -> table.right(heading, (node) -> null == node.report() ? "-" : cell.apply(node));
-        table.left("NODE", (node) -> cut(node.name(), NODE_LENGTH_MAX));
-        table.left("ENDPOINT", (node) -> cutHost(node.endpoint()));
+        table.left("NODE", (node) -> abbreviate(node.name(), NODE_LENGTH_MAX));
+        table.left("ENDPOINT", (node) -> abbreviateHost(node.endpoint()));
         table.left("STATE", NodeView::state);
-        figure.accept("FOR", (node) ->
-            ShortFigure.time(TimeUnit.MILLISECONDS.toNanos(view.time().toEpochMilli() - node.report().startMs())));
-        figure.accept("OWNS", (node) -> ShortFigure.count(node.ownedCount()));
-        figure.accept("ACK-P99", (node) -> ShortFigure.time(node.report().value(NodeField.ACK_P99_NS)));
-        figure.accept("ERRORS", (node) -> ShortFigure.count(node.report().value(NodeField.ERRORS)));
+        addMetricColumn.accept("FOR", (node) ->
+            CompactNumbers.time(TimeUnit.MILLISECONDS.toNanos(view.time().toEpochMilli() - node.report().startMs())));
+        addMetricColumn.accept("OWNS", (node) -> CompactNumbers.count(node.ownedCount()));
+        addMetricColumn.accept("ACK-P99", (node) -> CompactNumbers.time(node.report().value(NodeField.ACK_P99_NS)));
+        addMetricColumn.accept("ERRORS", (node) -> CompactNumbers.count(node.report().value(NodeField.ERRORS)));
         table.print(out);
     }
 
     private void markets()
     {
-        final boolean isFolded = !isAll && view.markets().size() > ROWS_MAX;
+        final boolean isGrouped = !isAll && view.markets().size() > ROWS_MAX;
         final List<List<MarketView>> rows = view.markets().stream()
-            .collect(Collectors.groupingBy((MarketView market) -> !isFolded ? List.of(market.name()) :
-                List.of(market.owner(), market.standby(), market.state(), wOf(market), market.loss()),
+            .collect(Collectors.groupingBy((MarketView market) -> !isGrouped ? List.of(market.name()) :
+                List.of(market.owner(), market.standby(), market.state(), wOf(market), market.nextFailureEffect()),
                 LinkedHashMap::new, Collectors.toList()))
-            .values().stream().sorted(Comparator.comparing((List<MarketView> like) -> like.get(0).verdict()).reversed()).toList();
+            .values().stream().sorted(Comparator.comparing((List<MarketView> group) -> group.get(0).health()).reversed())
+            .toList();
         final int nodeLength = Math.min(NODE_LENGTH_MAX, Math.max("STANDBY".length(),
             view.nodes().stream().mapToInt((node) -> node.name().length()).max().orElse(0)));
         final TextTable<List<MarketView>> table = new TextTable<>(rows);
-        table.left("MARKET", (like) -> like.size() > 1 ? like.size() + " markets" :
-            cut(like.get(0).name(), MARKET_LENGTH_MAX - 3 * nodeLength));
-        table.left("OWNER", (like) -> cut(like.get(0).owner(), nodeLength));
-        table.left("STANDBY", (like) -> cut(like.get(0).standby(), nodeLength));
-        table.left("W", (like) -> wOf(like.get(0)));
-        table.left("STATE", (like) -> like.get(0).state());
-        table.right("LAG", (like) -> null == like.get(0).row() || !like.get(0).row().isLagKnown() ? "-" :
-            ShortFigure.count(like.stream().mapToLong((market) -> market.row().standbyLag()).max().orElse(0)));
-        table.left("ONE MORE LOSS", (like) -> like.get(0).loss().startsWith("stops if ") ?
-            "stops if " + cut(like.get(0).loss().substring("stops if ".length()), nodeLength) :
-            like.get(0).loss().isEmpty() ? "-" : like.get(0).loss());
+        table.left("MARKET", (group) -> group.size() > 1 ? group.size() + " markets" :
+            abbreviate(group.get(0).name(), MARKET_LENGTH_MAX - 3 * nodeLength));
+        table.left("OWNER", (group) -> abbreviate(group.get(0).owner(), nodeLength));
+        table.left("STANDBY", (group) -> abbreviate(group.get(0).standby(), nodeLength));
+        table.left("W", (group) -> wOf(group.get(0)));
+        table.left("STATE", (group) -> group.get(0).state());
+        table.right("LAG", (group) -> null == group.get(0).row() || !group.get(0).row().isLagKnown() ? "-" :
+            CompactNumbers.count(group.stream().mapToLong((market) -> market.row().standbyLag()).max().orElse(0)));
+        table.left("ONE MORE LOSS", (group) -> group.get(0).nextFailureEffect().startsWith("stops if ") ?
+            "stops if " + abbreviate(group.get(0).nextFailureEffect().substring("stops if ".length()), nodeLength) :
+            group.get(0).nextFailureEffect().isEmpty() ? "-" : group.get(0).nextFailureEffect());
         out.print(rows.isEmpty() ? "" : System.lineSeparator());
         table.print(out);
     }
@@ -155,13 +157,13 @@ final class ClusterText
         {
             out.println();
             BackupTable.print(view.backups(), !isAll && view.backups().size() > ROWS_MAX,
-                (name) -> cut(name, BackupTable.MARKET_LENGTH_MAX), Terminal.NONE.columns(), out);
+                (name) -> abbreviate(name, BackupTable.MARKET_LENGTH_MAX), Terminal.NONE.columns(), out);
         }
     }
 
     private void secrets()
     {
-        final List<String> lines = look.secrets().lines();
+        final List<String> lines = poller.secrets().lines();
         out.print(lines.isEmpty() ? "" : System.lineSeparator());
         lines.forEach((line) -> Paragraph.print(out, "", TerminalText.of(line)));
     }
@@ -174,20 +176,21 @@ final class ClusterText
     /**
      * Prints the placement recorded by the coordinators, for those markets whose owner has not reported that it accepts appends.
      */
-    private void keepers()
+    private void placement()
     {
-        if (null == look.findings() || null == look.findings().state())
+        if (null == poller.queryResult() || null == poller.queryResult().state())
         {
             return;
         }
 
-        final Map<String, Right> rights = new TreeMap<>(look.findings().state().rights());
-        view.markets().stream().filter((market) -> !market.loss().isEmpty()).forEach((market) -> rights.remove(market.name()));
-        if (!rights.isEmpty() && (isAll || view.nodes().isEmpty() || rights.size() <= ROWS_MAX))
+        final Map<String, DegradedPermit> permits = new TreeMap<>(poller.queryResult().state().permits());
+        view.markets().stream().filter((market) -> !market.nextFailureEffect().isEmpty())
+            .forEach((market) -> permits.remove(market.name()));
+        if (!permits.isEmpty() && (isAll || view.nodes().isEmpty() || permits.size() <= ROWS_MAX))
         {
             out.println(view.nodes().isEmpty() ? "" : System.lineSeparator() + "placement recorded by the coordinators:");
-            KeeperTable.print(rights, nodeNames, out);
-            ClusterCommand.printSource(look.findings(), out);
+            PlacementTable.print(permits, nodeNames, out);
+            ClusterCommand.printStaleStateWarning(poller.queryResult(), out);
         }
     }
 }

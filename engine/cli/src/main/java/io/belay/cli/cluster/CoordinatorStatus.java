@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.belay.cli.common.CoordinatorQuery;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.ClusterStatusMode;
@@ -30,25 +30,25 @@ final class CoordinatorStatus
     {
         requireReleasedOptions(spec);
         final GroupMembers members = CoordinatorConfig.requireMembersIn(settings);
-        final CoordinatorInquiry.Findings findings =
-            CoordinatorQuery.ask(members, LinkSettings.from(settings), (inquiry) -> inquiry.look(CoordinatorQuery.TIMEOUT_NS));
-        CoordinatorQuery.requireLeaderNamed(findings, spec);
+        final CoordinatorAdminClient.CoordinatorQueryResult queryResult =
+            CoordinatorQuery.query(members, LinkSettings.from(settings), (inquiry) -> inquiry.query(CoordinatorQuery.TIMEOUT_NS));
+        CoordinatorQuery.requireLeaderListed(queryResult, spec);
 
         final PrintWriter out = spec.commandLine().getOut();
-        CoordinatorTable.printAsReleased(members, findings, out);
-        if (null != findings.state() && !findings.state().rights().isEmpty())
+        CoordinatorTable.printAsReleased(members, queryResult, out);
+        if (null != queryResult.state() && !queryResult.state().permits().isEmpty())
         {
             out.println();
-            KeeperTable.printAsReleased(findings.state().rights(), CoordinatorQuery.nodeNames(settings), out);
-            if (null == findings.leader())
+            PlacementTable.printAsReleased(queryResult.state().permits(), CoordinatorQuery.nodeNames(settings), out);
+            if (null == queryResult.leader())
             {
-                out.println("as " + findings.source().name() + " knows it by itself, for nobody decides now");
+                out.println("as " + queryResult.source().name() + " knows it by itself, for nobody decides now");
             }
         }
 
         out.flush();
 
-        return ClusterCommand.exitCodeOf(members.all(), findings);
+        return ClusterCommand.exitStatusOf(members.all(), queryResult);
     }
 
     private static void requireReleasedOptions(final CommandSpec spec)
@@ -58,16 +58,16 @@ final class CoordinatorStatus
         final List<String> later = LATER_OPTIONS.stream().filter(given::contains).toList();
         if (!later.isEmpty())
         {
-            throw refusal(spec, "does not accept " + String.join(", ", later));
+            throw usageError(spec, "does not accept " + String.join(", ", later));
         }
 
         if (1 != given.stream().filter(List.of("--config", "--members")::contains).count())
         {
-            throw refusal(spec, "requires exactly one of --config and --members");
+            throw usageError(spec, "requires exactly one of --config and --members");
         }
     }
 
-    private static ParameterException refusal(final CommandSpec spec, final String problem)
+    private static ParameterException usageError(final CommandSpec spec, final String problem)
     {
         return new ParameterException(spec.commandLine(), "with " + ClusterStatusMode.KEY + "=coordinators this command " +
             problem + ". To see the whole cluster, add -D" + ClusterStatusMode.KEY + "=all");

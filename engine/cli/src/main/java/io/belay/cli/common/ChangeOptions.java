@@ -17,7 +17,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.support.text.JsonLine;
 import io.belay.support.text.Paragraph;
 import io.belay.wire.Epoch;
@@ -65,12 +65,12 @@ public final class ChangeOptions
     }
 
     /** Parses the {@code --timeout} option of any command. Zero is a usage error, whose message ends with the given text. */
-    public static long timeoutNs(final CommandSpec spec, final String timeout, final String whyNotZero)
+    public static long timeoutNs(final CommandSpec spec, final String timeout, final String zeroMessage)
     {
         final long timeoutNs = durationNs(spec, "--timeout", timeout);
         if (timeoutNs <= 0)
         {
-            throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " " + whyNotZero);
+            throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " " + zeroMessage);
         }
 
         return timeoutNs;
@@ -193,7 +193,7 @@ public final class ChangeOptions
      * @param role     returns the node of a market that the option must name.
      * @return a clause to append to the error message, or an empty string if there is nothing to suggest.
      */
-    public static String rightNames(
+    public static String suggestAllOf(
         final String nodeName, final List<NodeStatus.Market> markets, final Function<NodeStatus.Market, String> role)
     {
         final List<String> names = markets.stream().map(role)
@@ -204,32 +204,32 @@ public final class ChangeOptions
     }
 
     /** Sends an operator command to the node, prints the result, and returns the exit status. */
-    public int run(final String what, final Function<Operator, Change> asking)
+    public int run(final String description, final Function<Operator, Change> request)
     {
         try (BelayClient client = connect())
         {
-            final Change change = asking.apply(client.operator());
-            tell(what, change);
+            final Change change = request.apply(client.operator());
+            printResult(description, change);
 
             return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
     }
 
     /** Performs a dry run: prints the results predicted from the node's status, and returns the expected exit status. */
-    public int foretell(final Function<Forecasts, List<Forecast>> looking)
+    public int dryRun(final Function<DryRunPredictor, List<DryRunResult>> prediction)
     {
         try (BelayClient client = connect())
         {
-            return foretell(client.nodeName(), ShownMarkets.settled(aeronDirectory(), client.nodeName()), looking);
+            return dryRun(client.nodeName(), PublishedMarkets.awaitStable(aeronDirectory(), client.nodeName()), prediction);
         }
     }
 
-    public int foretell(
-        final String node, final List<NodeStatus.Market> markets, final Function<Forecasts, List<Forecast>> looking)
+    public int dryRun(
+        final String node, final List<NodeStatus.Market> markets, final Function<DryRunPredictor, List<DryRunResult>> prediction)
     {
-        final List<Forecast> forecasts = looking.apply(new Forecasts(node, markets));
+        final List<DryRunResult> results = prediction.apply(new DryRunPredictor(node, markets));
         final PrintWriter out = spec.commandLine().getOut();
-        forecasts.forEach((forecast) -> out.println(isJson() ? forecast.json() : forecast.text()));
+        results.forEach((result) -> out.println(isJson() ? result.json() : result.text()));
         if (!isJson())
         {
             out.println(Paragraph.of("", "Nothing was changed. The prediction is based only on the current status of node " +
@@ -238,19 +238,19 @@ public final class ChangeOptions
 
         out.flush();
 
-        return forecasts.stream().allMatch(Forecast::isDone) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return results.stream().allMatch(DryRunResult::isDone) ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    public void tell(final String what, final Change change)
+    public void printResult(final String description, final Change change)
     {
         final PrintWriter out = spec.commandLine().getOut();
-        out.println(isJson() ? json(what, change) : text(what, change));
+        out.println(isJson() ? json(description, change) : text(description, change));
         out.flush();
     }
 
-    private static String text(final String what, final Change change)
+    private static String text(final String description, final Change change)
     {
-        final StringBuilder line = new StringBuilder(what).append(": ").append(change.ending());
+        final StringBuilder line = new StringBuilder(description).append(": ").append(change.ending());
         if (0 != change.epoch())
         {
             line.append(", owner ").append(change.owner().isEmpty() ? "unknown" : change.owner())
@@ -263,10 +263,10 @@ public final class ChangeOptions
             .append(change.text().isEmpty() ? "" : "; " + change.text()).toString();
     }
 
-    static String json(final String what, final Change change)
+    static String json(final String description, final Change change)
     {
         final JsonLine line = new JsonLine();
-        line.text("change", what);
+        line.text("change", description);
         line.text("ending", change.ending().toString());
         line.text("owner", change.owner());
         line.text("standby", change.standby());

@@ -17,9 +17,9 @@ public final class ConfigOptions
     private List<Path> files;
 
     @Mixin
-    private Defines defines = new Defines();
+    private DefineOptions defineOptions = new DefineOptions();
 
-    public boolean isFileNamed()
+    public boolean hasConfigOption()
     {
         return null != files;
     }
@@ -33,12 +33,12 @@ public final class ConfigOptions
      * Loads the settings.
      *
      * @param mayUseSaved whether to fall back to the saved configuration file if {@code --config} is not given.
-     * @param more        settings from other options, which take precedence.
+     * @param overrides        settings from other options, which take precedence.
      */
-    public Settings settings(final boolean mayUseSaved, final Map<String, String> more)
+    public Settings settings(final boolean mayUseSaved, final Map<String, String> overrides)
     {
-        defines.values().putAll(more);
+        defineOptions.values().putAll(overrides);
 
-        return defines.over(null != files || mayUseSaved ? files : List.of());
+        return defineOptions.load(null != files || mayUseSaved ? files : List.of());
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.LinkConfig;
@@ -33,7 +33,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
 
 
     @ArgGroup(multiplicity = "1")
-    private Place place;
+    private MembersSource source;
 
     @Mixin
     private LinkOptions linkOptions;
@@ -46,7 +46,7 @@ public abstract class CoordinatorQuery implements Callable<Integer>
     private LinkConfig link;
 
     /** The two mutually exclusive options that give the coordinators' addresses. */
-    private static final class Place
+    private static final class MembersSource
     {
         @Option(names = "--config", paramLabel = "FILE", converter = InputPath.class,
             description = "Properties file of a coordinator or node, which lists the coordinators.")
@@ -61,14 +61,14 @@ public abstract class CoordinatorQuery implements Callable<Integer>
     @Override
     public final Integer call()
     {
-        final Map<String, String> defines = linkOptions.defines(null == place.file);
-        if (null != place.text)
+        final Map<String, String> defines = linkOptions.defines(null == source.file);
+        if (null != source.text)
         {
-            defines.put(CoordinatorConfig.MEMBERS, place.text);
+            defines.put(CoordinatorConfig.MEMBERS, source.text);
         }
 
         settings = Settings.load(
-            null == place.file ? List.of() : List.of(place.file), System.getenv(), System.getProperties(), defines);
+            null == source.file ? List.of() : List.of(source.file), System.getenv(), System.getProperties(), defines);
         members = CoordinatorConfig.requireMembersIn(settings);
         link = LinkSettings.from(settings);
         final PrintWriter out = spec.commandLine().getOut();
@@ -114,35 +114,39 @@ public abstract class CoordinatorQuery implements Callable<Integer>
         return names;
     }
 
-    public CoordinatorInquiry.Findings look()
+    public CoordinatorAdminClient.CoordinatorQueryResult queryStatus()
     {
-        final CoordinatorInquiry.Findings findings = ask((inquiry) -> inquiry.look(TIMEOUT_NS));
-        requireLeaderNamed(findings, spec);
+        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult =
+            query((inquiry) -> inquiry.query(TIMEOUT_NS));
+        requireLeaderListed(coordinatorQueryResult, spec);
 
-        return findings;
+        return coordinatorQueryResult;
     }
 
-    public static void requireLeaderNamed(final CoordinatorInquiry.Findings findings, final CommandSpec spec)
+    public static void requireLeaderListed(final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult,
+        final CommandSpec spec)
     {
-        if (null != findings.missing())
+        if (null != coordinatorQueryResult.missing())
         {
-            throw new ParameterException(spec.commandLine(), "coordinator " + findings.missing() + " is the leader, but is not " +
+            throw new ParameterException(spec.commandLine(),
+                "coordinator " + coordinatorQueryResult.missing() + " is the leader, but is not " +
                 "in the given member list; list all coordinators, as in their own configuration files");
         }
     }
 
-    public <T> T ask(final Function<CoordinatorInquiry, T> question)
+    public <T> T query(final Function<CoordinatorAdminClient, T> request)
     {
-        return ask(members, link, question);
+        return query(members, link, request);
     }
 
     /** Runs a request against the coordinators, through an embedded media driver that is closed afterwards. */
-    public static <T> T ask(final GroupMembers members, final LinkConfig link, final Function<CoordinatorInquiry, T> question)
+    public static <T> T query(final GroupMembers members, final LinkConfig link,
+        final Function<CoordinatorAdminClient, T> request)
     {
         try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
-            CoordinatorInquiry inquiry = new CoordinatorInquiry(members, driver.aeronDirectoryName()))
+            CoordinatorAdminClient inquiry = new CoordinatorAdminClient(members, driver.aeronDirectoryName()))
         {
-            return question.apply(inquiry);
+            return request.apply(inquiry);
         }
     }
 }

@@ -12,13 +12,13 @@ import java.util.concurrent.Callable;
 
 import io.belay.cli.journal.output.Format;
 import io.belay.files.FilesConfig;
-import io.belay.files.FilesFolder;
+import io.belay.files.FilesDirectory;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.DirectoryFileStore;
 import io.belay.files.pull.FileMode;
-import io.belay.files.pull.FolderShelf;
 import io.belay.files.pull.Manifest;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.node.ConfigException;
 import io.belay.node.config.FilesKeys;
 import io.belay.support.text.Line;
@@ -35,8 +35,8 @@ public abstract class FilesAction implements Callable<Integer>
     public CommandSpec spec;
     public FilesSettings settings;
     public FilesConfig config;
-    public FilesFolder folder;
-    public FolderShelf shelf;
+    public FilesDirectory folder;
+    public DirectoryFileStore shelf;
     public Line line;
 
     @Mixin
@@ -58,22 +58,22 @@ public abstract class FilesAction implements Callable<Integer>
             throw new ConfigException("'" + FilesKeys.MARKET + "' is not set: set it to the market in which files are published");
         }
 
-        folder = new FilesFolder(config.folder());
-        shelf = new FolderShelf(config.folder(), new Pace(config.bytesPerSecond()));
+        folder = new FilesDirectory(config.directory());
+        shelf = new DirectoryFileStore(config.directory(), new RateLimiter(config.bytesPerSecond()));
         line = format.newLine();
 
         return run();
     }
 
-    public static void warn(final PrintWriter err, final String words)
+    public static void warn(final PrintWriter err, final String message)
     {
-        err.println("belay: " + TerminalText.of(String.valueOf(words)));
+        err.println("belay: " + TerminalText.of(String.valueOf(message)));
         err.flush();
     }
 
     public final Manifest manifest() throws IOException
     {
-        return AnnouncementLog.manifestIn(config.folder());
+        return AnnouncementLog.manifestIn(config.directory());
     }
 
     public final void print(final String state, final Announcement file)
@@ -101,18 +101,18 @@ public abstract class FilesAction implements Callable<Integer>
 
     public final void printState(final Collection<Announcement> files) throws IOException
     {
-        final boolean isRunning = folder.isTaken();
+        final boolean isRunning = folder.isLocked();
         final Map<String, Long> state = isRunning ? folder.state() : new HashMap<>();
         line.lead("kind", "summary");
         line.number("files", files.size());
         line.number("missing", files.stream().filter((file) -> !shelf.has(file)).count());
         line.flag("running", isRunning);
-        for (final String key : List.of(FilesFolder.CAUGHT_UP, FilesFolder.COMPLETE))
+        for (final String key : List.of(FilesDirectory.CAUGHT_UP, FilesDirectory.COMPLETE))
         {
             line.flag(key, Objects.equals(1L, state.remove(key)));
         }
 
-        state.remove(FilesFolder.ANSWERED);
+        state.remove(FilesDirectory.COMPLETED_SCAN);
         state.values().removeIf((count) -> 0 == count && Format.TEXT == format);
         state.forEach(line::number);
         printLine();

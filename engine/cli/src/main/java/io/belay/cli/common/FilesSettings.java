@@ -10,9 +10,9 @@ import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
+import io.belay.files.BackedUpNode;
 import io.belay.files.ColdTier;
 import io.belay.files.FilesConfig;
-import io.belay.files.NodeHere;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
@@ -29,7 +29,7 @@ public final class FilesSettings
 {
     private final Settings settings;
     private final FilesKeys keys;
-    private NodeConfig ownNode;
+    private NodeConfig localNodeConfig;
 
     /**
      * Parses the settings, without opening any file or address that they refer to.
@@ -46,12 +46,12 @@ public final class FilesSettings
     /** Returns the local node's configuration, which is parsed on first use, or null if this machine has no node. */
     private NodeConfig node()
     {
-        if (null == ownNode && settings.has("belay.node." + keys.name() + ".id"))
+        if (null == localNodeConfig && settings.has("belay.node." + keys.name() + ".id"))
         {
-            ownNode = NodeConfig.from(settings);
+            localNodeConfig = NodeConfig.from(settings);
         }
 
-        return ownNode;
+        return localNodeConfig;
     }
 
     /**
@@ -69,16 +69,17 @@ public final class FilesSettings
      */
     public FilesConfig config()
     {
-        if (keys.market().isEmpty() && keys.place().isEmpty())
+        if (keys.market().isEmpty() && keys.coldLocation().isEmpty())
         {
             settings.refuseUnknown(FilesKeys.PREFIX);
             throw new ConfigException("there is nothing to do: set " + FilesKeys.COLD + ", " + FilesKeys.MARKET + ", or both");
         }
 
-        final FilesConfig config = config(keys.place().isEmpty() ? null : coldTier(keys.place()));
-        if (null == node() && !keys.place().isEmpty() && keys.market().isEmpty() && null == config.address())
+        final FilesConfig config = config(keys.coldLocation().isEmpty() ? null : coldTier(keys.coldLocation()));
+        if (null == node() && !keys.coldLocation().isEmpty() && keys.market().isEmpty() && null == config.address())
         {
-            throw settings.wrong(FilesKeys.COLD, keys.place(), "requires a node on this machine, but none is configured: set " +
+            throw settings.wrong(FilesKeys.COLD, keys.coldLocation(),
+                "requires a node on this machine, but none is configured: set " +
                 "belay.node");
         }
 
@@ -88,8 +89,8 @@ public final class FilesSettings
     private FilesConfig config(final ColdTier coldTier)
     {
         settings.refuseUnknown(FilesKeys.PREFIX);
-        final boolean isBesideNode = null != node();
-        if (!isBesideNode && !keys.market().isEmpty() && keys.from().isEmpty())
+        final boolean hasLocalNode = null != node();
+        if (!hasLocalNode && !keys.market().isEmpty() && keys.from().isEmpty())
         {
             throw new ConfigException("the files market must be read from a node: set belay.node to this machine's node, or " +
                 "put the address of another machine's 'belay serve' in " + FilesKeys.FROM);
@@ -98,20 +99,20 @@ public final class FilesSettings
         final Path folder = settings.has(FilesKeys.DIRECTORY) || !settings.has("belay.dir") ?
             settings.path(FilesKeys.DIRECTORY) : settings.path("belay.dir").resolve("files");
 
-        return new FilesConfig(keys.name(), folder, keys.market(), isBesideNode ? "" : keys.from(), keys.addresses(),
+        return new FilesConfig(keys.name(), folder, keys.market(), hasLocalNode ? "" : keys.from(), keys.addresses(),
             coldTier, keys.cold(), keys.bytesPerSecond(), NodeConfig.walMtuBytes(settings), keys.pull(), coldTier);
     }
 
     /**
-     * @param where a directory, or an S3 URL, which is accessed with the configured credentials and endpoint.
+     * @param location a directory, or an S3 URL, which is accessed with the configured credentials and endpoint.
      * @return the cold tier at that location.
      * @throws ConfigException if the location or the S3 settings are invalid.
      */
-    public ColdTier coldTier(final String where)
+    public ColdTier coldTier(final String location)
     {
         try
         {
-            return ColdTier.of(where, S3Settings.read(settings), System.getenv());
+            return ColdTier.of(location, S3Settings.read(settings), System.getenv());
         }
         catch (final IllegalArgumentException ex)
         {
@@ -141,7 +142,7 @@ public final class FilesSettings
     /**
      * @return the local node, or null if this machine has none.
      */
-    public NodeHere nodeHere()
+    public BackedUpNode localNode()
     {
         final NodeConfig node = node();
 
@@ -152,10 +153,11 @@ public final class FilesSettings
 
         final Supplier<Stream<NodeStatus.Market>> rows = () -> NodeStatus.read(node.directory()).markets().stream();
 
-        return new NodeHere(node.directory(),
+        return new BackedUpNode(node.directory(),
             () -> rows.get().filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()),
             () -> rows.get().collect(
-                Collectors.toMap(NodeStatus.Market::name, (row) -> new NodeHere.MarketStatus(row.epoch(), row.committedTxid()))));
+                Collectors.toMap(NodeStatus.Market::name,
+                (row) -> new BackedUpNode.MarketStatus(row.epoch(), row.committedTxid()))));
     }
 
     /**

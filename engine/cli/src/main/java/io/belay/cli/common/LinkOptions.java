@@ -67,7 +67,7 @@ public final class LinkOptions
      * @return the directory, or null if it is a saved default and no driver runs in it. The command then starts an embedded
      *         driver.
      */
-    public String driverOrOwn(final String directory)
+    public String driverDirectoryOrNull(final String directory)
     {
         return null == directory || SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) || BelayDriver.isAliveIn(directory) ?
             directory : null;

@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.cli.watch.MachineNodes;
+import io.belay.cli.watch.MonitoredNodes;
 import io.belay.node.Settings;
 import io.belay.transport.DriverNodes;
 import picocli.CommandLine.Mixin;
@@ -37,7 +37,7 @@ public final class MachineOptions
         return options.settings();
     }
 
-    public MachineNodes nodes(final Settings settings)
+    public MonitoredNodes nodes(final Settings settings)
     {
         for (final Path directory : directories)
         {
@@ -51,7 +51,7 @@ public final class MachineOptions
 
         final boolean isDriverNamed = SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION);
 
-        return new MachineNodes(
+        return new MonitoredNodes(
             directories.isEmpty() && !isDriverNamed && settings.has("belay.dir") ?
                 List.of(settings.path("belay.dir")) : directories,
             Path.of(DriverNodes.driverDirectory(isDriverNamed ? aeronDirectory : settings.aeron().get("aeron.dir"))));

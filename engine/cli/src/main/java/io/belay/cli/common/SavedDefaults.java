@@ -56,10 +56,11 @@ public final class SavedDefaults implements IDefaultValueProvider
     public static SavedDefaults of(final Map<String, String> environment)
     {
         final String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-        final String folder = environment.getOrDefault("XDG_CONFIG_HOME", "");
+        final String configHome = environment.getOrDefault("XDG_CONFIG_HOME", "");
 
         return new SavedDefaults(environment, List.of(
-            (folder.isEmpty() ? Path.of(home, ".config") : Path.of(folder)).resolve("belay/belay.properties"), INSTALLED));
+            (configHome.isEmpty() ? Path.of(home, ".config") : Path.of(configHome)).resolve("belay/belay.properties"),
+            INSTALLED));
     }
 
     /** Returns the first configuration file that exists, or an empty list. */
@@ -72,7 +73,7 @@ public final class SavedDefaults implements IDefaultValueProvider
      * Returns the settings of the first source that defines a key, or empty settings. For keys that are independent of the media
      * driver, so all sources are searched.
      */
-    public Settings nearestWith(final String key)
+    public Settings firstSourceWith(final String key)
     {
         return Stream.concat(Stream.of(environment),
             files.stream().filter(Files::isReadable).map((file) -> Settings.load(List.of(file), Map.of(), new Properties())))
@@ -80,7 +81,7 @@ public final class SavedDefaults implements IDefaultValueProvider
     }
 
     /** Installs these defaults for all commands, and adds a section about them to each command's help. */
-    public void serve(final CommandLine commandLine)
+    public void install(final CommandLine commandLine)
     {
         commandLine.setDefaultValueProvider(this);
         final List<String> sections = new ArrayList<>(commandLine.getHelpSectionKeys());
@@ -168,14 +169,14 @@ public final class SavedDefaults implements IDefaultValueProvider
         final String lines = Stream.concat(command.positionalParameters().stream(), command.options().stream())
             .filter((arg) -> null != keyOf(arg) && !arg.hidden())
             .map((arg) -> String.format("  %-14s %s%n",
-                arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel(), words(arg)))
+                arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel(), describe(arg)))
             .collect(Collectors.joining());
 
         return lines.isEmpty() ? "" : String.format("%nSaved defaults, from %s%nor %s:%n%s",
             files.get(0), files.get(files.size() - 1), lines);
     }
 
-    private String words(final ArgSpec arg)
+    private String describe(final ArgSpec arg)
     {
         final String key = keyOf(arg);
         final String variable = "BELAY_" + key.replace("belay.", "").replace('.', '_').toUpperCase(Locale.ROOT);

@@ -9,9 +9,9 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-import io.belay.cli.common.Defines;
+import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
-import io.belay.cli.config.Differences.Difference;
+import io.belay.cli.config.ConfigComparison.Difference;
 import io.belay.driver.Check;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.Machine;
@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
 final class ConfigCheckCommand implements Callable<Integer>
 {
     /** A machine with unlimited resources. The file may belong to another machine, so local limits must not fail the check. */
-    private static final Machine AMPLE = new Machine(
+    private static final Machine UNLIMITED_MACHINE = new Machine(
         Integer.MAX_VALUE, Path.of("/"), "tmpfs", 0, Long.MAX_VALUE / 2, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     @Parameters(index = "0", paramLabel = "FILE", converter = InputPath.class, description = "Properties file of one machine.")
@@ -59,7 +59,7 @@ final class ConfigCheckCommand implements Callable<Integer>
     private Path other;
 
     @Mixin
-    private Defines defines;
+    private DefineOptions defineOptions;
 
     @Spec
     private CommandSpec spec;
@@ -68,7 +68,7 @@ final class ConfigCheckCommand implements Callable<Integer>
     public Integer call()
     {
         final List<ConfiguredNode> nodes = check(file);
-        final int code = null == other ? ExitCodes.OK : show(Differences.between(nodes, check(other)));
+        final int code = null == other ? ExitCodes.OK : printDifferences(ConfigComparison.between(nodes, check(other)));
         spec.commandLine().getOut().flush();
 
         return code;
@@ -77,24 +77,24 @@ final class ConfigCheckCommand implements Callable<Integer>
     private List<ConfiguredNode> check(final Path path)
     {
         final Settings settings = null == other ?
-            defines.over(List.of(path)) : Settings.load(List.of(path), Map.of(), new Properties(), defines.values());
-        final String where = null == other ? "" : path + ": ";
+            defineOptions.load(List.of(path)) : Settings.load(List.of(path), Map.of(), new Properties(), defineOptions.values());
+        final String prefix = null == other ? "" : path + ": ";
         try
         {
             final List<ConfiguredNode> nodes = ConfiguredNode.allOf(settings);
             final Set<String> warnings = new LinkedHashSet<>();
             nodes.forEach((node) -> warnings.addAll(node.warnings()));
             nodes.forEach((node) -> checkDriver(node, warnings));
-            warnings.forEach((text) -> spec.commandLine().getErr().println("belay: WARNING " + TerminalText.of(where + text)));
+            warnings.forEach((text) -> spec.commandLine().getErr().println("belay: WARNING " + TerminalText.of(prefix + text)));
             nodes.forEach((node) -> spec.commandLine().getOut().println(TerminalText.of(
                 path + ": node " + node.name() + " would start in " + node.config().directory() +
-                (settings.has("belay.dir") ? "" : ", " + ConfiguredNode.SERVICE))));
+                (settings.has("belay.dir") ? "" : ", " + ConfiguredNode.SERVICE_ORIGIN))));
 
             return nodes;
         }
         catch (final ConfigException ex)
         {
-            throw new ConfigException(where + ex.getMessage());
+            throw new ConfigException(prefix + ex.getMessage());
         }
     }
 
@@ -104,7 +104,7 @@ final class ConfigCheckCommand implements Callable<Integer>
      */
     private static void checkDriver(final ConfiguredNode node, final Set<String> warnings)
     {
-        for (final String refusal : refusalsOfDriver(node))
+        for (final String refusal : driverErrors(node))
         {
             if (node.config().driverEmbedded())
             {
@@ -115,14 +115,15 @@ final class ConfigCheckCommand implements Callable<Integer>
         }
     }
 
-    private static List<String> refusalsOfDriver(final ConfiguredNode node)
+    private static List<String> driverErrors(final ConfiguredNode node)
     {
         try
         {
             node.config().link().requireFileWhereSealed();
 
-            return Preflight.checks(node.driver(), AMPLE).stream().filter((check) -> Check.Result.FAILURE == check.result())
-                .map((check) -> check.why() + "; fix: " + check.mend()).toList();
+            return Preflight.checks(node.driver(), UNLIMITED_MACHINE).stream()
+                .filter((check) -> Check.Result.FAILURE == check.result())
+                .map((check) -> check.reason() + "; fix: " + check.fix()).toList();
         }
         catch (final DriverRefusedException ex)
         {
@@ -130,7 +131,7 @@ final class ConfigCheckCommand implements Callable<Integer>
         }
     }
 
-    private int show(final List<Difference> differences)
+    private int printDifferences(final List<Difference> differences)
     {
         final PrintWriter out = spec.commandLine().getOut();
         for (final Difference difference : differences)

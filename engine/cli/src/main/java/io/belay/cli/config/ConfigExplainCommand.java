@@ -59,9 +59,10 @@ final class ConfigExplainCommand implements Callable<Integer>
         final KnownKey known = keys.find(key).orElse(null);
         if (null == known && !AeronKeys.isKnown(key))
         {
-            final List<String> meant = keys.meantBy(key);
+            final List<String> suggestions = keys.suggestionsFor(key);
             throw new ConfigException("unknown key '" + key + "'; " +
-                (meant.isEmpty() ? "'belay config docs' lists all keys" : "did you mean '" + String.join("' or '", meant) +
+                (suggestions.isEmpty() ? "'belay config docs' lists all keys" : "did you mean '" +
+                String.join("' or '", suggestions) +
                 "'?"));
         }
 
@@ -70,14 +71,14 @@ final class ConfigExplainCommand implements Callable<Integer>
         out.println(TerminalText.of(key));
         if (null == known)
         {
-            describeAerons();
+            describeAeronKey();
         }
         else
         {
             describe(known);
         }
 
-        showInEffect(known, valuesByNode);
+        printEffectiveValues(known, valuesByNode);
         out.flush();
 
         return ExitCodes.OK;
@@ -85,15 +86,15 @@ final class ConfigExplainCommand implements Callable<Integer>
 
     private void describe(final KnownKey known)
     {
-        say("means", known.plainMeaning());
-        say("takes", known.form().inWords());
-        say("default", known.defaults().isEmpty() ? "-" : known.defaults());
-        if (!known.named().equals(known.key()))
+        printField("means", known.plainMeaning());
+        printField("takes", known.form().inWords());
+        printField("default", known.defaults().isEmpty() ? "-" : known.defaults());
+        if (!known.keyPattern().equals(known.key()))
         {
-            say("holds for", "all markets as " + known.key() + ", for one as " + known.named());
+            printField("holds for", "all markets as " + known.key() + ", for one as " + known.keyPattern());
         }
 
-        say("machines", switch (known.scope())
+        printField("machines", switch (known.scope())
         {
             case OWN -> "each machine has its own value";
             case ANY -> "may use different values";
@@ -101,13 +102,15 @@ final class ConfigExplainCommand implements Callable<Integer>
         });
     }
 
-    private void describeAerons()
+    private void describeAeronKey()
     {
-        say("means", "aeron.dir".equals(key) ? "The media driver's shared-memory directory, through which nodes and client " +
+        printField("means",
+            "aeron.dir".equals(key) ? "The media driver's shared-memory directory, through which nodes and client " +
             "processes connect to it." :
             AeronKeys.all().contains(key) ? "An Aeron setting, which Belay passes through. See the Aeron documentation." :
             "Not used by a media driver or node. The key belongs to the JVM or to another Aeron component.");
-        say("default", AeronKeys.defaultOf(key).isEmpty() ? "not published by Aeron" : AeronKeys.defaultOf(key) + " in Aeron");
+        printField("default", AeronKeys.defaultOf(key).isEmpty() ? "not published by Aeron" : AeronKeys.defaultOf(key) +
+            " in Aeron");
     }
 
     /**
@@ -121,14 +124,14 @@ final class ConfigExplainCommand implements Callable<Integer>
         {
             if (ConfiguredNode.isAnyIn(settings))
             {
-                ConfiguredNode.allOf(settings).forEach((node) -> values.put(node.name(), ValuesInEffect.of(node)));
+                ConfiguredNode.allOf(settings).forEach((node) -> values.put(node.name(), EffectiveSettings.of(node)));
 
                 return values;
             }
 
             final DriverConfig driver = ConfiguredNode.driverOf(settings);
 
-            return Map.of("", ValuesInEffect.withDriver(settings.inEffect(), driver));
+            return Map.of("", EffectiveSettings.withDriver(settings.inEffect(), driver));
         }
         catch (final ConfigException | DriverRefusedException ex)
         {
@@ -142,43 +145,43 @@ final class ConfigExplainCommand implements Callable<Integer>
      * Prints the effective values. A key without a concrete node, market or store name stands for all of them, and names with the
      * same value share a line.
      */
-    private void showInEffect(final KnownKey known, final Map<String, Map<String, DriverSetting>> valuesByNode)
+    private void printEffectiveValues(final KnownKey known, final Map<String, Map<String, DriverSetting>> valuesByNode)
     {
-        final boolean isForAll = null != known && (key.equals(known.key()) || key.equals(known.named()));
+        final boolean isForAll = null != known && (key.equals(known.key()) || key.equals(known.keyPattern()));
         final Map<String, Set<String>> namesByValue = new LinkedHashMap<>();
         valuesByNode.forEach((node, values) -> values.values().forEach((setting) ->
         {
             final String name = isForAll ? known.nameIn(setting.key()) : null;
             if (null != name || key.equals(setting.key()))
             {
-                namesByValue.computeIfAbsent(inWords(setting), (value) -> new LinkedHashSet<>()).add(null == name ? node : name);
+                namesByValue.computeIfAbsent(format(setting), (value) -> new LinkedHashSet<>()).add(null == name ? node : name);
             }
         }));
 
         if (namesByValue.isEmpty())
         {
             final boolean hasDefault = null == known || !known.defaults().isEmpty();
-            say("in effect", null != known && !isForAll && !valuesByNode.containsKey("") ?
+            printField("in effect", null != known && !isForAll && !valuesByNode.containsKey("") ?
                 "nothing: '" + known.nameIn(key) + "' is not in the configuration" : hasDefault ? "the default" : "not set");
         }
 
-        namesByValue.forEach((value, names) -> say("in effect", value + (1 == namesByValue.size() ? "" : inWords(names))));
+        namesByValue.forEach((value, names) -> printField("in effect", value + (1 == namesByValue.size() ? "" : format(names))));
     }
 
-    private static String inWords(final DriverSetting setting)
+    private static String format(final DriverSetting setting)
     {
-        final String value = SecretFile.holdsSecret(setting.value()) ? "a secret, which is not shown" : setting.value();
+        final String value = SecretFile.containsSecret(setting.value()) ? "a secret, which is not shown" : setting.value();
 
         return (value.isEmpty() ? "nothing" : value) + " (" + setting.origin() + ")";
     }
 
-    private static String inWords(final Set<String> names)
+    private static String format(final Set<String> names)
     {
         return names.contains("") ? "" : " for " + names.stream().limit(NAMES_MAX).collect(Collectors.joining(", ")) +
             (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
     }
 
-    private void say(final String label, final String text)
+    private void printField(final String label, final String text)
     {
         Paragraph.print(spec.commandLine().getOut(), String.format("  %-11s", label), text);
     }

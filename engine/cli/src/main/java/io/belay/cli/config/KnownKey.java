@@ -29,7 +29,7 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
     }
 
     /** Returns whether a key is a per-market setting, in either form: for one named market or for all markets. */
-    static boolean isOfMarkets(final String key)
+    static boolean isPerMarket(final String key)
     {
         return key.startsWith(MARKETS) && ConfiguredNode.MARKET_KEYS.stream().anyMatch((suffix) -> key.endsWith("." + suffix));
     }
@@ -45,9 +45,9 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
     /**
      * @return the key with {@code NAME} where a node, store or market name can appear; unchanged if it takes no name.
      */
-    public String named()
+    public String keyPattern()
     {
-        return isOfMarkets(key) ? MARKETS + NAME + "." + key.substring(MARKETS.length()) : key;
+        return isPerMarket(key) ? MARKETS + NAME + "." + key.substring(MARKETS.length()) : key;
     }
 
     /**
@@ -56,7 +56,7 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
      */
     public String nameIn(final String written)
     {
-        final String[] parts = named().split(NAME, -1);
+        final String[] parts = keyPattern().split(NAME, -1);
         final boolean isMatch = 2 == parts.length && written.startsWith(parts[0]) && written.endsWith(parts[1]) &&
             written.length() > parts[0].length() + parts[1].length();
 

@@ -134,18 +134,19 @@ public final class KnownKeys
      * @param written an unknown key.
      * @return the keys that contain it, if there are only a few; otherwise the key with the closest spelling, if any.
      */
-    public List<String> meantBy(final String written)
+    public List<String> suggestionsFor(final String written)
     {
-        final List<String> holding = keys.stream().map(KnownKey::key).filter((key) -> key.contains(written)).toList();
-        if (!holding.isEmpty() && holding.size() <= SUGGESTED_MAX)
+        final List<String> containing = keys.stream().map(KnownKey::key).filter((key) -> key.contains(written)).toList();
+        if (!containing.isEmpty() && containing.size() <= SUGGESTED_MAX)
         {
-            return holding;
+            return containing;
         }
 
         final String[] words = written.split("\\.", -1);
         final String name = words.length > 3 ? words[2] : KnownKey.NAME;
         final List<String> candidates = new ArrayList<>(AeronKeys.all());
-        keys.forEach((key) -> Stream.of(key.key(), key.named()).forEach((as) -> candidates.add(as.replace(KnownKey.NAME, name))));
+        keys.forEach((key) -> Stream.of(key.key(), key.keyPattern())
+            .forEach((as) -> candidates.add(as.replace(KnownKey.NAME, name))));
 
         return Stream.ofNullable(Spelling.nearest(written, candidates)).toList();
     }

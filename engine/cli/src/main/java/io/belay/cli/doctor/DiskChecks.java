@@ -20,27 +20,27 @@ import io.belay.node.runtime.ConfiguredNode;
 final class DiskChecks
 {
     private static final String FILE_SYSTEM = "file system";
-    private static final String DURABLE = "on a local disk";
+    private static final String EXPECTED_FILE_SYSTEM = "on a local disk";
     private static final long BLOCK_BYTES_MAX = 64 << 10;
     /** The journal file that is being written, and the preallocated next file. */
     private static final long OPEN_FILES = 2;
-    private static final long FILES_ADVISED = 16;
+    private static final long RECOMMENDED_FILE_COUNT = 16;
 
     private final SystemFiles files;
-    private final SyncChecks syncs;
+    private final FsyncChecks fsyncChecks;
     private final Map<String, Long> claimedBytesByDevice = new HashMap<>();
 
-    DiskChecks(final SystemFiles files, final SyncChecks syncs)
+    DiskChecks(final SystemFiles files, final FsyncChecks fsyncChecks)
     {
         this.files = files;
-        this.syncs = syncs;
+        this.fsyncChecks = fsyncChecks;
     }
 
     List<Check> of(final ConfiguredNode node)
     {
         final JournalConfig journal = node.journal();
         final Path directory = node.config().directory().toAbsolutePath();
-        final Path existing = real(Machine.nearestExisting(directory));
+        final Path existing = realPath(Machine.nearestExisting(directory));
         final List<Check> checks = new ArrayList<>(List.of(directory(directory, existing)));
         if (!Files.isDirectory(existing))
         {
@@ -51,7 +51,8 @@ final class DiskChecks
         final String device = null == mount ? existing.toString() : mount.device();
         final long freeBytes = existing.toFile().getUsableSpace();
         checks.add(null == mount ?
-            Check.unknown(FILE_SYSTEM, DURABLE, "the kernel lists no mount that contains " + existing) : fileSystem(mount));
+            Check.unknown(FILE_SYSTEM, EXPECTED_FILE_SYSTEM, "the kernel lists no mount that contains " + existing) :
+            fileSystem(mount));
         checks.add(blockSize(existing, journal.writeMode()));
         if (WriteMode.DIRECT == journal.writeMode())
         {
@@ -60,13 +61,13 @@ final class DiskChecks
 
         checks.add(0 == existing.toFile().getTotalSpace() ?
             Check.unknown("room", "-", "the file system does not report its size") :
-            room(journal, node.config().readersKeepBytes(), freeBytes, device));
-        checks.addAll(syncs.of(existing, device, journal, node.config().diskTimeoutNs()));
+            freeSpace(journal, node.config().readersKeepBytes(), freeBytes, device));
+        checks.addAll(fsyncChecks.of(existing, device, journal, node.config().diskTimeoutNs()));
 
         return checks;
     }
 
-    private static Path real(final Path existing)
+    private static Path realPath(final Path existing)
     {
         try
         {
@@ -80,15 +81,16 @@ final class DiskChecks
 
     private static Check directory(final Path directory, final Path existing)
     {
-        final String wanted = "writable";
+        final String expected = "writable";
         if (!Files.isDirectory(existing))
         {
-            return Check.of("directory", "a file", wanted).failure(existing + " is not a directory", "set belay.dir to a " +
+            return Check.of("directory", "a file", expected).failure(existing + " is not a directory", "set belay.dir to a " +
                 "different path");
         }
 
-        return Files.isWritable(existing) ? Check.of("directory", Files.exists(directory) ? wanted : "can be created", wanted) :
-            Check.of("directory", "not writable", wanted).warning(
+        return Files.isWritable(existing) ?
+            Check.of("directory", Files.exists(directory) ? expected : "can be created", expected) :
+            Check.of("directory", "not writable", expected).warning(
                 "user " + System.getProperty("user.name") + " has no permission to write to " + existing,
                 "run this command as the node's user (sudo -u belay belay doctor), or make that user the owner of " + directory +
                     "");
@@ -96,12 +98,12 @@ final class DiskChecks
 
     private static Check fileSystem(final Mount mount)
     {
-        final Check check = Check.of(FILE_SYSTEM, mount.type(), DURABLE);
-        final String elsewhere = "put belay.dir on ext4 or XFS; in a container, put it on a volume";
+        final Check check = Check.of(FILE_SYSTEM, mount.type(), EXPECTED_FILE_SYSTEM);
+        final String moveAdvice = "put belay.dir on ext4 or XFS; in a container, put it on a volume";
         final String point = mount.point().toString();
         if (mount.type().matches("tmpfs|ramfs|devtmpfs"))
         {
-            return check.failure(point + " is in memory: acknowledged data is lost on power failure", elsewhere);
+            return check.failure(point + " is in memory: acknowledged data is lost on power failure", moveAdvice);
         }
 
         if (mount.options().contains("nobarrier") || mount.options().contains("barrier=0"))
@@ -109,13 +111,13 @@ final class DiskChecks
             return Check.of(FILE_SYSTEM, mount.type() + ", nobarrier", "with barriers")
                 .failure("fsync on " + point + " does not flush the disk's write cache", "remove that option from /etc/fstab, " +
                     "and remount")
-                .mendedBy("mount", "-o", "remount,barrier", point);
+                .withFixCommand("mount", "-o", "remount,barrier", point);
         }
 
         if (mount.type().matches("overlay|nfs4?|cifs|smb3|9p|virtiofs|fuse.*"))
         {
             return check.warning(
-                point + " is on " + mount.type() + ", which may lose fsynced data or may not support file locks", elsewhere);
+                point + " is on " + mount.type() + ", which may lose fsynced data or may not support file locks", moveAdvice);
         }
 
         if (mount.options().contains("discard"))
@@ -125,8 +127,8 @@ final class DiskChecks
                 "mount the file system without discard, update /etc/fstab, and use fstrim.timer instead");
 
             return "xfs".equals(mount.type()) ? discarding : // XFS does not accept this option on a remount.
-                discarding.mendedBy("mount", "-o", "remount,nodiscard", point)
-                    .mendedBy("systemctl", "enable", "--now", "fstrim.timer");
+                discarding.withFixCommand("mount", "-o", "remount,nodiscard", point)
+                    .withFixCommand("systemctl", "enable", "--now", "fstrim.timer");
         }
 
         return check;
@@ -134,11 +136,11 @@ final class DiskChecks
 
     private static Check blockSize(final Path existing, final WriteMode mode)
     {
-        final String wanted = WriteMode.DIRECT == mode ? Check.size(BLOCK_BYTES_MAX) + " or less" : "any";
+        final String expected = WriteMode.DIRECT == mode ? Check.size(BLOCK_BYTES_MAX) + " or less" : "any";
         try
         {
             final long bytes = Files.getFileStore(existing).getBlockSize();
-            final Check check = Check.of("block size", Check.size(bytes), wanted);
+            final Check check = Check.of("block size", Check.size(bytes), expected);
 
             return WriteMode.DIRECT != mode || bytes <= BLOCK_BYTES_MAX ? check : check.warning(
                 "the journal is written through the page cache, which is equally safe but has higher tail latency",
@@ -146,43 +148,44 @@ final class DiskChecks
         }
         catch (final IOException | UnsupportedOperationException ex)
         {
-            return Check.unknown("block size", wanted, "Java cannot identify the file system of " + existing);
+            return Check.unknown("block size", expected, "Java cannot identify the file system of " + existing);
         }
     }
 
     private Check fallocate()
     {
-        final String wanted = "installed";
+        final String expected = "installed";
 
-        return files.hasProgram("fallocate") ? Check.of("fallocate", wanted, wanted) :
-            Check.of("fallocate", "missing", wanted).warning(
+        return files.hasProgram("fallocate") ? Check.of("fallocate", expected, expected) :
+            Check.of("fallocate", "missing", expected).warning(
                 "without this program the journal fills each file with zeros first, so it writes every byte twice",
                 "install util-linux, and put fallocate on the node's PATH");
     }
 
-    Check room(final JournalConfig journal, final long keptBytes, final long freeBytes, final String device)
+    Check freeSpace(final JournalConfig journal, final long readerRetentionBytes, final long freeBytes, final String device)
     {
         final boolean isBounded = journal.retentionBytes() > 0;
-        final long leastBytes = journal.cycleBytes() + journal.reserveBytes();
-        final long growthBytes = isBounded ? sum(sum(journal.retentionBytes(), keptBytes), OPEN_FILES * journal.cycleBytes()) -
-            heldBytes(journal) : FILES_ADVISED * journal.cycleBytes();
-        final long ownBytes = Math.max(leastBytes, sum(Math.max(0, growthBytes), journal.reserveBytes()));
-        final long wantedBytes = claimedBytesByDevice.merge(device, ownBytes, DiskChecks::sum);
+        final long minimumBytes = journal.cycleBytes() + journal.reserveBytes();
+        final long growthBytes = isBounded ?
+            saturatedAdd(saturatedAdd(journal.retentionBytes(), readerRetentionBytes), OPEN_FILES * journal.cycleBytes()) -
+            usedBytes(journal) : RECOMMENDED_FILE_COUNT * journal.cycleBytes();
+        final long ownBytes = Math.max(minimumBytes, saturatedAdd(Math.max(0, growthBytes), journal.reserveBytes()));
+        final long expectedBytes = claimedBytesByDevice.merge(device, ownBytes, DiskChecks::saturatedAdd);
         final Check check =
-            Check.of("room", Check.size(freeBytes) + " free", Check.size(wantedBytes) + (isBounded ? "" : ", and more"));
-        final String mend = "free up disk space, or " + (isBounded ? "lower" : "set") + " belay.journal.retention.bytes";
-        if (freeBytes < leastBytes)
+            Check.of("room", Check.size(freeBytes) + " free", Check.size(expectedBytes) + (isBounded ? "" : ", and more"));
+        final String fix = "free up disk space, or " + (isBounded ? "lower" : "set") + " belay.journal.retention.bytes";
+        if (freeBytes < minimumBytes)
         {
-            return check.failure("the next journal file needs " + Check.size(leastBytes), mend);
+            return check.failure("the next journal file needs " + Check.size(minimumBytes), fix);
         }
 
-        return freeBytes >= wantedBytes ? check : check.warning(
+        return freeBytes >= expectedBytes ? check : check.warning(
             (isBounded ? "the disk will fill up before retention deletes any file" : "the disk is nearly full, and the journal " +
                 "has no size limit") +
-            (wantedBytes > ownBytes ? "; another node on this machine uses the same disk" : ""), mend);
+            (expectedBytes > ownBytes ? "; another node on this machine uses the same disk" : ""), fix);
     }
 
-    private static long sum(final long one, final long other)
+    private static long saturatedAdd(final long one, final long other)
     {
         return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
     }
@@ -191,7 +194,7 @@ final class DiskChecks
      * Returns the disk space that the journal uses, or 0 if it cannot be read. A file counts as at most one cycle long, because
      * the rest of it is a sparse hole.
      */
-    private static long heldBytes(final JournalConfig journal)
+    private static long usedBytes(final JournalConfig journal)
     {
         try (Stream<Path> paths = Files.walk(journal.directory()))
         {

@@ -30,9 +30,9 @@ public final class Doctor
 
     private final SystemFiles files;
     private final Network network;
-    private final Hosts hosts;
-    private final List<ConfiguredNode> named;
-    private final List<ConfiguredNode> here;
+    private final HostResolver hostResolver;
+    private final List<ConfiguredNode> configuredNodes;
+    private final List<ConfiguredNode> localNodes;
     private final DriverConfig driver;
     private final GroupMembers members;
     private final List<Check> checks = new ArrayList<>();
@@ -41,12 +41,12 @@ public final class Doctor
     {
         this.network = network;
         files = new SystemFiles(root);
-        hosts = new Hosts(network);
-        named = ConfiguredNode.isAnyIn(settings) ? ConfiguredNode.allOf(settings) : List.of();
-        here = named.stream().filter((node) ->
-            settings.has("belay.node") || hosts.isOfThisMachine(node.address(node.name(), "endpoint").orElseThrow().host()))
+        hostResolver = new HostResolver(network);
+        configuredNodes = ConfiguredNode.isAnyIn(settings) ? ConfiguredNode.allOf(settings) : List.of();
+        localNodes = configuredNodes.stream().filter((node) ->
+            settings.has("belay.node") || hostResolver.isLocal(node.address(node.name(), "endpoint").orElseThrow().host()))
             .toList();
-        driver = here.isEmpty() ? ConfiguredNode.driverOf(settings) : here.get(0).driver();
+        driver = localNodes.isEmpty() ? ConfiguredNode.driverOf(settings) : localNodes.get(0).driver();
         members = CoordinatorConfig.membersIn(settings);
     }
 
@@ -62,11 +62,11 @@ public final class Doctor
      * @return the results, in display order.
      * @throws ConfigException if the settings are invalid, so that no node would start with them.
      */
-    public static List<Check> examine(
+    public static List<Check> runChecks(
         final Settings settings, final Path root, final Network network, final long probeNs, final Consumer<String> progress)
     {
         final Check opens = JavaChecks.opens();
-        if (opens.isTrouble())
+        if (opens.isProblem())
         {
             return List.of(JavaChecks.version(), opens);
         }
@@ -74,7 +74,7 @@ public final class Doctor
         final Doctor doctor = new Doctor(settings, root, network);
         doctor.checks.addAll(List.of(JavaChecks.version(), opens));
         doctor.checkMachine();
-        doctor.checkDisks(settings, new SyncChecks(doctor.driver.profile(), probeNs, progress));
+        doctor.checkDisks(settings, new FsyncChecks(doctor.driver.profile(), probeNs, progress));
         doctor.checkNetwork();
 
         return List.copyOf(doctor.checks);
@@ -94,32 +94,33 @@ public final class Doctor
         }
 
         checks.addAll(new KernelChecks(files, driver.profile()).all());
-        checks.addAll(new ProcessChecks(files, driver.profile(), here.stream().mapToLong(Doctor::pidOf).max().orElse(-1)).all());
+        checks.addAll(new ProcessChecks(files, driver.profile(), localNodes.stream().mapToLong(Doctor::pidOf).max().orElse(-1))
+            .all());
     }
 
     static Check profile(final DriverProfile profile, final int cores)
     {
-        final boolean hasFew = DriverProfile.FRUGAL == DriverProfile.of(cores);
-        final Check check = Check.of("profile", profile.profileName(), hasFew ? "frugal" : "any");
+        final boolean hasFewCores = DriverProfile.FRUGAL == DriverProfile.of(cores);
+        final Check check = Check.of("profile", profile.profileName(), hasFewCores ? "frugal" : "any");
 
-        return !hasFew || DriverProfile.FRUGAL == profile ? check : check.warning(
+        return !hasFewCores || DriverProfile.FRUGAL == profile ? check : check.warning(
             "on " + cores + " cores, busy-polling threads starve the other threads", "set belay.driver.profile=frugal");
     }
 
-    private void checkDisks(final Settings settings, final SyncChecks syncs)
+    private void checkDisks(final Settings settings, final FsyncChecks fsyncChecks)
     {
-        final DiskChecks disks = new DiskChecks(files, syncs);
-        here.forEach((node) -> add(node, disks.of(node)));
-        if (named.isEmpty() && settings.has("belay.dir"))
+        final DiskChecks disks = new DiskChecks(files, fsyncChecks);
+        localNodes.forEach((node) -> add(node, disks.of(node)));
+        if (configuredNodes.isEmpty() && settings.has("belay.dir"))
         {
             checks.addAll(disks.of(KnownKeys.sampleWith("belay.dir=" + settings.path("belay.dir"))));
         }
-        else if (named.isEmpty())
+        else if (configuredNodes.isEmpty())
         {
             checks.add(Check.unknown(NODE, "any", "no node is configured: specify a node's property file, or check only a disk " +
                 "with -Dbelay.dir=DIR"));
         }
-        else if (here.isEmpty())
+        else if (localNodes.isEmpty())
         {
             checks.add(Check.unknown(NODE, "any", "no node has an address on this machine, so disks and ports were not " +
                 "checked; select a node with -Dbelay.node=NAME"));
@@ -128,27 +129,27 @@ public final class Doctor
 
     private void checkNetwork()
     {
-        final Check secret = LinkChecks.secret(driver.link(), named.stream().anyMatch(ConfiguredNode::needsSeal));
+        final Check secret = LinkChecks.secret(driver.link(), configuredNodes.stream().anyMatch(ConfiguredNode::needsEncryption));
         final List<String> hostNames = hostNames();
         checks.add(secret);
         if (!hostNames.isEmpty())
         {
-            checks.add(hosts.check(hostNames));
+            checks.add(hostResolver.check(hostNames));
         }
 
-        final Map<String, Boolean> answers = named.isEmpty() ? Map.of() : answers();
+        final Map<String, Boolean> reachability = configuredNodes.isEmpty() ? Map.of() : reachability();
         boolean isAnyRunning = false;
-        for (final ConfiguredNode node : here)
+        for (final ConfiguredNode node : localNodes)
         {
             final boolean isRunning =
-                pidOf(node) >= 0 || answers.getOrDefault(node.name(), false);
-            add(node, new PortChecks(hosts, node, isRunning).all());
+                pidOf(node) >= 0 || reachability.getOrDefault(node.name(), false);
+            add(node, new PortChecks(hostResolver, node, isRunning).all());
             isAnyRunning |= isRunning;
         }
 
-        named.stream().limit(1).flatMap((node) -> node.config().nodes().values().stream())
-            .filter((peer) -> here.stream().noneMatch((node) -> node.name().equals(peer.name())))
-            .forEach((peer) -> checks.add(LinkChecks.peer(peer, answers.get(peer.name()))));
+        configuredNodes.stream().limit(1).flatMap((node) -> node.config().nodes().values().stream())
+            .filter((peer) -> localNodes.stream().noneMatch((node) -> node.name().equals(peer.name())))
+            .forEach((peer) -> checks.add(LinkChecks.peer(peer, reachability.get(peer.name()))));
         if (null != members)
         {
             checks.add(LinkChecks.coordinators(network, members, driver.link(), isAnyRunning));
@@ -158,17 +159,17 @@ public final class Doctor
     private List<String> hostNames()
     {
         return Stream.concat(
-            named.stream().limit(1).flatMap((any) -> any.config().nodes().keySet().stream().flatMap((node) ->
+            configuredNodes.stream().limit(1).flatMap((any) -> any.config().nodes().keySet().stream().flatMap((node) ->
                 Stream.of("endpoint", "clients", "files", "kv").flatMap((use) -> any.address(node, use).stream())))
                 .map(Endpoint::host),
             Stream.ofNullable(members).flatMap((group) -> group.all().stream()).map(GroupMembers.Member::host)).toList();
     }
 
-    private Map<String, Boolean> answers()
+    private Map<String, Boolean> reachability()
     {
         try
         {
-            return network.answers((here.isEmpty() ? named : here).get(0).config());
+            return network.queryNodes((localNodes.isEmpty() ? configuredNodes : localNodes).get(0).config());
         }
         catch (final DriverRefusedException ex)
         {
@@ -178,7 +179,7 @@ public final class Doctor
 
     private void add(final ConfiguredNode node, final List<Check> rows)
     {
-        rows.forEach((check) -> checks.add(check.about(node.name())));
+        rows.forEach((check) -> checks.add(check.withSubject(node.name())));
     }
 
     /** Returns the result of {@link JournalFiles#writerPid}, or -1 if it cannot be determined. */

@@ -17,12 +17,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.belay.cli.common.CoordinatorQuery;
-import io.belay.cli.common.Defines;
+import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.journal.output.Format;
-import io.belay.cli.watch.NodeInquiry;
+import io.belay.cli.watch.NodeReportClient;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.Check;
 import io.belay.driver.DriverConfig;
@@ -87,13 +87,13 @@ public final class DoctorCommand implements Callable<Integer>
     private Format format;
 
     @Mixin
-    private Defines defines;
+    private DefineOptions defineOptions;
 
     @Spec
     private CommandSpec spec;
 
     /** The implementation that uses the real resolver and network. */
-    private static final class OwnNetwork implements Network
+    private static final class SystemNetwork implements Network
     {
         @Override
         @SuppressWarnings("AddressSelection") // Takes the first address, as the media driver does.
@@ -103,31 +103,31 @@ public final class DoctorCommand implements Callable<Integer>
         }
 
         @Override
-        public Map<String, Boolean> answers(final NodeConfig config)
+        public Map<String, Boolean> queryNodes(final NodeConfig config)
         {
             final Map<String, String> endpoints = new TreeMap<>();
             config.nodes().forEach((name, node) -> endpoints.put(name, node.endpoint()));
             try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(config.link()));
-                NodeInquiry inquiry = new NodeInquiry(endpoints, driver.aeronDirectoryName()))
+                NodeReportClient client = new NodeReportClient(endpoints, driver.aeronDirectoryName()))
             {
-                final Set<String> answered = inquiry.look(CoordinatorQuery.TIMEOUT_NS).keySet();
+                final Set<String> responders = client.query(CoordinatorQuery.TIMEOUT_NS).keySet();
 
                 return endpoints.keySet().stream().collect(
-                    Collectors.toMap(Function.identity(), (name) -> answered.contains(name) || inquiry.isOldVersion(name)));
+                    Collectors.toMap(Function.identity(), (name) -> responders.contains(name) || client.isOldVersion(name)));
             }
         }
 
         @Override
-        public CoordinatorInquiry.Findings coordinators(final GroupMembers members, final LinkConfig link)
+        public CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators(final GroupMembers members, final LinkConfig link)
         {
-            return CoordinatorQuery.ask(members, link, (inquiry) -> inquiry.look(CoordinatorQuery.TIMEOUT_NS));
+            return CoordinatorQuery.query(members, link, (client) -> client.query(CoordinatorQuery.TIMEOUT_NS));
         }
     }
 
     /** Creates the command for this machine's real file system and network. */
     public DoctorCommand()
     {
-        this(Path.of("/"), new OwnNetwork());
+        this(Path.of("/"), new SystemNetwork());
     }
 
     DoctorCommand(final Path root, final Network network)
@@ -142,15 +142,15 @@ public final class DoctorCommand implements Callable<Integer>
         final long probeNs = probeNs();
         final OutputFile output = null == script ? null : OutputFile.of(script);
         final PrintWriter err = spec.commandLine().getErr();
-        final List<Check> checks = Doctor.examine(defines.over(null == file ? null : List.of(file)), root,
+        final List<Check> checks = Doctor.runChecks(defineOptions.load(null == file ? null : List.of(file)), root,
             network, probeNs, (text) -> Paragraph.print(err, "belay: ", text));
-        final boolean isFit =
-            checks.stream().noneMatch((check) -> isStrict ? check.isTrouble() : Check.Result.FAILURE == check.result());
+        final boolean hasPassed =
+            checks.stream().noneMatch((check) -> isStrict ? check.isProblem() : Check.Result.FAILURE == check.result());
 
         final PrintWriter out = null != output && output.isStandardOutput() ? err : spec.commandLine().getOut();
         if (Format.JSON == format)
         {
-            out.println(DoctorReport.json(checks, isFit));
+            out.println(DoctorReport.json(checks, hasPassed));
         }
         else
         {
@@ -162,10 +162,10 @@ public final class DoctorCommand implements Callable<Integer>
         {
             output.write((stream) -> stream.write(FixScript.of(checks).getBytes(UTF_8)));
             Paragraph.print(err, "belay: ", "nothing was changed: review the script" +
-                (output.isOrdinary() ? " " + script : "") + ", then run it with sh as root");
+                (output.isRegularFile() ? " " + script : "") + ", then run it with sh as root");
         }
 
-        return isFit ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return hasPassed ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     private long probeNs()

@@ -17,8 +17,8 @@ final class DoctorReport
 {
     /** Together with the RESULT column and the gaps, these widths add up to 80 columns. */
     private static final int TITLE_MAX = 24;
-    private static final int IS_MAX = 21;
-    private static final int WANTED_MAX = 22;
+    private static final int ACTUAL_MAX = 21;
+    private static final int EXPECTED_MAX = 22;
 
     private DoctorReport()
     {
@@ -27,9 +27,9 @@ final class DoctorReport
     static void print(final List<Check> checks, final PrintWriter out)
     {
         final TextTable<Check> table = new TextTable<>(checks);
-        table.left("CHECK", (check) -> cut(check.title(), TITLE_MAX));
-        table.left("IS", (check) -> cut(check.is(), IS_MAX));
-        table.left("WANTED", (check) -> cut(check.wanted(), WANTED_MAX));
+        table.left("CHECK", (check) -> abbreviate(check.title(), TITLE_MAX));
+        table.left("IS", (check) -> abbreviate(check.actual(), ACTUAL_MAX));
+        table.left("WANTED", (check) -> abbreviate(check.expected(), EXPECTED_MAX));
         table.left("RESULT", DoctorReport::result);
         table.print(out);
         for (final Check.Result result : List.of(Check.Result.FAILURE, Check.Result.WARNING, Check.Result.UNKNOWN))
@@ -45,39 +45,39 @@ final class DoctorReport
 
     private static String result(final Check check)
     {
-        return check.isTrouble() ? check.result().toString().toUpperCase(Locale.ROOT) : check.result().toString();
+        return check.isProblem() ? check.result().toString().toUpperCase(Locale.ROOT) : check.result().toString();
     }
 
     private static void explain(final Check check, final PrintWriter out)
     {
         out.println();
-        Paragraph.print(out, String.format("%-8s", result(check)), check.title() + ": " + check.why());
-        if (!check.mend().isEmpty())
+        Paragraph.print(out, String.format("%-8s", result(check)), check.title() + ": " + check.reason());
+        if (!check.fix().isEmpty())
         {
-            Paragraph.print(out, "  fix:  ", check.mend());
+            Paragraph.print(out, "  fix:  ", check.fix());
         }
     }
 
-    private static String cut(final String text, final int lengthMax)
+    private static String abbreviate(final String text, final int lengthMax)
     {
-        final String shown = TerminalText.of(text).replaceAll("\\s", " ");
+        final String printable = TerminalText.of(text).replaceAll("\\s", " ");
 
-        return shown.length() <= lengthMax ? shown : shown.substring(0, lengthMax - 1) + "…";
+        return printable.length() <= lengthMax ? printable : printable.substring(0, lengthMax - 1) + "…";
     }
 
-    static String json(final List<Check> checks, final boolean isFit)
+    static String json(final List<Check> checks, final boolean hasPassed)
     {
         final JsonLine line = new JsonLine();
-        line.flag("ok", isFit);
+        line.flag("ok", hasPassed);
         line.objects("checks", checks, (check) ->
         {
             line.text("check", check.name());
             line.lead("node", check.subject().isEmpty() ? null : check.subject());
-            line.text("is", check.is());
-            line.text("wanted", check.wanted());
+            line.text("is", check.actual());
+            line.text("wanted", check.expected());
             line.text("result", check.result().toString());
-            line.lead("why", check.why().isEmpty() ? null : check.why());
-            line.lead("mend", check.mend().isEmpty() ? null : check.mend());
+            line.lead("why", check.reason().isEmpty() ? null : check.reason());
+            line.lead("mend", check.fix().isEmpty() ? null : check.fix());
         });
 
         return line.take();

@@ -11,7 +11,7 @@ import io.belay.support.text.TerminalText;
 /** Generates a shell script that applies the fixes that can be automated, and lists the other fixes as comments. */
 public final class FixScript
 {
-    private static final String HEAD = """
+    private static final String HEADER = """
         #!/bin/sh
         # Written by belay doctor. Review this script, run it as root, then run belay doctor again.
         # Changes under /sys and remounts last only until the next reboot.
@@ -30,14 +30,14 @@ public final class FixScript
      */
     public static String of(final List<Check> checks)
     {
-        final StringBuilder script = new StringBuilder(HEAD);
+        final StringBuilder script = new StringBuilder(HEADER);
         final Set<List<String>> written = new HashSet<>();
-        for (final Check check : checks.stream().filter(Check::isTrouble).toList())
+        for (final Check check : checks.stream().filter(Check::isProblem).toList())
         {
-            script.append('\n').append(comment(check.title() + ": " + check.why()));
-            if (!check.mend().isEmpty())
+            script.append('\n').append(comment(check.title() + ": " + check.reason()));
+            if (!check.fix().isEmpty())
             {
-                script.append(comment((check.commands().isEmpty() ? "fix manually: " : "fix: ") + check.mend()));
+                script.append(comment((check.commands().isEmpty() ? "fix manually: " : "fix: ") + check.fix()));
             }
 
             check.commands().stream().filter(written::add).map(FixScript::lines).forEach(script::append);
@@ -52,12 +52,12 @@ public final class FixScript
     }
 
     /** Returns the script lines for one command. A sysctl setting is also written to a file, so that it survives a reboot. */
-    private static String lines(final List<String> words)
+    private static String lines(final List<String> arguments)
     {
-        final String line = words.stream().map(FixScript::quoted).collect(Collectors.joining(" ")) + OR_FAIL;
-        final String last = words.get(words.size() - 1);
+        final String line = arguments.stream().map(FixScript::quoted).collect(Collectors.joining(" ")) + OR_FAIL;
+        final String last = arguments.get(arguments.size() - 1);
 
-        return !"sysctl".equals(words.get(0)) ? line :
+        return !"sysctl".equals(arguments.get(0)) ? line :
             line + "echo " + quoted(last) + " > " + quoted("/etc/sysctl.d/60-belay-" + last.split("=", 2)[0] + ".conf") + OR_FAIL;
     }
 

@@ -30,11 +30,11 @@ final class JavaChecks
         return opens((name) -> EXPORTED.equals(name) ? base.isExported(name, own) : base.isOpen(name, own));
     }
 
-    static Check opens(final Predicate<String> isGiven)
+    static Check opens(final Predicate<String> isAccessible)
     {
-        final String flags = OPENED.stream().filter(isGiven.negate())
+        final String flags = OPENED.stream().filter(isAccessible.negate())
             .map((name) -> " --add-opens=java.base/" + name + "=ALL-UNNAMED").collect(Collectors.joining()) +
-            (isGiven.test(EXPORTED) ? "" : " --add-exports=java.base/" + EXPORTED + "=ALL-UNNAMED");
+            (isAccessible.test(EXPORTED) ? "" : " --add-exports=java.base/" + EXPORTED + "=ALL-UNNAMED");
 
         return flags.isEmpty() ? Check.of("java opens", "all", "all") : Check.of("java opens", "some missing", "all").failure(
             "the media driver and the journal cannot work without these JVM options, so the other checks were skipped",

@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.Map;
 
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
@@ -29,7 +29,7 @@ public interface Network
      * @return whether each queried node responded, by node name.
      * @throws DriverRefusedException if no media driver can be started for the query.
      */
-    Map<String, Boolean> answers(NodeConfig config);
+    Map<String, Boolean> queryNodes(NodeConfig config);
 
     /**
      * Queries the coordinators.
@@ -39,5 +39,5 @@ public interface Network
      * @return the coordinators' responses.
      * @throws DriverRefusedException if no media driver can be started for the query.
      */
-    CoordinatorInquiry.Findings coordinators(GroupMembers members, LinkConfig link);
+    CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators(GroupMembers members, LinkConfig link);
 }

@@ -16,15 +16,15 @@ import io.belay.transport.UdpPorts;
 /** Checks that the UDP ports of a local node are available. Each port is bound briefly, and nothing is sent. */
 final class PortChecks
 {
-    private static final String WANTED = "free, or used by node";
+    private static final String EXPECTED = "free, or used by node";
 
-    private final Hosts hosts;
+    private final HostResolver hostResolver;
     private final ConfiguredNode node;
     private final boolean isRunning;
 
-    PortChecks(final Hosts hosts, final ConfiguredNode node, final boolean isRunning)
+    PortChecks(final HostResolver hostResolver, final ConfiguredNode node, final boolean isRunning)
     {
-        this.hosts = hosts;
+        this.hostResolver = hostResolver;
         this.node = node;
         this.isRunning = isRunning;
     }
@@ -39,10 +39,10 @@ final class PortChecks
 
         node.address(node.name(), "files").ifPresent((endpoint) -> checks.add(check("files", endpoint, 1, "belay files run")));
         node.address(node.name(), "kv").ifPresent((endpoint) -> checks.add(check("kv", endpoint, 1, "belay kv serve")));
-        final CoordinatorConfig inside = node.config().coordinator();
-        if (null != inside)
+        final CoordinatorConfig embeddedCoordinator = node.config().coordinator();
+        if (null != embeddedCoordinator)
         {
-            final GroupMembers.Member member = inside.members().named(inside.name());
+            final GroupMembers.Member member = embeddedCoordinator.members().named(embeddedCoordinator.name());
             checks.add(check("member", new Endpoint(CoordinatorConfig.MEMBERS, member.host() + ":" + member.port()),
                 GroupMembers.PORT_COUNT, ""));
         }
@@ -53,37 +53,38 @@ final class PortChecks
     /**
      * Checks a range of consecutive ports.
      *
-     * @param holder the command that is expected to listen there, or an empty string for the node itself.
+     * @param expectedListener the command that is expected to listen there, or an empty string for the node itself.
      */
-    private Check check(final String use, final Endpoint endpoint, final int count, final String holder)
+    private Check check(final String use, final Endpoint endpoint, final int count, final String expectedListener)
     {
         final String name = use + " port";
-        final InetAddress address = hosts.addressOf(endpoint.host()).orElse(null);
+        final InetAddress address = hostResolver.addressOf(endpoint.host()).orElse(null);
         if (null == address)
         {
-            return Check.unknown(name, WANTED, "the host of " + endpoint + " cannot be resolved");
+            return Check.unknown(name, EXPECTED, "the host of " + endpoint + " cannot be resolved");
         }
 
         if (!UdpPorts.isFree(new InetSocketAddress(address, 0)))
         {
-            return Check.of(name, "not a local address", WANTED).failure(
+            return Check.of(name, "not a local address", EXPECTED).failure(
                 endpoint + ": the address is not assigned to this machine", "use an address that 'ip address' lists, or set " +
                     "belay.node");
         }
 
         final int port = IntStream.range(endpoint.port(), endpoint.port() + count)
             .filter((each) -> !UdpPorts.isFree(new InetSocketAddress(address, each))).findFirst().orElse(0);
-        if (0 == port || (isRunning && holder.isEmpty()))
+        if (0 == port || (isRunning && expectedListener.isEmpty()))
         {
-            return Check.of(name, endpoint.port() + (0 == port ? " free" : " used by node"), WANTED);
+            return Check.of(name, endpoint.port() + (0 == port ? " free" : " used by node"), EXPECTED);
         }
 
-        final Check taken = Check.of(name, port + " in use", WANTED);
+        final Check inUse = Check.of(name, port + " in use", EXPECTED);
 
-        return !holder.isEmpty() ?
-            taken.ending(Check.Result.UNKNOWN, "this is expected if '" + holder + "' uses the port; 'ss -lunp' shows the process",
+        return !expectedListener.isEmpty() ?
+            inUse.withResult(Check.Result.UNKNOWN,
+            "this is expected if '" + expectedListener + "' uses the port; 'ss -lunp' shows the process",
             "") :
-            taken.failure(endpoint + ": no node is running in " + node.config().directory() + ", but UDP port " + port +
+            inUse.failure(endpoint + ": no node is running in " + node.config().directory() + ", but UDP port " + port +
                 " is in use, or this user may not bind it", "run 'ss -lunp' to find the process. If it is this node's media " +
                 "driver, specify the node's directory: -Dbelay.dir=DIR");
     }

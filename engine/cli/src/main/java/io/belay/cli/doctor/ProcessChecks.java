@@ -25,7 +25,7 @@ final class ProcessChecks
     private final SystemFiles files;
     private final DriverProfile profile;
     private final String process;
-    private final String whose;
+    private final String processDescription;
 
     /**
      * Creates the checks for one process.
@@ -36,47 +36,50 @@ final class ProcessChecks
     {
         this.files = files;
         this.profile = profile;
-        final boolean isOfNode = pid > 0 && files.has("/proc/" + pid + "/limits");
-        process = isOfNode ? "/proc/" + pid : "/proc/self";
-        whose = isOfNode ? "the node with pid " + pid : "this command, like any node started the same way,";
+        final boolean isNodeProcess = pid > 0 && files.exists("/proc/" + pid + "/limits");
+        process = isNodeProcess ? "/proc/" + pid : "/proc/self";
+        processDescription = isNodeProcess ? "the node with pid " + pid : "this command, like any node started the same way,";
     }
 
     List<Check> all()
     {
-        return List.of(processorLimit(), openFiles(), memoryLock(), removeIpc());
+        return List.of(cpuLimit(), openFiles(), memoryLock(), removeIpc());
     }
 
-    private Check processorLimit()
+    private Check cpuLimit()
     {
         final boolean isFrugal = DriverProfile.FRUGAL == profile;
-        final String wanted = isFrugal ? "any" : "none";
-        if (!files.has(process + "/cgroup") || !files.has(CGROUPS))
+        final String expected = isFrugal ? "any" : "none";
+        if (!files.exists(process + "/cgroup") || !files.exists(CGROUPS))
         {
-            return Check.unknown("processor limit", wanted, "control groups cannot be read");
+            return Check.unknown("processor limit", expected, "control groups cannot be read");
         }
 
         final Optional<Double> cores = Stream.concat(
-            groups("0:", CGROUPS).flatMap((group) -> share(group + "/cpu.max", group + "/cpu.max")),
-            groups("\\d+:(?:[^:]*,)?cpu(?:,[^:]*)?", CGROUPS + "/cpu")
-                .flatMap((group) -> share(group + "/cpu.cfs_quota_us", group + "/cpu.cfs_period_us"))).min(Double::compare);
+            cgroupDirectories("0:", CGROUPS).flatMap((group) -> quotaInCores(group + "/cpu.max", group + "/cpu.max")),
+            cgroupDirectories("\\d+:(?:[^:]*,)?cpu(?:,[^:]*)?", CGROUPS + "/cpu")
+                .flatMap((group) -> quotaInCores(group + "/cpu.cfs_quota_us", group + "/cpu.cfs_period_us")))
+                .min(Double::compare);
         final Check check = Check.of(
-            "processor limit", cores.map((share) -> String.format(Locale.ROOT, "%.1f cores", share)).orElse("none"), wanted);
+            "processor limit", cores.map((quotaInCores) -> String.format(Locale.ROOT, "%.1f cores", quotaInCores)).orElse("none"),
+            expected);
 
         return isFrugal || cores.isEmpty() ? check : check.warning(
-            whose + " has a CPU quota of " + check.is() + ": busy-polling threads exhaust the quota, and then all threads are " +
+            processDescription + " has a CPU quota of " + check.actual() +
+            ": busy-polling threads exhaust the quota, and then all threads are " +
                 "throttled",
             "set belay.driver.profile=frugal, or replace the quota with dedicated cores (cpuset)");
     }
 
     /** Returns the directories of the process's cgroup and of all its ancestors, any of which may set a limit. */
-    private Stream<String> groups(final String hierarchy, final String mount)
+    private Stream<String> cgroupDirectories(final String hierarchy, final String mount)
     {
         return files.find(process + "/cgroup", "^" + hierarchy + ":(/.*)$").stream()
             .flatMap((group) -> Stream.iterate(Path.of(group).normalize(), (path) -> null != path, Path::getParent))
             .map((path) -> mount + path);
     }
 
-    private Stream<Double> share(final String quotaFile, final String periodFile)
+    private Stream<Double> quotaInCores(final String quotaFile, final String periodFile)
     {
         return files.find(quotaFile, "^(\\d+)").flatMap((quota) -> files.find(periodFile, "(\\d+)$")
             .map((period) -> Double.parseDouble(quota) / Double.parseDouble(period))).stream();
@@ -89,17 +92,17 @@ final class ProcessChecks
 
     private Check openFiles()
     {
-        final String wanted = OPEN_FILES_MIN + " or more";
+        final String expected = OPEN_FILES_MIN + " or more";
         final String limit = limit("Max open files").orElse("");
         if (limit.isEmpty())
         {
-            return Check.unknown("open files", wanted, process + "/limits cannot be read");
+            return Check.unknown("open files", expected, process + "/limits cannot be read");
         }
 
-        final Check check = Check.of("open files", limit, wanted);
+        final Check check = Check.of("open files", limit, expected);
 
         return UNLIMITED.equals(limit) || Long.parseLong(limit) >= OPEN_FILES_MIN ? check : check.warning(
-            whose + " may open only " + limit + " files and sockets",
+            processDescription + " may open only " + limit + " files and sockets",
             "set LimitNOFILE=65536 for the service with 'systemctl edit', or raise nofile in /etc/security/limits.conf");
     }
 
@@ -109,30 +112,31 @@ final class ProcessChecks
      */
     private Check memoryLock()
     {
-        final String wanted = "any: none is locked";
+        final String expected = "any: none is locked";
 
         return limit("Max locked memory")
-            .map((limit) -> Check.of("memory lock", UNLIMITED.equals(limit) ? limit : Check.size(Long.parseLong(limit)), wanted))
-            .orElse(Check.unknown("memory lock", wanted, process + "/limits cannot be read"));
+            .map((limit) ->
+            Check.of("memory lock", UNLIMITED.equals(limit) ? limit : Check.size(Long.parseLong(limit)), expected))
+            .orElse(Check.unknown("memory lock", expected, process + "/limits cannot be read"));
     }
 
     private Check removeIpc()
     {
-        final String wanted = "no, or user exempt";
+        final String expected = "no, or user exempt";
         final String uid = files.find(process + "/status", "^Uid:\\s+(\\d{1,10})").orElse("");
         if (uid.isEmpty() || !files.isRunBySystemd())
         {
-            return Check.unknown("RemoveIPC", wanted, "systemd is not visible to this process");
+            return Check.unknown("RemoveIPC", expected, "systemd is not visible to this process");
         }
 
         final String user = files.find("/etc/passwd", "^([^:\\n]+):[^:\\n]*:" + uid + ":").orElse(uid);
         final String exemption = !isIpcRemoved() ? "no" : Long.parseLong(uid) <= SYSTEM_UID_MAX ? "yes, system user" :
-            files.has("/var/lib/systemd/linger/" + user) ? "yes, user lingers" : "";
+            files.exists("/var/lib/systemd/linger/" + user) ? "yes, user lingers" : "";
 
-        return !exemption.isEmpty() ? Check.of("RemoveIPC", exemption, wanted) : Check.of("RemoveIPC", "yes", wanted)
+        return !exemption.isEmpty() ? Check.of("RemoveIPC", exemption, expected) : Check.of("RemoveIPC", "yes", expected)
             .warning("systemd deletes the files of user " + user + " in /dev/shm at the last logout, which terminates that " +
                 "user's media driver; the packaged services are not affected", "loginctl enable-linger " + user)
-            .mendedBy("loginctl", "enable-linger", "--", user);
+            .withFixCommand("loginctl", "enable-linger", "--", user);
     }
 
     /**
@@ -142,10 +146,10 @@ final class ProcessChecks
     private boolean isIpcRemoved()
     {
         final Map<String, String> byName = new TreeMap<>(Map.of("", "/etc/systemd/logind.conf"));
-        for (final String above : List.of("/usr/lib", "/usr/local/lib", "/run", "/etc"))
+        for (final String prefix : List.of("/usr/lib", "/usr/local/lib", "/run", "/etc"))
         {
-            final String folder = above + "/systemd/logind.conf.d";
-            files.list(folder, ".+\\.conf").forEach((name) -> byName.put(name, folder + "/" + name));
+            final String directory = prefix + "/systemd/logind.conf.d";
+            files.list(directory, ".+\\.conf").forEach((name) -> byName.put(name, directory + "/" + name));
         }
 
         return !byName.values().stream().flatMap((file) -> files.find(file, "^ *RemoveIPC *= *(\\w+)").stream())

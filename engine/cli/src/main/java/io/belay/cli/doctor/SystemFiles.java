@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 record SystemFiles(Path root)
 {
-    boolean has(final String name)
+    boolean exists(final String name)
     {
         return Files.exists(path(name));
     }
@@ -53,9 +53,9 @@ record SystemFiles(Path root)
     }
 
     /** Returns the sorted names of the directory entries that match a regular expression. */
-    List<String> list(final String folder, final String regex)
+    List<String> list(final String directory, final String regex)
     {
-        try (Stream<Path> paths = Files.list(path(folder)))
+        try (Stream<Path> paths = Files.list(path(directory)))
         {
             return paths.map((path) -> path.getFileName().toString()).filter((name) -> name.matches(regex)).sorted().toList();
         }
@@ -67,7 +67,7 @@ record SystemFiles(Path root)
 
     boolean isRunBySystemd()
     {
-        return has("/run/systemd/system");
+        return exists("/run/systemd/system");
     }
 
     private Path path(final String name)

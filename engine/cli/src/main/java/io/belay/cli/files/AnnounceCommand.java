@@ -24,12 +24,12 @@ import io.belay.cli.journal.output.Progress;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.files.FilesFolder;
+import io.belay.files.FilesDirectory;
 import io.belay.files.pull.Announcement;
+import io.belay.files.pull.FileStager;
 import io.belay.files.pull.Manifest;
-import io.belay.files.pull.NameSpellings;
-import io.belay.files.pull.Stager;
-import io.belay.files.store.Pace;
+import io.belay.files.pull.NameConflictDetector;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.Sha256;
 import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
  */
 abstract class AnnounceCommand extends FilesAction
 {
-    private static final long OUTCOME_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long OUTCOME_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long AWAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** The outcomes of the current batch, by client sequence. */
@@ -54,14 +54,14 @@ abstract class AnnounceCommand extends FilesAction
 
     final BelayClient connect()
     {
-        return settings.connect(new BelayClient.Context().clientName("belay-files").outcomeTimeoutNs(OUTCOME_NS)
+        return settings.connect(new BelayClient.Context().clientName("belay-files").outcomeTimeoutNs(OUTCOME_TIMEOUT_NS)
             .outcomeHandler((outcome) -> outcomes.put(outcome.clientSequence(), outcome.copy())));
     }
 
     /**
      * Sends a batch without waiting between appends, so that they share the journal's fsyncs. Returns whether all are durable.
      */
-    final boolean announce(final BelayClient client, final Market market, final List<Announcement> batch)
+    final boolean publish(final BelayClient client, final Market market, final List<Announcement> batch)
     {
         outcomes.clear();
         // The last one is sent alone, so that its entry tells readers that all the others are committed.
@@ -111,7 +111,7 @@ abstract class AnnounceCommand extends FilesAction
 
     final void check(final Manifest manifest, final Announcement next)
     {
-        refuseIf(next.name(), manifest.refusalOf(next));
+        refuseIf(next.name(), manifest.rejectionReason(next));
         manifest.apply(next);
     }
 
@@ -143,7 +143,7 @@ abstract class AnnounceCommand extends FilesAction
         /** For the progress estimate, a file costs as much as copying this many bytes. */
         private static final long FILE_COST_BYTES = 16 << 10;
 
-        private final List<Path> emptyFolders = new ArrayList<>();
+        private final List<Path> emptyDirectories = new ArrayList<>();
 
         @Parameters(arity = "1..*", paramLabel = "PATH",
             description = "A file, or a directory to add recursively. The published name is the last element of the path or, " +
@@ -171,8 +171,8 @@ abstract class AnnounceCommand extends FilesAction
                     (config.name().isEmpty() ? "NAME.files, and belay.node=NAME" : config.name() + ".files"));
             }
 
-            folder.requireOwn();
-            final Map<String, Stager.Source> sources = new LinkedHashMap<>();
+            folder.requireSameUser();
+            final Map<String, FileStager.Source> sources = new LinkedHashMap<>();
             for (final Path path : paths)
             {
                 final int before = sources.size();
@@ -181,8 +181,8 @@ abstract class AnnounceCommand extends FilesAction
             }
 
             checkNames(sources.keySet());
-            emptyFolders.forEach((path) -> warn(spec.commandLine().getErr(), "WARNING skipping the empty directory " + path));
-            if (!folder.isTaken())
+            emptyDirectories.forEach((path) -> warn(spec.commandLine().getErr(), "WARNING skipping the empty directory " + path));
+            if (!folder.isLocked())
             {
                 warn(spec.commandLine().getErr(), "WARNING other machines cannot download these files until 'belay files run' " +
                     "is started on this machine");
@@ -194,7 +194,7 @@ abstract class AnnounceCommand extends FilesAction
         private void checkNames(final Set<String> names) throws IOException
         {
             final Manifest manifest = manifest();
-            final NameSpellings spellings = new NameSpellings(manifest);
+            final NameConflictDetector spellings = new NameConflictDetector(manifest);
             for (final String name : names)
             {
                 check(manifest, new Announcement(name, 0, Sha256.OF_NOTHING, "", false, 0));
@@ -202,20 +202,21 @@ abstract class AnnounceCommand extends FilesAction
             }
         }
 
-        private int add(final List<Stager.Source> sources) throws IOException
+        private int add(final List<FileStager.Source> sources) throws IOException
         {
             final Progress progress = new Progress(isProgressShown || Progress.isTerminal() ? spec.commandLine().getErr() : null,
                 System::nanoTime, sources.stream().mapToLong((source) -> source.length() + FILE_COST_BYTES).sum(), "files");
             try (BelayClient client = connect();
-                Stager stager = new Stager(config.folder(), new Pace(config.bytesPerSecond()), config.name()))
+                FileStager fileStager =
+                    new FileStager(config.directory(), new RateLimiter(config.bytesPerSecond()), config.name()))
             {
                 final Market market = client.market(config.market());
-                for (final List<Stager.Source> batch : Stager.batches(sources))
+                for (final List<FileStager.Source> batch : FileStager.batches(sources))
                 {
                     final List<Announcement> staged =
-                        stager.stage(batch, (files, bytes) -> progress.update(bytes + files * FILE_COST_BYTES, files));
+                        fileStager.stage(batch, (files, bytes) -> progress.update(bytes + files * FILE_COST_BYTES, files));
                     progress.end();
-                    if (!announce(client, market, staged))
+                    if (!publish(client, market, staged))
                     {
                         return ExitCodes.NOT_DURABLE;
                     }
@@ -231,34 +232,36 @@ abstract class AnnounceCommand extends FilesAction
 
         private String nameOf(final Path path)
         {
-            final Path own = config.folder().toAbsolutePath().normalize();
+            final Path filesDirectory = config.directory().toAbsolutePath().normalize();
 
-            return path.startsWith(own) ? own.relativize(path).toString() : Objects.toString(path.getFileName(), "");
+            return path.startsWith(filesDirectory) ? filesDirectory.relativize(path).toString() :
+                Objects.toString(path.getFileName(), "");
         }
 
-        private void collect(final Path path, final String name, final Map<String, Stager.Source> sources) throws IOException
+        private void collect(final Path path, final String name, final Map<String, FileStager.Source> sources) throws IOException
         {
             if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
             {
-                final int before = sources.size() + emptyFolders.size();
-                try (Stream<Path> below = Files.list(path))
+                final int before = sources.size() + emptyDirectories.size();
+                try (Stream<Path> children = Files.list(path))
                 {
-                    for (final Path each : below.filter((file) -> !file.endsWith(Announcement.OWN_FOLDER)).sorted().toList())
+                    for (final Path each : children.filter((file) -> !file.endsWith(Announcement.STATE_DIRECTORY)).sorted()
+                        .toList())
                     {
                         collect(each, (name.isEmpty() ? "" : name + '/') + each.getFileName(), sources);
                     }
                 }
 
-                if (before == sources.size() + emptyFolders.size())
+                if (before == sources.size() + emptyDirectories.size())
                 {
-                    emptyFolders.add(path);
+                    emptyDirectories.add(path);
                 }
             }
             else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(path))
             {
                 throw new IOException(path + " is a symbolic link, is not a regular file, or is not readable. Nothing was added");
             }
-            else if (null != sources.put(name, new Stager.Source(name, path, Files.size(path))))
+            else if (null != sources.put(name, new FileStager.Source(name, path, Files.size(path))))
             {
                 throw new ParameterException(spec.commandLine(), "two files would be named '" + name + "': add one with --as");
             }
@@ -289,14 +292,14 @@ abstract class AnnounceCommand extends FilesAction
         @Override
         protected int run() throws IOException
         {
-            final boolean isCaughtUp = folder.isTaken() && 1 == folder.state().getOrDefault(FilesFolder.CAUGHT_UP, 0L);
+            final boolean isCaughtUp = folder.isLocked() && 1 == folder.state().getOrDefault(FilesDirectory.CAUGHT_UP, 0L);
             final Manifest manifest = manifest();
             final Set<String> distinct = new LinkedHashSet<>();
             for (final String typed : names)
             {
                 final String name = unescaped(typed);
                 final List<String> exact = null != manifest.get(name) ? List.of(name) : matching(manifest, name, (same) -> same);
-                final List<String> found = exact.isEmpty() ? matching(manifest, name, NameSpellings::normalized) : exact;
+                final List<String> found = exact.isEmpty() ? matching(manifest, name, NameConflictDetector::normalized) : exact;
                 refuseIf(name, !found.isEmpty() || isCaughtUp ? null : "is not a published file as far as this machine knows, " +
                     "but 'belay files run' is not running here or has not caught up. Try again when 'belay files list' shows it");
                 distinct.addAll(found.isEmpty() ? List.of(name) : found);
@@ -307,7 +310,7 @@ abstract class AnnounceCommand extends FilesAction
             removals.forEach((removal) -> check(manifest, removal));
             try (BelayClient client = connect())
             {
-                return announce(client, client.market(config.market()), removals) ? ExitCodes.OK : ExitCodes.NOT_DURABLE;
+                return publish(client, client.market(config.market()), removals) ? ExitCodes.OK : ExitCodes.NOT_DURABLE;
             }
         }
 

@@ -13,9 +13,9 @@ import io.belay.client.Outcome;
 import io.belay.client.SnapshotOutcome;
 import io.belay.client.SnapshotProgress;
 import io.belay.client.SnapshotResult;
+import io.belay.files.BackedUpNode;
 import io.belay.files.FilesConfig;
-import io.belay.files.FilesFolder;
-import io.belay.files.NodeHere;
+import io.belay.files.FilesDirectory;
 import io.belay.files.cold.Rebuild;
 import io.belay.files.pull.AnnouncementLog;
 import io.belay.journal.JournalFiles;
@@ -34,16 +34,16 @@ public final class AnnouncementSnapshots implements AutoCloseable
 {
     /** The minimum time between two snapshots, in units of {@code belay.files.cold.interval}. */
     private static final int RENEWAL_INTERVALS = 60;
-    private static final long STORE_NS = TimeUnit.MINUTES.toNanos(5);
+    private static final long SNAPSHOT_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final FilesSettings settings;
     private final FilesConfig config;
-    private final NodeHere node;
+    private final BackedUpNode node;
     private final Consumer<String> log;
     private final Thread thread = Daemons.create("belay-files snapshots", this::run);
     private volatile boolean isClosed;
     private long renewalNs = System.nanoTime();
-    private boolean isStartKept;
+    private boolean isFirstFilePermanent;
     private String lastError;
 
     /**
@@ -56,7 +56,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
         this.settings = settings;
         this.config = config;
         this.log = log;
-        node = settings.nodeHere();
+        node = settings.localNode();
     }
 
     /** Does nothing on a machine without a node or without a files market. */
@@ -74,7 +74,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
         {
             try
             {
-                TimeUnit.NANOSECONDS.sleep(config.cold().restNs());
+                TimeUnit.NANOSECONDS.sleep(config.cold().intervalNs());
                 if (System.nanoTime() - renewalNs >= 0 && isDue())
                 {
                     store();
@@ -97,7 +97,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
 
     private boolean isDue() throws IOException
     {
-        if (!Objects.equals(1L, new FilesFolder(config.folder()).state().get(FilesFolder.CAUGHT_UP)))
+        if (!Objects.equals(1L, new FilesDirectory(config.directory()).state().get(FilesDirectory.CAUGHT_UP)))
         {
             return false;
         }
@@ -105,36 +105,38 @@ public final class AnnouncementSnapshots implements AutoCloseable
         final NodeStatus.Market market = NodeStatus.read(node.directory()).markets().stream()
             .filter((each) -> each.name().equals(config.market()) && each.isOwner()).findFirst().orElse(null);
 
-        return null != market && (market.snapshotTxid() > 0 ? market.committedTxid() > market.snapshotTxid() : hasLostStart());
+        return null != market &&
+            (market.snapshotTxid() > 0 ? market.committedTxid() > market.snapshotTxid() : isFirstFileDeleted());
     }
 
     /**
      * Returns whether retention has deleted the journal's first file. Opening the journal reads the summary of each file, so the
      * check is not repeated if retention is disabled.
      */
-    private boolean hasLostStart() throws IOException
+    private boolean isFirstFileDeleted() throws IOException
     {
-        final boolean isLost = !isStartKept && JournalFiles.open(node.directory().resolve(Rebuild.JOURNAL)).firstSequence() > 1;
-        isStartKept = !isLost && !settings.hasRetention();
+        final boolean isLost = !isFirstFilePermanent &&
+            JournalFiles.open(node.directory().resolve(Rebuild.JOURNAL)).firstSequence() > 1;
+        isFirstFilePermanent = !isLost && !settings.hasRetention();
 
         return isLost;
     }
 
     private void store() throws IOException
     {
-        final Path copy = AnnouncementLog.fileIn(config.folder()).resolveSibling("snapshot");
+        final Path copy = AnnouncementLog.fileIn(config.directory()).resolveSibling("snapshot");
         try (BelayClient client = settings.connect(new BelayClient.Context().clientName("belay-files")))
         {
-            final long txid = AnnouncementLog.copy(config.folder(), copy);
+            final long txid = AnnouncementLog.copy(config.directory(), copy);
             final SnapshotOutcome outcome =
-                0 == txid ? null : client.snapshot(config.market(), txid, copy, STORE_NS, SnapshotProgress.NONE);
+                0 == txid ? null : client.snapshot(config.market(), txid, copy, SNAPSHOT_TIMEOUT_NS, SnapshotProgress.NONE);
             if (null == outcome || SnapshotResult.RETIRED == outcome.result())
             {
                 appendEmptyFrame(client);
             }
             else if (outcome.isStored())
             {
-                renewalNs = System.nanoTime() + RENEWAL_INTERVALS * config.cold().restNs();
+                renewalNs = System.nanoTime() + RENEWAL_INTERVALS * config.cold().intervalNs();
                 lastError = null;
             }
             else

@@ -21,15 +21,15 @@ import io.belay.cli.common.FilesSettings;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Progress;
 import io.belay.clock.Hlc;
-import io.belay.files.AnnouncedCheck;
+import io.belay.files.PublishedFilesCheck;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.pull.AnnouncedObjects;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.pull.PublishedFileObjects;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
@@ -103,8 +103,8 @@ final class FilesCheckCommand implements Callable<Integer>
         markets.forEach((market) -> ChangeOptions.checkMarketName(spec, market));
         final Settings settings = options.settings();
         final FilesSettings files = new FilesSettings(settings);
-        final String place = null == from ? settings.text(FilesKeys.COLD, "") : from;
-        if (place.isEmpty())
+        final String location = null == from ? settings.text(FilesKeys.COLD, "") : from;
+        if (location.isEmpty())
         {
             throw new ParameterException(spec.commandLine(), "no cold tier is configured: use --from, or set " + FilesKeys.COLD);
         }
@@ -113,7 +113,7 @@ final class FilesCheckCommand implements Callable<Integer>
         line = format.newLine();
         Stream.of("markets", "objects", "bytes", "broken", "conflict", "unknown", "gaps", "corrupt", "missingFiles")
             .forEach((name) -> counts.put(name, 0L));
-        try (SegmentStore store = files.coldTier(place).open())
+        try (SegmentStore store = files.coldTier(location).open())
         {
             store.init();
             checkAll(store, markets.isEmpty() ? files.configuredMarkets() : markets);
@@ -166,16 +166,18 @@ final class FilesCheckCommand implements Callable<Integer>
     private void checkAnnouncedFiles(final SegmentStore store, final String filesMarket) throws IOException
     {
         final Manifest announced = filesMarket.isEmpty() ? null : announcedIn(store, filesMarket);
-        final List<StoredObject> objects = store.list(AnnouncedObjects.PREFIX, "");
+        final List<StoredObject> objects = store.list(PublishedFileObjects.PREFIX, "");
         if (filesMarket.isEmpty() && !objects.isEmpty())
         {
             spec.commandLine().getErr().println("belay: WARNING missing published files cannot be detected: pass the " +
                 "configuration, or -D" + FilesKeys.MARKET + "=NAME");
         }
 
-        for (final Announcement file : null == announced ? List.<Announcement>of() : AnnouncedCheck.missing(announced, objects))
+        for (final Announcement file : null == announced ? List.<Announcement>of() :
+            PublishedFilesCheck.missing(announced, objects))
         {
-            printDefect("missing", "missingFiles", filesMarket, AnnouncedObjects.namesOf(file.sha256()).get(0), "the file '" +
+            printProblem("missing", "missingFiles", filesMarket, PublishedFileObjects.namesOf(file.sha256()).get(0),
+                "the file '" +
                 file.name() + "' is missing or truncated. 'belay files run' uploads it if a machine still has it");
         }
 
@@ -190,11 +192,11 @@ final class FilesCheckCommand implements Callable<Integer>
     {
         try
         {
-            return unreadable.contains(filesMarket) ? null : AnnouncedCheck.announcedIn(store, filesMarket);
+            return unreadable.contains(filesMarket) ? null : PublishedFilesCheck.publishedIn(store, filesMarket);
         }
-        catch (final DamagedObjectException ex)
+        catch (final CorruptObjectException ex)
         {
-            printDefect("corrupt", "corrupt", filesMarket, ex.name().toString(), ex.getMessage());
+            printProblem("corrupt", "corrupt", filesMarket, ex.name().toString(), ex.getMessage());
 
             return null;
         }
@@ -208,10 +210,10 @@ final class FilesCheckCommand implements Callable<Integer>
         startProgress(bytes);
         for (final StoredObject object : isDeep ? objects : List.<StoredObject>of())
         {
-            final Sha256 expected = AnnouncedObjects.digestOf(object.name());
+            final Sha256 expected = PublishedFileObjects.digestOf(object.name());
             if (null != expected && !expected.equals(ObjectCheck.digest(store, object.name(), 0, SegmentStore.TO_THE_END)))
             {
-                printDefect("corrupt", "corrupt", "announced", object.name(), "does not match its SHA-256. If a machine still " +
+                printProblem("corrupt", "corrupt", "announced", object.name(), "does not match its SHA-256. If a machine still " +
                     "has the file, delete this object: 'belay files run' uploads it again");
             }
 
@@ -258,11 +260,11 @@ final class FilesCheckCommand implements Callable<Integer>
         boolean isReadable = false;
         try
         {
-            final BitSet sound = new BitSet(); // A check may list the market again; verify each object only once.
+            final BitSet verified = new BitSet(); // A check may list the market again; verify each object only once.
             final MarketCheck check = MarketCheck.of(store, marketId, listing, (name, length) ->
             {
                 final int index = listing.indexOf(name);
-                if (index >= 0 && sound.get(index))
+                if (index >= 0 && verified.get(index))
                 {
                     return;
                 }
@@ -274,12 +276,13 @@ final class FilesCheckCommand implements Callable<Integer>
 
                 if (index >= 0)
                 {
-                    sound.set(index);
+                    verified.set(index);
                     onChecked(length);
                 }
             });
-            check.corrupt().forEach((name, what) -> printDefect("corrupt", "corrupt", market, name.toString(), what));
-            check.gaps().forEach((what) -> printDefect("gap", "gaps", market, null, what));
+            check.corrupt()
+                .forEach((name, description) -> printProblem("corrupt", "corrupt", market, name.toString(), description));
+            check.gaps().forEach((description) -> printProblem("gap", "gaps", market, null, description));
             point = check.recoveryPoint();
             firstTxid = RecoveryPoint.State.OK == point.state() ? check.firstTxid() : 0;
             isReadable = RecoveryPoint.State.OK == point.state() && check.corrupt().isEmpty();
@@ -300,7 +303,8 @@ final class FilesCheckCommand implements Callable<Integer>
         }
     }
 
-    private void printDefect(final String kind, final String count, final String market, final String name, final String what)
+    private void printProblem(final String kind, final String count, final String market, final String name,
+        final String description)
     {
         counts.merge(count, 1L, Long::sum);
         line.lead("kind", kind);
@@ -310,7 +314,7 @@ final class FilesCheckCommand implements Callable<Integer>
             line.word("object", name);
         }
 
-        line.text("what", what);
+        line.text("what", description);
         printLine();
     }
 

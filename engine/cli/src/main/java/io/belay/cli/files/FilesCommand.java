@@ -15,12 +15,12 @@ import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.FilesSettings;
 import io.belay.cli.common.UnreachableException;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.driver.BelayDriver;
+import io.belay.files.BackedUpNode;
 import io.belay.files.FilesConfig;
-import io.belay.files.FilesFolder;
+import io.belay.files.FilesDirectory;
 import io.belay.files.FilesProcess;
-import io.belay.files.NodeHere;
 import io.belay.files.pull.Announcement;
 import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
@@ -57,7 +57,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class FilesCommand implements Callable<Integer>
 {
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     @Spec
     private CommandSpec spec;
@@ -69,20 +69,20 @@ public final class FilesCommand implements Callable<Integer>
     }
 
     /** A running files process. Includes an embedded media driver if the machine has neither a node nor a running driver. */
-    private static final class Running implements AutoCloseable
+    private static final class RunningProcess implements AutoCloseable
     {
         private final BelayDriver driver;
         private final FilesProcess process;
 
-        Running(final FilesSettings settings, final FilesConfig config, final PrintWriter err) throws IOException
+        RunningProcess(final FilesSettings settings, final FilesConfig config, final PrintWriter err) throws IOException
         {
-            final NodeHere node = settings.nodeHere();
-            final String named = settings.driverDirectory();
-            driver = BelayDriver.launchWhereNoneRuns(named, settings.link());
+            final BackedUpNode node = settings.localNode();
+            final String driverDirectory = settings.driverDirectory();
+            driver = BelayDriver.launchWhereNoneRuns(driverDirectory, settings.link());
             try
             {
-                process = new FilesProcess(config, node, null == driver ? DriverNodes.driverDirectory(named) :
-                    driver.aeronDirectoryName(), (words) -> FilesAction.warn(err, words));
+                process = new FilesProcess(config, node, null == driver ? DriverNodes.driverDirectory(driverDirectory) :
+                    driver.aeronDirectoryName(), (message) -> FilesAction.warn(err, message));
             }
             catch (final IOException | RuntimeException ex)
             {
@@ -126,22 +126,22 @@ public final class FilesCommand implements Callable<Integer>
             final FilesConfig config = settings.config();
             final PrintWriter out = spec.commandLine().getOut();
             final PrintWriter err = spec.commandLine().getErr();
-            try (Stop stop = new Stop();
-                Running running = new Running(settings, config, err);
+            try (GracefulStop gracefulStop = new GracefulStop();
+                RunningProcess runningProcess = new RunningProcess(settings, config, err);
                 AnnouncementSnapshots snapshots =
                     new AnnouncementSnapshots(settings, config, (text) -> FilesAction.warn(err, text)))
             {
                 snapshots.start();
                 Optional.ofNullable(settings.plaintextWarning()).ifPresent((text) -> FilesAction.warn(err, "WARNING " + text));
-                out.println("READY files dir=" + config.folder() + (config.market().isEmpty() ? "" : " market=" +
+                out.println("READY files dir=" + config.directory() + (config.market().isEmpty() ? "" : " market=" +
                     config.market()) + (null == config.address() ? "" : " endpoint=" + config.address()) +
                     (null == config.coldTier() ? "" : " cold=" + config.coldTier()));
                 out.flush();
-                ServiceManager.tellReady(System.getenv(), err);
-                while (!stop.isAsked())
+                ServiceManager.notifyReady(System.getenv(), err);
+                while (!gracefulStop.isRequested())
                 {
-                    running.process.check();
-                    LockSupport.parkNanos(10 * LOOK_NS);
+                    runningProcess.process.check();
+                    LockSupport.parkNanos(10 * POLL_INTERVAL_NS);
                 }
             }
 
@@ -251,15 +251,15 @@ public final class FilesCommand implements Callable<Integer>
         }
 
         /** Starts a files process, or returns null if another one is running, even one that has only just started. */
-        private Running runUnlessTaken() throws IOException
+        private RunningProcess startUnlessRunning() throws IOException
         {
             try
             {
-                return folder.isTaken() ? null : new Running(settings, withColdTier(), spec.commandLine().getErr());
+                return folder.isLocked() ? null : new RunningProcess(settings, withColdTier(), spec.commandLine().getErr());
             }
             catch (final IOException ex)
             {
-                if (folder.isTaken())
+                if (folder.isLocked())
                 {
                     return null;
                 }
@@ -273,21 +273,22 @@ public final class FilesCommand implements Callable<Integer>
         protected int run() throws IOException
         {
             final long deadlineNs = System.nanoTime() + ChangeOptions.timeoutNs(spec, timeout, "must be greater than zero");
-            try (Running own = runUnlessTaken())
+            try (RunningProcess process = startUnlessRunning())
             {
-                folder.requireOwn();
-                final long asked = folder.askForWalk();
-                final long patienceNs = System.nanoTime() + 2 * Connector.TIMEOUT_NS;
+                folder.requireSameUser();
+                final long requestNumber = folder.requestScan();
+                final long connectDeadlineNs = System.nanoTime() + 2 * Connector.TIMEOUT_NS;
                 Map<String, Long> state = folder.state();
-                while (state.getOrDefault(FilesFolder.ANSWERED, 0L) < asked && System.nanoTime() - deadlineNs < 0)
+                while (state.getOrDefault(FilesDirectory.COMPLETED_SCAN, 0L) < requestNumber &&
+                    System.nanoTime() - deadlineNs < 0)
                 {
-                    if (!folder.isTaken() || (state.isEmpty() && System.nanoTime() - patienceNs > 0))
+                    if (!folder.isLocked() || (state.isEmpty() && System.nanoTime() - connectDeadlineNs > 0))
                     {
                         throw new UnreachableException("the files process has stopped, or cannot reach a node: see its " +
                             "standard error for the cause");
                     }
 
-                    LockSupport.parkNanos(LOOK_NS);
+                    LockSupport.parkNanos(POLL_INTERVAL_NS);
                     state = folder.state();
                 }
 
@@ -295,7 +296,8 @@ public final class FilesCommand implements Callable<Integer>
                 files.stream().filter((file) -> !shelf.has(file)).forEach((file) -> print("missing", file));
                 printState(files);
 
-                return state.getOrDefault(FilesFolder.ANSWERED, 0L) >= asked && 1 == state.get(FilesFolder.COMPLETE) ?
+                return state.getOrDefault(FilesDirectory.COMPLETED_SCAN, 0L) >= requestNumber &&
+                    1 == state.get(FilesDirectory.COMPLETE) ?
                     ExitCodes.OK : ExitCodes.NEGATIVE;
             }
         }

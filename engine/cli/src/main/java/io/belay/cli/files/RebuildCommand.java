@@ -22,7 +22,7 @@ import io.belay.cli.common.UnreachableException;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Progress;
 import io.belay.driver.BelayDriver;
-import io.belay.files.AnnouncedCheck;
+import io.belay.files.PublishedFilesCheck;
 import io.belay.files.cold.HistoryChoice;
 import io.belay.files.cold.PlannedMarket;
 import io.belay.files.cold.Rebuild;
@@ -32,11 +32,11 @@ import io.belay.files.cold.RebuildPlan;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerStore;
 import io.belay.files.peer.PeerStreams;
-import io.belay.files.pull.AnnouncedObjects;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.pull.PublishedFileObjects;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.store.RetryingStore;
 import io.belay.files.store.SegmentStore;
-import io.belay.journal.tools.read.Bound;
+import io.belay.journal.tools.read.RangeBound;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
@@ -73,7 +73,7 @@ import picocli.CommandLine.Spec;
 public final class RebuildCommand implements Callable<Integer>
 {
     /** The key, in per-market maps, of the value for all markets that have no entry of their own. */
-    private static final String OTHERS = "";
+    private static final String ALL_OTHER_MARKETS = "";
     private static final long FIRST_RETRY_NS_DEFAULT = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NS_DEFAULT = TimeUnit.MINUTES.toNanos(15);
 
@@ -110,10 +110,10 @@ public final class RebuildCommand implements Callable<Integer>
 
     @Option(names = "--after-gap",
         description = "Start a market after its last gap, even if no snapshot covers the gap. The earlier frames are omitted.")
-    private boolean mayLackStart;
+    private boolean startsAfterGap;
 
     @Option(names = "--dry-run", description = "Print the plan and what would be lost, without writing anything.")
-    private boolean isDry;
+    private boolean isDryRun;
 
     @Option(names = "--accept-loss",
         description = "Build a node that accepts appends and replaces the cluster that wrote the cold tier. Frames that had " +
@@ -161,17 +161,17 @@ public final class RebuildCommand implements Callable<Integer>
         }
 
         toByMarket = byMarket("--to", ends, "end");
-        goals.put(OTHERS, goal(null));
+        goals.put(ALL_OTHER_MARKETS, goal(null));
         toByMarket.forEach((market, to) -> goals.put(market, goal(to)));
-        choices.put(OTHERS, HistoryChoice.NONE);
+        choices.put(ALL_OTHER_MARKETS, HistoryChoice.NONE);
         byMarket("--history", histories, "choice").forEach((market, which) -> choices.put(market, choice(market, which)));
         final long retryNs =
             null == retryTimeout ? RETRY_NS_DEFAULT : ChangeOptions.durationNs(spec, "--retry-timeout", retryTimeout);
         settings = options.settings();
         final FilesSettings files = new FilesSettings(settings);
         configured = files.configuredMarkets();
-        report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> of(toByMarket, market));
-        if (!isDry)
+        report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> valueFor(toByMarket, market));
+        if (!isDryRun)
         {
             new RebuildDirectory(directory).requireEmpty();
         }
@@ -194,9 +194,9 @@ public final class RebuildCommand implements Callable<Integer>
         return new ParameterException(spec.commandLine(), message);
     }
 
-    private static <T> T of(final Map<String, T> byMarket, final String market)
+    private static <T> T valueFor(final Map<String, T> byMarket, final String market)
     {
-        return byMarket.getOrDefault(market, byMarket.get(OTHERS));
+        return byMarket.getOrDefault(market, byMarket.get(ALL_OTHER_MARKETS));
     }
 
     /** Splits the values of an option of the form {@code [MARKET=]VALUE}. */
@@ -222,7 +222,7 @@ public final class RebuildCommand implements Callable<Integer>
             return "highest".equals(which) ? HistoryChoice.HIGHEST : HistoryChoice.OUTRANKED;
         }
 
-        if (OTHERS.equals(market) || !which.matches("\\d+(\\.\\d+)?"))
+        if (ALL_OTHER_MARKETS.equals(market) || !which.matches("\\d+(\\.\\d+)?"))
         {
             throw usage("--history must be highest, outranked, or MARKET=EPOCH with an epoch that --dry-run lists, not '" +
                 which + "'");
@@ -235,15 +235,16 @@ public final class RebuildCommand implements Callable<Integer>
     {
         try
         {
-            final Bound bound = null == to ? new Bound(Bound.Unit.HLC, 0, RebuildGoal.ALL) : Bound.parse(to);
-            if (Bound.Unit.HLC == bound.unit())
+            final RangeBound rangeBound = null == to ? new RangeBound(RangeBound.Unit.HLC, 0, RebuildGoal.ALL) :
+                RangeBound.parse(to);
+            if (RangeBound.Unit.HLC == rangeBound.unit())
             {
-                return new RebuildGoal(RebuildGoal.ALL, bound.high(), RebuildGoal.ALL, mayLackStart, isFromNewestSnapshot);
+                return new RebuildGoal(RebuildGoal.ALL, rangeBound.high(), RebuildGoal.ALL, startsAfterGap, isFromNewestSnapshot);
             }
 
-            if (Bound.Unit.TXID == bound.unit() && bound.high() > 0)
+            if (RangeBound.Unit.TXID == rangeBound.unit() && rangeBound.high() > 0)
             {
-                return new RebuildGoal(bound.high(), RebuildGoal.ALL, RebuildGoal.ALL, mayLackStart, isFromNewestSnapshot);
+                return new RebuildGoal(rangeBound.high(), RebuildGoal.ALL, RebuildGoal.ALL, startsAfterGap, isFromNewestSnapshot);
             }
         }
         catch (final IllegalArgumentException ignore)
@@ -263,7 +264,7 @@ public final class RebuildCommand implements Callable<Integer>
                 null == driver ? DriverNodes.driverDirectory(named) : driver.aeronDirectoryName(),
                 (error) -> report.warn(error.getMessage()));
             Peer peer = streams.connect(from, from);
-            PeerStore store = new PeerStore(peer, streams::awaitAnswer))
+            PeerStore store = new PeerStore(peer, streams::awaitResponse))
         {
             return rebuild(store);
         }
@@ -277,14 +278,15 @@ public final class RebuildCommand implements Callable<Integer>
     {
         store.init();
         final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(
-            markets, excluded, configured, (market) -> of(goals, market), (market) -> of(choices, market)), acceptsLoss);
+            markets, excluded, configured, (market) -> valueFor(goals, market), (market) -> valueFor(choices, market)),
+            acceptsLoss);
         checkOptions(plan);
         report.plan(plan, configured, acceptsLoss);
         if (!plan.refused().isEmpty())
         {
             report.refused(plan);
 
-            return plan.failures().values().stream().anyMatch(DamagedObjectException.class::isInstance) ?
+            return plan.failures().values().stream().anyMatch(CorruptObjectException.class::isInstance) ?
                 ExitCodes.CORRUPTION : ExitCodes.PRECONDITION;
         }
 
@@ -295,7 +297,7 @@ public final class RebuildCommand implements Callable<Integer>
             report.recentWrite(plan, System.currentTimeMillis());
         }
 
-        if (isDry)
+        if (isDryRun)
         {
             report.dryRun(plan, acceptsLoss, new RebuildDirectory(directory));
         }
@@ -311,13 +313,13 @@ public final class RebuildCommand implements Callable<Integer>
     {
         final Set<String> chosen = new TreeSet<>(plan.markets().keySet());
         chosen.addAll(plan.failures().keySet());
-        if (RebuildGoal.ALL != goals.get(OTHERS).txid() && chosen.size() > 1)
+        if (RebuildGoal.ALL != goals.get(ALL_OTHER_MARKETS).txid() && chosen.size() > 1)
         {
-            throw usage("txids are per market: use --to " + chosen.iterator().next() + "=" + toByMarket.get(OTHERS) +
+            throw usage("txids are per market: use --to " + chosen.iterator().next() + "=" + toByMarket.get(ALL_OTHER_MARKETS) +
                 ", which rebuilds the other markets in full");
         }
 
-        chosen.addAll(plan.begunLater());
+        chosen.addAll(plan.createdLater());
         requireAmong("--to", goals.keySet(), chosen);
         requireAmong("--history", choices.keySet(), chosen);
     }
@@ -326,7 +328,7 @@ public final class RebuildCommand implements Callable<Integer>
     {
         for (final String market : named)
         {
-            if (!OTHERS.equals(market) && !chosen.isEmpty() && !chosen.contains(market))
+            if (!ALL_OTHER_MARKETS.equals(market) && !chosen.isEmpty() && !chosen.contains(market))
             {
                 throw usage(option + " names '" + market + "', which is not one of " + chosen);
             }
@@ -342,7 +344,7 @@ public final class RebuildCommand implements Callable<Integer>
 
         if (plan.markets().isEmpty())
         {
-            final String to = toByMarket.get(OTHERS);
+            final String to = toByMarket.get(ALL_OTHER_MARKETS);
             throw new IOException(plan + " contains no market" + (null == to ? "" : " that had entries by " + to) +
                 (plan.leftOut().isEmpty() ? ": use the location that is configured in belay.files.cold" :
                 " that is not excluded"));
@@ -362,8 +364,8 @@ public final class RebuildCommand implements Callable<Integer>
         {
             if (null != filesMarket)
             {
-                report.missingFiles(AnnouncedCheck.missing(
-                    AnnouncedCheck.announcedBy(filesMarket.plan()), store.list(AnnouncedObjects.PREFIX, "")));
+                report.missingFiles(PublishedFilesCheck.missing(
+                    PublishedFilesCheck.publishedBy(filesMarket.plan()), store.list(PublishedFileObjects.PREFIX, "")));
             }
         }
         catch (final IOException ex)

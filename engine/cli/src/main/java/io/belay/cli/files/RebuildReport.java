@@ -19,7 +19,7 @@ import io.belay.files.cold.Rebuild;
 import io.belay.files.cold.RebuildDirectory;
 import io.belay.files.cold.RebuildPlan;
 import io.belay.files.pull.Announcement;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.HlcText;
 import io.belay.support.text.Line;
@@ -57,7 +57,7 @@ final class RebuildReport
     {
         if (null != plan.listingFailure())
         {
-            warn("WARNING only the configured or named markets are planned: " + textOf(plan.listingFailure()));
+            warn("WARNING only the configured or named markets are planned: " + messageOf(plan.listingFailure()));
         }
 
         for (final PlannedMarket market : plan.markets().values())
@@ -65,18 +65,20 @@ final class RebuildReport
             plan(market, acceptsLoss);
         }
 
-        plan.failures().forEach((market, failure) -> warn("market '" + market + "' cannot be rebuilt: " + textOf(failure)));
-        warnOf("", plan.begunLater(), " had no entry yet at the time of --to, and will begin with txid 1 if configured");
-        warnOf(acceptsLoss ? "WARNING " : "", acceptsLoss || !configured.isEmpty() ? plan.leftOut() : List.of(),
+        plan.failures().forEach((market, failure) -> warn("market '" + market + "' cannot be rebuilt: " + messageOf(failure)));
+        warnAboutMarkets("", plan.createdLater(),
+            " had no entry yet at the time of --to, and will begin with txid 1 if configured");
+        warnAboutMarkets(acceptsLoss ? "WARNING " : "", acceptsLoss || !configured.isEmpty() ? plan.leftOut() : List.of(),
             " in this cold tier would not be rebuilt" + (acceptsLoss ? ". Remove them from belay.markets: otherwise they " +
                 "restart at txid 1, and 'belay files run' refuses to upload them here" : ""));
         final Set<String> unconfigured = new TreeSet<>(configured.isEmpty() ? Set.of() : plan.markets().keySet());
         configured.forEach(unconfigured::remove);
-        warnOf("belay.markets does not list ", acceptsLoss ? unconfigured : List.of(), ": a node serves only the markets that " +
+        warnAboutMarkets("belay.markets does not list ", acceptsLoss ? unconfigured : List.of(),
+            ": a node serves only the markets that " +
             "are listed there");
     }
 
-    private void warnOf(final String before, final Collection<String> markets, final String after)
+    private void warnAboutMarkets(final String before, final Collection<String> markets, final String after)
     {
         if (!markets.isEmpty())
         {
@@ -85,7 +87,7 @@ final class RebuildReport
     }
 
     /** Returns the text to print for a failure. The message of a file system exception is little more than a path. */
-    private static String textOf(final IOException failure)
+    private static String messageOf(final IOException failure)
     {
         return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
     }
@@ -103,10 +105,10 @@ final class RebuildReport
             print();
         }
 
-        if (null != market.refusal())
+        if (null != market.failureReason())
         {
             final String to = toByMarket.apply(name);
-            warn("market '" + name + "' cannot be rebuilt" + (null == to ? "" : " up to " + to) + ": " + market.refusal());
+            warn("market '" + name + "' cannot be rebuilt" + (null == to ? "" : " up to " + to) + ": " + market.failureReason());
 
             return;
         }
@@ -151,11 +153,11 @@ final class RebuildReport
 
     private void corruptObjects(final PlannedMarket market)
     {
-        for (final DamagedObjectException damage : market.corruptObjects())
+        for (final CorruptObjectException corruption : market.corruptObjects())
         {
-            if (reportedCorrupt.add(damage.name()))
+            if (reportedCorrupt.add(corruption.name()))
             {
-                warn("WARNING market '" + market.name() + "' is rebuilt without a corrupt object: " + damage.getMessage());
+                warn("WARNING market '" + market.name() + "' is rebuilt without a corrupt object: " + corruption.getMessage());
             }
         }
     }
@@ -172,7 +174,7 @@ final class RebuildReport
 
     void uncheckedFiles(final IOException failure)
     {
-        warn("WARNING cannot check whether the cold tier has all published files: " + textOf(failure));
+        warn("WARNING cannot check whether the cold tier has all published files: " + messageOf(failure));
     }
 
     void refused(final RebuildPlan plan)

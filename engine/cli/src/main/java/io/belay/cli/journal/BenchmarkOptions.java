@@ -25,7 +25,7 @@ final class BenchmarkOptions
     @Option(names = "--benchmark",
         description = "Measure replay throughput instead of sending frames. With --format json, prints one object per " +
             "measurement.")
-    private boolean isAskedFor;
+    private boolean isEnabled;
 
     @Option(
         names = "--rounds",
@@ -38,14 +38,14 @@ final class BenchmarkOptions
         description = "With --benchmark: also write the measurements to FILE, as a JSON array.")
     private Path jsonFile;
 
-    boolean isAskedFor() throws CommandException
+    boolean isEnabled() throws CommandException
     {
-        if (!isAskedFor && null != jsonFile)
+        if (!isEnabled && null != jsonFile)
         {
             throw new CommandException(ExitCodes.USAGE, "--json requires --benchmark");
         }
 
-        return isAskedFor;
+        return isEnabled;
     }
 
     /**

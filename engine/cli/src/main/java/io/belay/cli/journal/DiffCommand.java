@@ -101,7 +101,7 @@ public final class DiffCommand extends JournalCommand
         divergences.forEach(divergence -> output.line(divergence.print(format.newLine(), names, format)));
         report(diff, divergences, a, b, output, notes);
 
-        return conclude(diff, divergences, a, b, notes);
+        return exitStatusOf(diff, divergences, a, b, notes);
     }
 
     private void read(final DiffSide a, final DiffSide b, final PrintWriter notes) throws IOException
@@ -126,11 +126,12 @@ public final class DiffCommand extends JournalCommand
         line.number("compared", diff.comparedMarkets());
         line.number("entriesA", a.checkedEntries());
         line.number("entriesB", b.checkedEntries());
-        line.number("laterBegun", diff.laterBegun());
+        line.number("laterBegun", diff.marketsStartingLater());
         output.line(line.take());
-        if (diff.laterBegun() > 0)
+        if (diff.marketsStartingLater() > 0)
         {
-            note(notes, diff.laterBegun() + " markets start later in one journal, and were compared from their first common " +
+            note(notes, diff.marketsStartingLater() +
+                " markets start later in one journal, and were compared from their first common " +
                 "position");
         }
     }
@@ -140,7 +141,7 @@ public final class DiffCommand extends JournalCommand
         return 0 == diff.comparedMarkets() && !diff.marketIds().isEmpty();
     }
 
-    private int conclude(
+    private int exitStatusOf(
         final Diff diff, final List<Divergence> divergences, final DiffSide a, final DiffSide b,
         final PrintWriter notes)
     {
@@ -153,13 +154,13 @@ public final class DiffCommand extends JournalCommand
         int exitCode = divergences.isEmpty() && !isNothing ? ExitCodes.OK : ExitCodes.NEGATIVE;
         for (final DiffSide side : List.of(a, b))
         {
-            if (null != side.hole())
+            if (null != side.journalEnd())
             {
-                exitCode = Math.max(exitCode, conclude(notes, side.hole()));
+                exitCode = Math.max(exitCode, reportJournalEnd(notes, side.journalEnd()));
             }
         }
 
         return ExitCodes.OK == exitCode ?
-            tellAbsent(notes, "each of the two journals", diff.absent(), names, "") : exitCode;
+            reportAbsentMarkets(notes, "each of the two journals", diff.absent(), names, "") : exitCode;
     }
 }

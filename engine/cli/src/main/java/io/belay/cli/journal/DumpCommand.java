@@ -8,11 +8,11 @@ import io.belay.cli.journal.print.EntryPrinter;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.AbsentMarkets;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
-import io.belay.journal.tools.read.Hole;
+import io.belay.journal.tools.read.JournalEnd;
+import io.belay.journal.tools.read.SupersededEntries;
 import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketNames;
 import picocli.CommandLine.Command;
@@ -60,10 +60,10 @@ public final class DumpCommand extends JournalCommand
     private boolean includeSuperseded;
 
     private final MarketNames names = new MarketNames();
-    private DeadEntries dead;
+    private SupersededEntries superseded;
     private EntryFilter filter;
     private long printed;
-    private long left;
+    private long omittedCount;
 
     @Override
     int run(final JournalFiles files, final Output output, final PrintWriter notes)
@@ -71,10 +71,10 @@ public final class DumpCommand extends JournalCommand
     {
         filter = rangeOptions.filter(marketOptions.resolve(names, files));
         checkLimit(limit);
-        dead = DeadEntries.find(files, filter.firstSequence());
+        superseded = SupersededEntries.find(files, filter.firstSequence());
         final int exitCode = print(files, output, notes);
 
-        return ExitCodes.OK == exitCode ? tellAbsent(
+        return ExitCodes.OK == exitCode ? reportAbsentMarkets(
             notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "") : exitCode;
     }
 
@@ -84,9 +84,9 @@ public final class DumpCommand extends JournalCommand
         {
             walk.startNear(filter.firstSequence());
             final boolean isAtEnd = print(walk, output);
-            if (left > 0)
+            if (omittedCount > 0)
             {
-                note(notes, left + " superseded entries were omitted; --include-superseded prints them");
+                note(notes, omittedCount + " superseded entries were omitted; --include-superseded prints them");
             }
 
             if (!isAtEnd)
@@ -94,8 +94,8 @@ public final class DumpCommand extends JournalCommand
                 return ExitCodes.OK;
             }
 
-            return conclude(notes, null == walk.finding() ?
-                Hole.judgeEnd(files, walk) : Hole.judge(files, walk.finding()));
+            return reportJournalEnd(notes, null == walk.finding() ?
+                JournalEnd.classifyEnd(files, walk) : JournalEnd.classify(files, walk.finding()));
         }
     }
 
@@ -111,7 +111,7 @@ public final class DumpCommand extends JournalCommand
             if (EntryWalk.Step.ENTRY == step)
             {
                 // Skip what a running node appended after the scan for superseded entries: it might supersede printed ones.
-                if (filter.isBehindAll(walk.entry()) || walk.entry().sequence() == dead.nextSequence())
+                if (filter.isPastLastSequence(walk.entry()) || walk.entry().sequence() == superseded.nextSequence())
                 {
                     return false;
                 }
@@ -136,15 +136,15 @@ public final class DumpCommand extends JournalCommand
             return;
         }
 
-        final boolean isDead = dead.contains(entry);
-        if (isDead && !includeSuperseded)
+        final boolean isSuperseded = superseded.contains(entry);
+        if (isSuperseded && !includeSuperseded)
         {
-            left++;
+            omittedCount++;
 
             return;
         }
 
-        output.line(printer.print(entry, isDead));
+        output.line(printer.print(entry, isSuperseded));
         printed++;
     }
 }

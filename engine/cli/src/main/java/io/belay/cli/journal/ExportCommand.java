@@ -3,9 +3,9 @@ package io.belay.cli.journal;
 import java.io.IOException;
 import java.io.PrintWriter;
 
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.journal.output.Output;
 import io.belay.cli.journal.output.Progress;
-import io.belay.cli.journal.output.Stop;
 import io.belay.cli.journal.print.CsvRows;
 import io.belay.cli.journal.print.ExportRow;
 import io.belay.cli.journal.print.JsonRows;
@@ -19,8 +19,8 @@ import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.ReplayFrame;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.read.AbsentMarkets;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
+import io.belay.journal.tools.read.SupersededEntries;
 import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketNames;
 import org.agrona.concurrent.SystemNanoClock;
@@ -98,7 +98,7 @@ public final class ExportCommand extends JournalCommand
     private boolean includeSuperseded;
 
     private final MarketNames names = new MarketNames();
-    private DeadEntries dead;
+    private SupersededEntries superseded;
 
     /** Parses a {@link RowFormat}. */
     static final class RowsOption implements ITypeConverter<RowFormat>
@@ -116,12 +116,12 @@ public final class ExportCommand extends JournalCommand
     }
 
     /** Writes one row for each frame. */
-    private record RowTarget(ExportRow row, DeadEntries dead, Output output) implements ReplayTarget
+    private record RowTarget(ExportRow row, SupersededEntries superseded, Output output) implements ReplayTarget
     {
         @Override
         public boolean onFrame(final ReplayFrame frame) throws CommandException
         {
-            output.line(row.print(frame, dead.contains(frame)));
+            output.line(row.print(frame, superseded.contains(frame)));
             if (output.isClosed())
             {
                 throw new CommandException(ExitCodes.OUTPUT_CLOSED, null);
@@ -156,11 +156,11 @@ public final class ExportCommand extends JournalCommand
             output.line(header);
         }
 
-        dead = DeadEntries.find(files, filter.firstSequence());
-        try (Stop stop = new Stop(); RowTarget target = new RowTarget(row, dead, output))
+        superseded = SupersededEntries.find(files, filter.firstSequence());
+        try (GracefulStop gracefulStop = new GracefulStop(); RowTarget target = new RowTarget(row, superseded, output))
         {
             final Replay replay = new Replay(
-                filter, target, new Pacer(Speed.MAX, SystemNanoClock.INSTANCE), stop::isAsked, limit, false);
+                filter, target, new Pacer(Speed.MAX, SystemNanoClock.INSTANCE), gracefulStop::isRequested, limit, false);
             if (includeSuperseded)
             {
                 replay.includeSuperseded();
@@ -177,32 +177,32 @@ public final class ExportCommand extends JournalCommand
         final JournalFiles files, final EntryFilter filter, final Replay replay, final PrintWriter notes)
         throws IOException, CommandException
     {
-        final Progress progress = replay.newProgress(files, dead, notes);
+        final Progress progress = replay.newProgress(files, superseded, notes);
         try
         {
-            replay.run(files, dead);
-            Output.requireReader();
+            replay.run(files, superseded);
+            Output.requireOpen();
         }
         finally
         {
             progress.end();
         }
 
-        if (replay.framesLeft() > 0)
+        if (replay.supersededFrames() > 0)
         {
-            note(notes, replay.framesLeft() + " superseded frames were omitted; --include-superseded writes them");
+            note(notes, replay.supersededFrames() + " superseded frames were omitted; --include-superseded writes them");
         }
 
         if (replay.isStopped())
         {
-            note(notes, replay.resumeWords());
+            note(notes, replay.resumeAdvice());
 
             return ExitCodes.INTERRUPTED;
         }
 
-        final int exitCode = null == replay.hole() ? ExitCodes.OK : conclude(notes, replay.hole());
+        final int exitCode = null == replay.journalEnd() ? ExitCodes.OK : reportJournalEnd(notes, replay.journalEnd());
 
-        return ExitCodes.OK == exitCode ? tellAbsent(
+        return ExitCodes.OK == exitCode ? reportAbsentMarkets(
             notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "") : exitCode;
     }
 }

@@ -12,10 +12,10 @@ import java.util.concurrent.Callable;
 
 import io.belay.cli.journal.output.Output;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.Permission;
+import io.belay.journal.ReadPermission;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.Finding;
-import io.belay.journal.tools.read.Hole;
+import io.belay.journal.tools.read.JournalEnd;
 import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
  */
 abstract class JournalCommand implements Callable<Integer>
 {
-    private static final String IN_NODE = "journal";
-    private static final long FULL_BYTES = 1 << 20;
+    private static final String JOURNAL_SUBDIRECTORY = "journal";
+    private static final long MIN_FREE_BYTES = 1 << 20;
 
     @Spec
     private CommandSpec spec;
@@ -71,7 +71,7 @@ abstract class JournalCommand implements Callable<Integer>
         catch (final IOException | UncheckedIOException ex)
         {
             output.flush();
-            note(notes, ex instanceof AccessDeniedException denied ? Permission.refusal(Path.of(denied.getFile())) :
+            note(notes, ex instanceof AccessDeniedException denied ? ReadPermission.deniedMessage(Path.of(denied.getFile())) :
                 "cannot read " + directory + ": " + ex.getMessage());
 
             return ExitCodes.PRECONDITION;
@@ -79,7 +79,7 @@ abstract class JournalCommand implements Callable<Integer>
         catch (final InternalError ex)
         {
             output.flush();
-            note(notes, "cannot read " + directory + ": " + pageWords() + " (" + ex.getMessage() + ")");
+            note(notes, "cannot read " + directory + ": " + pageFaultMessage() + " (" + ex.getMessage() + ")");
 
             return ExitCodes.PRECONDITION;
         }
@@ -93,10 +93,10 @@ abstract class JournalCommand implements Callable<Integer>
      * Explains an {@link InternalError}, which is how the JVM reports a fault on a memory-mapped page. On tmpfs even reading a
      * hole allocates a page, so a full file system can be the cause.
      */
-    private String pageWords()
+    private String pageFaultMessage()
     {
         return "a page of a memory-mapped journal file cannot be loaded" +
-            (directory.toFile().getUsableSpace() < FULL_BYTES ? ", and the file system is full: free some space" :
+            (directory.toFile().getUsableSpace() < MIN_FREE_BYTES ? ", and the file system is full: free some space" :
                 ": the file was truncated while it was read, or the disk is faulty; check the kernel log");
     }
 
@@ -113,28 +113,28 @@ abstract class JournalCommand implements Callable<Integer>
     abstract int run(JournalFiles files, Output output, PrintWriter notes) throws IOException, CommandException;
 
     /** Opens a journal, given either its own directory or the directory of its node. */
-    final JournalFiles open(final Path place) throws IOException, CommandException
+    final JournalFiles open(final Path path) throws IOException, CommandException
     {
         try
         {
-            return JournalFiles.open(isOfNode(place) ? place.resolve(IN_NODE) : place);
+            return JournalFiles.open(isNodeDirectory(path) ? path.resolve(JOURNAL_SUBDIRECTORY) : path);
         }
         catch (final AccessDeniedException ex)
         {
-            throw new CommandException(ExitCodes.PRECONDITION, Permission.refusal(Path.of(ex.getFile())), ex);
+            throw new CommandException(ExitCodes.PRECONDITION, ReadPermission.deniedMessage(Path.of(ex.getFile())), ex);
         }
         catch (final NoSuchFileException ex)
         {
-            throw new CommandException(ExitCodes.PRECONDITION, words(ex), ex);
+            throw new CommandException(ExitCodes.PRECONDITION, messageOf(ex), ex);
         }
     }
 
-    private static boolean isOfNode(final Path place)
+    private static boolean isNodeDirectory(final Path path)
     {
-        return !JournalFiles.isThere(place) && JournalFiles.isThere(place.resolve(IN_NODE));
+        return !JournalFiles.isThere(path) && JournalFiles.isThere(path.resolve(JOURNAL_SUBDIRECTORY));
     }
 
-    private static String words(final FileSystemException ex)
+    private static String messageOf(final FileSystemException ex)
     {
         return ex.getFile() + ": " + (null == ex.getReason() ? "no such file or directory" : ex.getReason());
     }
@@ -158,16 +158,16 @@ abstract class JournalCommand implements Callable<Integer>
     }
 
     /** Reports what was found at the end of the readable journal, and returns the exit status. */
-    final int conclude(final PrintWriter notes, final Hole hole)
+    final int reportJournalEnd(final PrintWriter notes, final JournalEnd journalEnd)
     {
-        if (hole.isLoss())
+        if (journalEnd.isLoss())
         {
-            return corrupt(notes, hole.finding());
+            return reportCorruption(notes, journalEnd.finding());
         }
 
-        if (hole.tailBytes() > 0)
+        if (journalEnd.tailBytes() > 0)
         {
-            note(notes, hole.tailWords());
+            note(notes, journalEnd.describeTail());
         }
 
         return ExitCodes.OK;
@@ -176,23 +176,23 @@ abstract class JournalCommand implements Callable<Integer>
     /**
      * Reports requested markets that have no entry in the journal, and returns the exit status.
      *
-     * @param lead the subject of each message, such as "the journal".
+     * @param subject the subject of each message, such as "the journal".
      */
-    final int tellAbsent(
-        final PrintWriter notes, final String lead, final LongHashSet marketIds, final MarketNames names,
-        final String tail)
+    final int reportAbsentMarkets(
+        final PrintWriter notes, final String subject, final LongHashSet marketIds, final MarketNames names,
+        final String suffix)
     {
         for (final long marketId : marketIds)
         {
-            note(notes, lead + " has no entry of market " + names.show(marketId) + " (" + MarketId.toHex(marketId) +
-                ")" + tail);
+            note(notes, subject + " has no entry of market " + names.show(marketId) + " (" + MarketId.toHex(marketId) +
+                ")" + suffix);
         }
 
         return marketIds.isEmpty() ? ExitCodes.OK : ExitCodes.PRECONDITION;
     }
 
     /** Reports corruption or an unsupported format together with the remedy, and returns the exit status. */
-    final int corrupt(final PrintWriter notes, final Finding finding)
+    final int reportCorruption(final PrintWriter notes, final Finding finding)
     {
         final boolean isNewer = Finding.Kind.NEWER_FORMAT == finding.kind();
         note(notes, (isNewer ? "" : "corrupt: ") + finding);

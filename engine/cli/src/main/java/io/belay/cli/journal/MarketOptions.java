@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.journal.JournalFiles;
-import io.belay.journal.KeptNames;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.tools.CommandException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketId;
@@ -65,7 +65,7 @@ final class MarketOptions
 
         for (final JournalFiles journal : journals)
         {
-            KeptNames.addTo(names, journal.directory());
+            MarketNamesFile.addTo(names, journal.directory());
         }
 
         return marketIds;

@@ -3,7 +3,7 @@ package io.belay.cli.journal;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.print.EntryPrinter;
 import io.belay.cli.journal.print.Payload;
-import io.belay.journal.tools.read.Bound;
+import io.belay.journal.tools.read.RangeBound;
 import io.belay.wire.MarketNames;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -69,15 +69,15 @@ final class OutputOptions
         }
     }
 
-    /** Parses a {@link Bound}. */
-    static final class BoundOption implements ITypeConverter<Bound>
+    /** Parses a {@link RangeBound}. */
+    static final class BoundOption implements ITypeConverter<RangeBound>
     {
         @Override
-        public Bound convert(final String value)
+        public RangeBound convert(final String value)
         {
             try
             {
-                return Bound.parse(value);
+                return RangeBound.parse(value);
             }
             catch (final IllegalArgumentException ex)
             {

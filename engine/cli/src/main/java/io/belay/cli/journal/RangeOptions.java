@@ -3,8 +3,8 @@ package io.belay.cli.journal;
 import java.time.ZoneId;
 
 import io.belay.journal.tools.CommandException;
-import io.belay.journal.tools.read.Bound;
 import io.belay.journal.tools.read.EntryFilter;
+import io.belay.journal.tools.read.RangeBound;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.collections.LongHashSet;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,10 +20,11 @@ final class RangeOptions
         names = "--from",
         paramLabel = "BOUND",
         converter = OutputOptions.BoundOption.class,
-        description = "First entry: " + Bound.FORMS + ".%nA sequence numbers all entries of one journal, and differs between " +
+        description = "First entry: " + RangeBound.FORMATS +
+        ".%nA sequence numbers all entries of one journal, and differs between " +
             "nodes. A position numbers the entries of one market, and a txid its frames; both are the same on all nodes, and " +
             "require exactly one --market. A time is compared with the owner's timestamp.")
-    private Bound from;
+    private RangeBound from;
 
     @Option(
         names = "--to",
@@ -31,7 +32,7 @@ final class RangeOptions
         converter = OutputOptions.BoundOption.class,
         description = "Last entry, inclusive, in the same forms as --from. A time includes its whole millisecond, and a date " +
             "its whole day.")
-    private Bound to;
+    private RangeBound to;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -50,14 +51,14 @@ final class RangeOptions
      */
     EntryFilter filter(final LongHashSet marketIds) throws CommandException
     {
-        if (1 != marketIds.size() && (isOfOneMarket(from) || isOfOneMarket(to)))
+        if (1 != marketIds.size() && (isPerMarket(from) || isPerMarket(to)))
         {
             throw new CommandException(
                 ExitCodes.USAGE, "positions and txids are per market, so this bound needs exactly one --market");
         }
 
-        tellReading("--from", from, false);
-        tellReading("--to", to, true);
+        printInterpretation("--from", from, false);
+        printInterpretation("--to", to, true);
 
         return new EntryFilter(marketIds, from, to);
     }
@@ -66,18 +67,18 @@ final class RangeOptions
      * Prints how a time without a zone was interpreted. Otherwise a user who meant local time would get an empty result with no
      * explanation.
      */
-    private void tellReading(final String option, final Bound bound, final boolean isLast)
+    private void printInterpretation(final String option, final RangeBound rangeBound, final boolean isLast)
     {
-        final String reading = null == bound ? null :
-            bound.reading(command.findOption(option).originalStringValues().get(0), isLast, ZoneId.systemDefault());
-        if (null != reading)
+        final String interpretation = null == rangeBound ? null :
+            rangeBound.explainTime(command.findOption(option).originalStringValues().get(0), isLast, ZoneId.systemDefault());
+        if (null != interpretation)
         {
-            command.commandLine().getErr().println(command.qualifiedName() + ": " + reading);
+            command.commandLine().getErr().println(command.qualifiedName() + ": " + interpretation);
         }
     }
 
-    private static boolean isOfOneMarket(final Bound bound)
+    private static boolean isPerMarket(final RangeBound rangeBound)
     {
-        return null != bound && bound.unit().isOfOneMarket();
+        return null != rangeBound && rangeBound.unit().isPerMarket();
     }
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.cli.journal.output.Delimiter;
 import io.belay.cli.journal.output.Format;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.journal.output.Output;
 import io.belay.cli.journal.output.Progress;
-import io.belay.cli.journal.output.Stop;
 import io.belay.cli.journal.replay.Pacer;
 import io.belay.cli.journal.replay.Replay;
 import io.belay.cli.journal.replay.ReplayTargets;
@@ -20,8 +20,8 @@ import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.ReplayOrder;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.read.AbsentMarkets;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
+import io.belay.journal.tools.read.SupersededEntries;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketNames;
@@ -98,7 +98,7 @@ public final class ReplayCommand extends JournalCommand
         names = "--whole",
         description = "Send each frame's complete SBE message, including its header, instead of only the payload that the " +
             "client appended.")
-    private boolean isWhole;
+    private boolean includesHeader;
 
     @Option(
         names = "--delimiter",
@@ -161,17 +161,17 @@ public final class ReplayCommand extends JournalCommand
     {
         filter = rangeOptions.filter(marketOptions.resolve(names, files));
         checkLimit(limit);
-        if (benchmarkOptions.isAskedFor())
+        if (benchmarkOptions.isEnabled())
         {
             return benchmarkOptions.run(files, filter, format, output);
         }
 
         final ReplayOrder order = new ReplayOrder(
-            targetName, streamId, aeronDirectory, isWhole, names, text -> tell(notes, text));
-        try (Stop stop = new Stop();
+            targetName, streamId, aeronDirectory, includesHeader, names, text -> printNote(notes, text));
+        try (GracefulStop gracefulStop = new GracefulStop();
             ReplayTarget target = new ReplayTargets(stdout).open(order, delimiter))
         {
-            final int exitCode = replay(files, target, stop, output, notes);
+            final int exitCode = replay(files, target, gracefulStop, output, notes);
             output.flush();
             notes.flush();
 
@@ -179,7 +179,7 @@ public final class ReplayCommand extends JournalCommand
         }
     }
 
-    private void tell(final PrintWriter notes, final String text)
+    private void printNote(final PrintWriter notes, final String text)
     {
         progress.end(); // Otherwise the message would be appended to the progress line.
         note(notes, text);
@@ -187,21 +187,21 @@ public final class ReplayCommand extends JournalCommand
     }
 
     private int replay(
-        final JournalFiles files, final ReplayTarget target, final Stop stop, final Output output,
+        final JournalFiles files, final ReplayTarget target, final GracefulStop gracefulStop, final Output output,
         final PrintWriter notes) throws IOException, CommandException
     {
         final long beginNs = System.nanoTime();
-        final DeadEntries dead = DeadEntries.find(files, filter.firstSequence());
+        final SupersededEntries superseded = SupersededEntries.find(files, filter.firstSequence());
         final Pacer pacer = new Pacer(speed, SystemNanoClock.INSTANCE);
-        final Replay replay = new Replay(filter, target, pacer, stop::isAsked, limit, isWhole);
-        progress = replay.newProgress(files, dead, notes);
+        final Replay replay = new Replay(filter, target, pacer, gracefulStop::isRequested, limit, includesHeader);
+        progress = replay.newProgress(files, superseded, notes);
         String result = FAILED;
         try
         {
-            replay.run(files, dead);
+            replay.run(files, superseded);
             if (ReplayTargets.STDOUT.equals(targetName))
             {
-                Output.requireReader();
+                Output.requireOpen();
             }
 
             result = replay.isStopped() ? STOPPED : DONE;
@@ -220,14 +220,14 @@ public final class ReplayCommand extends JournalCommand
             }
         }
 
-        if (replay.framesLeft() > 0)
+        if (replay.supersededFrames() > 0)
         {
-            note(notes, replay.framesLeft() + " superseded frames were omitted");
+            note(notes, replay.supersededFrames() + " superseded frames were omitted");
         }
 
         if (replay.isStopped())
         {
-            note(notes, replay.resumeWords());
+            note(notes, replay.resumeAdvice());
 
             return ExitCodes.INTERRUPTED;
         }
@@ -237,9 +237,9 @@ public final class ReplayCommand extends JournalCommand
             output.line(print(line));
         }
 
-        final int exitCode = null == replay.hole() ? ExitCodes.OK : conclude(notes, replay.hole());
+        final int exitCode = null == replay.journalEnd() ? ExitCodes.OK : reportJournalEnd(notes, replay.journalEnd());
 
-        return ExitCodes.OK == exitCode ? tellAbsent(
+        return ExitCodes.OK == exitCode ? reportAbsentMarkets(
             notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "") : exitCode;
     }
 

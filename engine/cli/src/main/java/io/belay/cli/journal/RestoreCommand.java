@@ -52,17 +52,17 @@ public final class RestoreCommand extends JournalCommand
     int run(final JournalFiles journal, final Output output, final PrintWriter notes)
         throws IOException, CommandException
     {
-        final SnapshotFiles files = new SnapshotFiles(folder());
+        final SnapshotFiles files = new SnapshotFiles(snapshotDirectory());
         try
         {
             final long marketId = MarketId.of(market);
             final StoredSnapshot snapshot = files.newest(marketId);
             if (null == snapshot)
             {
-                return tellNone(journal, marketId, notes);
+                return reportNoSnapshot(journal, marketId, notes);
             }
 
-            if (PlaceholderSnapshot.is(snapshot.sha256()))
+            if (PlaceholderSnapshot.isPlaceholder(snapshot.sha256()))
             {
                 note(notes, "there is no snapshot of market " + market + ", and its frames up to txid " + snapshot.txid() +
                     " were lost before 'belay rebuild --after-gap': replay from txid:" + (snapshot.txid() + 1));
@@ -71,22 +71,22 @@ public final class RestoreCommand extends JournalCommand
             }
 
             files.copy(snapshot, target);
-            final String words = "txid=" + snapshot.txid() + " bytes=" + snapshot.bytesLength() + " sha256=" +
+            final String summary = "txid=" + snapshot.txid() + " bytes=" + snapshot.bytesLength() + " sha256=" +
                 snapshot.sha256().hex() + " replay=txid:" + (snapshot.txid() + 1);
             if (OutputFile.of(target).isStandardOutput())
             {
-                notes.println(words);
+                notes.println(summary);
             }
             else
             {
-                output.line(words);
+                output.line(summary);
             }
 
             return ExitCodes.OK;
         }
         catch (final OutputFile.WriteException ex)
         {
-            throw ex.isOfStandardOutput() ? new CommandException(ExitCodes.OUTPUT_CLOSED, null, ex) :
+            throw ex.isForStandardOutput() ? new CommandException(ExitCodes.OUTPUT_CLOSED, null, ex) :
                 new CommandException(ExitCodes.PRECONDITION, ex.getMessage(), ex);
         }
         catch (final IllegalArgumentException ex)
@@ -100,20 +100,20 @@ public final class RestoreCommand extends JournalCommand
         }
     }
 
-    private int tellNone(final JournalFiles journal, final long marketId, final PrintWriter notes) throws IOException
+    private int reportNoSnapshot(final JournalFiles journal, final long marketId, final PrintWriter notes) throws IOException
     {
         final LongHashSet marketIds = new LongHashSet();
         marketIds.add(marketId);
         final MarketNames names = new MarketNames();
         names.add(market);
-        if (ExitCodes.OK != tellAbsent(notes, "the journal", AbsentMarkets.of(journal, marketIds), names, ""))
+        if (ExitCodes.OK != reportAbsentMarkets(notes, "the journal", AbsentMarkets.of(journal, marketIds), names, ""))
         {
             return ExitCodes.PRECONDITION;
         }
 
         journal.refresh();
         final long first = journal.firstSequence();
-        note(notes, "there is no snapshot of market " + market + " in " + folder() + ": " + (first <= 1 ?
+        note(notes, "there is no snapshot of market " + market + " in " + snapshotDirectory() + ": " + (first <= 1 ?
             "replay all its frames" :
             "retention has deleted all frames before sequence " + first + ", so unless the market started later, its state " +
             "cannot be restored from this journal. Try the other node or a backup"));
@@ -122,7 +122,7 @@ public final class RestoreCommand extends JournalCommand
     }
 
     /** Returns the snapshot directory. The argument may be the node's directory, or the journal directory inside it. */
-    private Path folder()
+    private Path snapshotDirectory()
     {
         final Path inside = directory().resolve(SnapshotFiles.FOLDER);
 

@@ -13,7 +13,7 @@ import io.belay.journal.tools.read.AbsentMarkets;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
-import io.belay.journal.tools.read.Hole;
+import io.belay.journal.tools.read.JournalEnd;
 import io.belay.node.cli.ExitCodes;
 import io.belay.wire.MarketNames;
 import org.agrona.SystemUtil;
@@ -90,7 +90,7 @@ public final class TailCommand extends JournalCommand
     private long nextTxid;
     private boolean hasBegun;
     private boolean hasEnded;
-    private long retired;
+    private long reportedDeletedCount;
 
     @Override
     int run(final JournalFiles files, final Output output, final PrintWriter notes)
@@ -106,7 +106,7 @@ public final class TailCommand extends JournalCommand
                 new TailStart(files, filter).sequence(null == last ? LAST_DEFAULT : last);
             walk.startNear(from);
             EntryWalk.Step step = drain(walk, from, printer, output);
-            tellWaiting(files, output, notes);
+            reportWaiting(files, output, notes);
             while (follow && EntryWalk.Step.END == step && !isDone(output) && !walk.isReplaced())
             {
                 if (Thread.currentThread().isInterrupted())
@@ -114,20 +114,20 @@ public final class TailCommand extends JournalCommand
                     return ExitCodes.INTERRUPTED;
                 }
 
-                tellRetired(walk, notes);
+                reportDeletedEntries(walk, notes);
                 output.flush();
                 LockSupport.parkNanos(intervalNs);
                 step = drain(walk, from, printer, output);
             }
 
-            tellRetired(walk, notes);
+            reportDeletedEntries(walk, notes);
 
-            return conclude(files, walk, EntryWalk.Step.DEFECT == step, output, notes);
+            return finish(files, walk, EntryWalk.Step.DEFECT == step, output, notes);
         }
     }
 
-    private int conclude(
-        final JournalFiles files, final EntryWalk walk, final boolean isDefect, final Output output,
+    private int finish(
+        final JournalFiles files, final EntryWalk walk, final boolean isMalformed, final Output output,
         final PrintWriter notes) throws IOException
     {
         if (follow && !isDone(output) && walk.isReplaced())
@@ -138,20 +138,20 @@ public final class TailCommand extends JournalCommand
             return ExitCodes.PRECONDITION;
         }
 
-        if (isDefect)
+        if (isMalformed)
         {
-            return conclude(notes, Hole.judge(files, walk.finding()));
+            return reportJournalEnd(notes, JournalEnd.classify(files, walk.finding()));
         }
 
         return follow ? ExitCodes.OK :
-            tellAbsent(notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "");
+            reportAbsentMarkets(notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, "");
     }
 
-    private void tellWaiting(final JournalFiles files, final Output output, final PrintWriter notes) throws IOException
+    private void reportWaiting(final JournalFiles files, final Output output, final PrintWriter notes) throws IOException
     {
         if (follow && !isDone(output))
         {
-            tellAbsent(
+            reportAbsentMarkets(
                 notes, "the journal", AbsentMarkets.of(files, filter.marketIds()), names, " yet; waiting for one");
             notes.flush();
         }
@@ -194,7 +194,7 @@ public final class TailCommand extends JournalCommand
         {
             if (EntryWalk.Step.ENTRY == step && Long.compareUnsigned(walk.entry().sequence(), from) >= 0)
             {
-                take(walk.entry(), printer, output);
+                onEntry(walk.entry(), printer, output);
                 if (isDone(output))
                 {
                     return EntryWalk.Step.END;
@@ -207,24 +207,24 @@ public final class TailCommand extends JournalCommand
         return step;
     }
 
-    private void take(final EntryView entry, final EntryPrinter printer, final Output output)
+    private void onEntry(final EntryView entry, final EntryPrinter printer, final Output output)
     {
-        hasBegun |= filter.begins(entry);
-        if (hasBegun && filter.goesOn(entry))
+        hasBegun |= filter.hasReachedStart(entry);
+        if (hasBegun && filter.matchesAfterStart(entry))
         {
             output.line(printer.print(entry, false));
             printed++;
-            countTxid(entry);
+            trackNextTxid(entry);
         }
 
-        hasEnded = follow && hasBegun && filter.ends(entry);
+        hasEnded = follow && hasBegun && filter.hasReachedEnd(entry);
     }
 
     /**
      * Tracks the txid at which to resume if the journal is replaced. Sequences are specific to one journal, but a market's txids
      * are the same in all.
      */
-    private void countTxid(final EntryView entry)
+    private void trackNextTxid(final EntryView entry)
     {
         if (1 == filter.marketIds().size() && (entry.isFrame() || entry.isSuperseded()))
         {
@@ -237,14 +237,15 @@ public final class TailCommand extends JournalCommand
         return hasEnded || printed >= limit || output.isClosed();
     }
 
-    private void tellRetired(final EntryWalk walk, final PrintWriter notes)
+    private void reportDeletedEntries(final EntryWalk walk, final PrintWriter notes)
     {
-        if (walk.retiredEntries() > retired)
+        if (walk.entriesDeletedByRetention() > reportedDeletedCount)
         {
-            note(notes, (walk.retiredEntries() - retired) + " entries were deleted by retention before they could be " +
+            note(notes, (walk.entriesDeletedByRetention() - reportedDeletedCount) +
+                " entries were deleted by retention before they could be " +
                 "read; continuing at sequence " + Long.toUnsignedString(walk.nextSequence()));
             notes.flush();
-            retired = walk.retiredEntries();
+            reportedDeletedCount = walk.entriesDeletedByRetention();
         }
     }
 }

@@ -11,7 +11,7 @@ import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
-import io.belay.journal.tools.read.LayoutCache;
+import io.belay.journal.tools.read.SchemaCache;
 import org.agrona.collections.LongArrayList;
 
 /**
@@ -21,7 +21,7 @@ final class TailStart
 {
     private final JournalFiles files;
     private final EntryFilter filter;
-    private final LayoutCache layouts = new LayoutCache();
+    private final SchemaCache layouts = new SchemaCache();
     private final EntryView entry = new EntryView();
 
     TailStart(final JournalFiles files, final EntryFilter filter)

@@ -15,9 +15,9 @@ import io.belay.cli.journal.print.Payload;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.Finding;
-import io.belay.journal.tools.read.Hole;
-import io.belay.journal.tools.verify.CheckFigures;
+import io.belay.journal.tools.read.JournalEnd;
 import io.belay.journal.tools.verify.JournalCheck;
+import io.belay.journal.tools.verify.JournalCheckCounts;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketNames;
 import org.agrona.concurrent.SystemNanoClock;
@@ -92,34 +92,34 @@ public final class VerifyCommand extends JournalCommand
             });
         final Progress progress = new Progress(
             Progress.isTerminal() ? notes : null, SystemNanoClock.INSTANCE, totalBytes(files), "entries");
-        final Finding finding = check.run(bytes -> progress.update(bytes, check.figures().entries));
+        final Finding finding = check.run(bytes -> progress.update(bytes, check.counts().entries));
         progress.end();
 
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
         output.line(report(check, finding, ms));
 
-        return null == finding ? tellAbsent(notes, "the journal is intact, but", check.absentMarkets(), names, "") :
-            corrupt(notes, finding);
+        return null == finding ? reportAbsentMarkets(notes, "the journal is intact, but", check.absentMarkets(), names, "") :
+            reportCorruption(notes, finding);
     }
 
     private String report(final JournalCheck check, final Finding finding, final long ms)
     {
-        final CheckFigures figures = check.figures();
+        final JournalCheckCounts counts = check.counts();
         final Line line = format.newLine();
         line.lead("result", result(check, finding));
-        line.number("cycles", figures.cycles);
-        line.number("entries", figures.entries);
-        line.number("frames", figures.frames);
+        line.number("cycles", counts.cycles);
+        line.number("entries", counts.entries);
+        line.number("frames", counts.frames);
         line.number("markets", check.marketCount());
-        line.unsigned("firstSequence", figures.firstSequence);
-        line.unsigned("lastSequence", figures.lastSequence);
-        line.number("bytes", figures.bytes);
-        line.number("sha256Checked", figures.summaries);
-        line.number("sha256Missing", figures.unsummarized);
-        line.number("clientsChecked", figures.clients);
-        line.number("superseded", figures.superseded);
-        line.number("unknownEntries", figures.unknown);
-        line.number("tailBytes", figures.tailBytes);
+        line.unsigned("firstSequence", counts.firstSequence);
+        line.unsigned("lastSequence", counts.lastSequence);
+        line.number("bytes", counts.bytes);
+        line.number("sha256Checked", counts.summaries);
+        line.number("sha256Missing", counts.unsummarized);
+        line.number("clientsChecked", counts.clients);
+        line.number("superseded", counts.superseded);
+        line.number("unknownEntries", counts.unknown);
+        line.number("tailBytes", counts.tailBytes);
         line.number("ms", ms);
         if (Format.JSON == format && null != finding)
         {
@@ -128,8 +128,8 @@ public final class VerifyCommand extends JournalCommand
             line.endObject();
         }
 
-        return line.take() + (Format.TEXT == format && figures.tailBytes > 0 ?
-            "\n" + Hole.tailWords(figures.tailBytes) : "");
+        return line.take() + (Format.TEXT == format && counts.tailBytes > 0 ?
+            "\n" + JournalEnd.describeTail(counts.tailBytes) : "");
     }
 
     private static String result(final JournalCheck check, final Finding finding)

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
  */
 abstract class KvAction implements Callable<Integer>
 {
-    static final String EXIT_CODES = "2 invalid command line, 4 no replica or no owner is reachable,";
+    static final String COMMON_EXIT_STATUSES = "2 invalid command line, 4 no replica or no owner is reachable,";
     /** The TIME argument that means the present. */
     static final String NOW = "now";
 
@@ -67,7 +67,7 @@ abstract class KvAction implements Callable<Integer>
     @Option(names = {"--replica", "--copy"}, paramLabel = "NODE", order = 54,
         description = "Uses only the store replica on this node (default: the owner's replica, or any other if that is " +
             "unavailable).")
-    private String copy;
+    private String replicaNode;
 
     @Option(names = "--from", paramLabel = "HOST:PORT", split = ",", order = 55,
         description = "Address of a 'belay kv serve' on another machine (default: every belay.node.NAME.kv).")
@@ -91,7 +91,7 @@ abstract class KvAction implements Callable<Integer>
     abstract Action prepare() throws IOException;
 
     /** Returns whether the command is a single write, whose unknown outcome {@link KvResend} can resolve. */
-    boolean isOneWrite()
+    boolean isSingleWrite()
     {
         return false;
     }
@@ -122,27 +122,28 @@ abstract class KvAction implements Callable<Integer>
         }
         catch (final StoreException ex)
         {
-            if (null == ex.command() || !isOneWrite())
+            if (null == ex.command() || !isSingleWrite())
             {
                 throw ex;
             }
 
             warn(ex.getMessage());
-            keep(ex.command());
+            saveForResend(ex.command());
 
             return ExitCodes.NOT_DURABLE;
         }
     }
 
-    private void keep(final byte[] command)
+    private void saveForResend(final byte[] command)
     {
         try
         {
-            final Path kept = KvResend.keep(store, command);
-            warn("To resolve the outcome, applying the write at most once, run: belay kv resend --store " + store + " " + kept);
+            final Path savedFile = KvResend.save(store, command);
+            warn("To resolve the outcome, applying the write at most once, run: belay kv resend --store " + store + " " +
+                savedFile);
             if (isJson)
             {
-                line.text("resend", kept.toString());
+                line.text("resend", savedFile.toString());
                 printLine();
             }
         }
@@ -159,15 +160,15 @@ abstract class KvAction implements Callable<Integer>
         final String directory =
             SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
         final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
-        final boolean isPatient = SavedDefaults.isGiven(spec, "--timeout");
+        final boolean hasExplicitTimeout = SavedDefaults.isGiven(spec, "--timeout");
         if (null == store && null != addresses && settings.names().isEmpty())
         {
             throw new ConfigException("--from needs the name of the store: specify --store NAME");
         }
 
-        store = null != store ? store : OnlyStore.of(settings.names(), directory, isPatient ? timeoutNs : 0);
+        store = null != store ? store : DefaultStoreResolver.of(settings.names(), directory, hasExplicitTimeout ? timeoutNs : 0);
         final BelayStore.Context context = new BelayStore.Context(store)
-            .copy(copy).timeoutNs(timeoutNs).connectTimeoutNs(isPatient ? timeoutNs : CONNECT_NS);
+            .copy(replicaNode).timeoutNs(timeoutNs).connectTimeoutNs(hasExplicitTimeout ? timeoutNs : CONNECT_NS);
         final List<String> remote = null == addresses ? settings.addresses() : addresses;
         remote.forEach(context::remote);
         if (remote.isEmpty())
@@ -263,29 +264,29 @@ abstract class KvAction implements Callable<Integer>
     }
 
     /** Formats bytes for a terminal: text with control characters escaped, and binary data as 0x and hexadecimal digits. */
-    private static String shown(final byte[] bytes, final boolean isHex)
+    private static String format(final byte[] bytes, final boolean isHex)
     {
         final String text = isHex ? null : textOf(bytes);
 
         return null != text ? TerminalText.of(text) : (isHex ? "" : "0x") + HexFormat.of().formatHex(bytes);
     }
 
-    final String shownKey(final byte[] key)
+    final String formatKey(final byte[] key)
     {
-        return inOneLine(shown(key, isHexKeys));
+        return escapeLineBreaks(format(key, isHexKeys));
     }
 
-    final String shownValue(final byte[] value)
+    final String formatValue(final byte[] value)
     {
-        return shown(value, isHex);
+        return format(value, isHex);
     }
 
-    private static String inOneLine(final String text)
+    private static String escapeLineBreaks(final String text)
     {
         return text.replace("\n", "\\n").replace("\t", "\\t");
     }
 
-    private void member(final String name, final byte[] bytes, final boolean isAsHex)
+    private void addJsonField(final String name, final byte[] bytes, final boolean isAsHex)
     {
         final String text = isAsHex ? null : textOf(bytes);
         line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);
@@ -296,14 +297,14 @@ abstract class KvAction implements Callable<Integer>
     {
         if (!isJson)
         {
-            println(shownKey(item.key()) + (isKeyOnly ? "" : '\t' + inOneLine(shownValue(item.value()))));
+            println(formatKey(item.key()) + (isKeyOnly ? "" : '\t' + escapeLineBreaks(formatValue(item.value()))));
             return;
         }
 
-        member("key", item.key(), isHexKeys);
+        addJsonField("key", item.key(), isHexKeys);
         if (!isKeyOnly)
         {
-            member("value", item.value(), isHex);
+            addJsonField("value", item.value(), isHex);
         }
 
         timestamp("timestamp", item.timestamp());
@@ -331,8 +332,8 @@ abstract class KvAction implements Callable<Integer>
         spec.commandLine().getOut().println(text);
     }
 
-    final void warn(final String words)
+    final void warn(final String message)
     {
-        FilesAction.warn(spec.commandLine().getErr(), words);
+        FilesAction.warn(spec.commandLine().getErr(), message);
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.KvSettings;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.kv.serve.ProcessConfig;
 import io.belay.kv.serve.StoreProcess;
 import io.belay.node.cli.ExitCodes;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
 {
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     @Spec
     private CommandSpec spec;
@@ -70,16 +70,17 @@ public final class KvCommand implements Callable<Integer>
             final ProcessConfig config = settings.process();
             final PrintWriter out = spec.commandLine().getOut();
             final PrintWriter err = spec.commandLine().getErr();
-            try (Stop stop = new Stop(); StoreProcess process = new StoreProcess(config, (words) -> FilesAction.warn(err, words)))
+            try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process =
+                new StoreProcess(config, (message) -> FilesAction.warn(err, message)))
             {
-                out.println("READY kv stores=" + String.join(",", settings.names()) + " dir=" + config.folder() +
+                out.println("READY kv stores=" + String.join(",", settings.names()) + " dir=" + config.directory() +
                     (config.address().isEmpty() ? "" : " endpoint=" + config.address()));
                 out.flush();
-                ServiceManager.tellReady(System.getenv(), err);
-                while (!stop.isAsked())
+                ServiceManager.notifyReady(System.getenv(), err);
+                while (!gracefulStop.isRequested())
                 {
                     process.check();
-                    LockSupport.parkNanos(LOOK_NS);
+                    LockSupport.parkNanos(CHECK_INTERVAL_NS);
                 }
             }
 

@@ -50,7 +50,7 @@ abstract class KvReads extends KvAction
     @Command(
         name = "get",
         description = "Prints the value of a key. A value that is not UTF-8 text is printed as 0x and hexadecimal digits.",
-        footer = {"Exit status: 0 found, 1 the key has no value,", EXIT_CODES,
+        footer = {"Exit status: 0 found, 1 the key has no value,", COMMON_EXIT_STATUSES,
             "6 the requested time is compacted or in the future."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
@@ -76,7 +76,7 @@ abstract class KvReads extends KvAction
                 final Item item = view.get(key);
                 if (null == item)
                 {
-                    warn("key '" + shownKey(key) + "' has no value at " + Hlc.toString(view.timestamp()));
+                    warn("key '" + formatKey(key) + "' has no value at " + Hlc.toString(view.timestamp()));
                     return ExitCodes.NEGATIVE;
                 }
 
@@ -90,7 +90,7 @@ abstract class KvReads extends KvAction
                 }
                 else
                 {
-                    println(shownValue(item.value()));
+                    println(formatValue(item.value()));
                 }
 
                 return ExitCodes.OK;
@@ -102,7 +102,7 @@ abstract class KvReads extends KvAction
     @Command(
         name = "scan",
         description = "Prints keys and values in key order, all as of one timestamp. Each line has a key, a tab and the value.",
-        footer = {"Exit status: 0 printed,", EXIT_CODES, "6 the requested time is compacted or in the future."},
+        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Scan extends KvReads

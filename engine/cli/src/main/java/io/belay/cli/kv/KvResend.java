@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     description = "Retries a write whose outcome is unknown (exit status 5). If the write was already applied, prints its " +
         "timestamp; otherwise applies it now. The write is applied at most once, however often this runs. The outcome can be " +
         "resolved only until compaction passes the time of the write.",
-    footer = {"Exit status: 0 durable, 1 not applied because data that it read has changed,", KvAction.EXIT_CODES,
-        KvWrites.EXIT_CODES},
+    footer = {"Exit status: 0 durable, 1 not applied because data that it read has changed,", KvAction.COMMON_EXIT_STATUSES,
+        KvWrites.WRITE_EXIT_STATUSES},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvResend extends KvAction
@@ -36,7 +36,7 @@ final class KvResend extends KvAction
     private Path file;
 
     /** Saves a command in a temporary file that only the current user can read, and returns its path. */
-    static Path keep(final String store, final byte[] command) throws IOException
+    static Path save(final String store, final byte[] command) throws IOException
     {
         return Files.writeString(
             Files.createTempFile("belay-kv-", ".command"), store + '\n' + new String(command, ISO_8859_1), ISO_8859_1);
@@ -58,7 +58,7 @@ final class KvResend extends KvAction
             final Answer answer = store.resend(content.substring(storeName().length() + 1).getBytes(ISO_8859_1));
             if (!answer.isDone())
             {
-                warn("the write was not applied and never will be, because key '" + shownKey(answer.key()) + "' has changed: " +
+                warn("the write was not applied and never will be, because key '" + formatKey(answer.key()) + "' has changed: " +
                     "run the original command again");
                 return ExitCodes.NEGATIVE;
             }

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
-import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.clock.Hlc;
 import io.belay.kv.CopyStatus;
@@ -38,7 +38,7 @@ final class KvStatus extends KvAction
 
     private int show(final Map<String, CopyStatus> all)
     {
-        final List<CopyStatus> copies = all.values().stream().filter(Objects::nonNull).toList();
+        final List<CopyStatus> replicas = all.values().stream().filter(Objects::nonNull).toList();
         if (isJson())
         {
             all.forEach(this::printJson);
@@ -46,13 +46,13 @@ final class KvStatus extends KvAction
         else
         {
             printTable(all);
-            copies.stream().max(Comparator.comparingLong(CopyStatus::txid)).ifPresent(this::printShard);
-            copies.stream().filter((copy) -> !copy.trouble().isEmpty())
-                .forEach((copy) -> println(TerminalText.of(copy.node() + " " + copy.trouble())));
+            replicas.stream().max(Comparator.comparingLong(CopyStatus::txid)).ifPresent(this::printShard);
+            replicas.stream().filter((replica) -> !replica.trouble().isEmpty())
+                .forEach((replica) -> println(TerminalText.of(replica.node() + " " + replica.trouble())));
         }
 
-        if (copies.stream().anyMatch((one) ->
-            copies.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest())))
+        if (replicas.stream().anyMatch((one) ->
+            replicas.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest())))
         {
             warn("two replicas have different digests at the same frame. Restart each 'belay kv serve', one at a time: a " +
                 "corrupt replica is rebuilt at startup. If they still differ, this is a bug: keep both directories " +
@@ -60,13 +60,14 @@ final class KvStatus extends KvAction
             return ExitCodes.CORRUPTION;
         }
 
-        return copies.size() == all.size() && copies.stream().allMatch((copy) -> copy.isReady() && copy.trouble().isEmpty()) ?
+        return replicas.size() == all.size() &&
+            replicas.stream().allMatch((replica) -> replica.isReady() && replica.trouble().isEmpty()) ?
             ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
-    private static String stateOf(final CopyStatus copy)
+    private static String stateOf(final CopyStatus replica)
     {
-        return null == copy ? "silent" : !copy.isReady() ? "waits" : copy.isOwner() ? "owner" : "follows";
+        return null == replica ? "silent" : !replica.isReady() ? "waits" : replica.isOwner() ? "owner" : "follows";
     }
 
     private void printTable(final Map<String, CopyStatus> all)
@@ -76,51 +77,51 @@ final class KvStatus extends KvAction
             (heading, cell) -> table.right(heading, (node) -> null == all.get(node) ? "-" : cell.apply(all.get(node)));
         table.left("copy", TerminalText::of);
         table.left("state", (node) -> stateOf(all.get(node)));
-        column.accept("txid", (copy) -> Long.toString(copy.txid()));
-        column.accept("snapshot", (copy) -> Long.toString(copy.snapshotTxid()));
-        column.accept("keys", (copy) -> ShortFigure.count(copy.keys()));
-        column.accept("old", (copy) -> ShortFigure.count(copy.oldVersions()));
-        column.accept("bytes", (copy) -> ShortFigure.count(copy.usedBytes()));
-        column.accept("full", (copy) -> 0 == copy.capacity() ? "-" : 100 * copy.usedBytes() / copy.capacity() + "%");
-        column.accept("digest", (copy) -> HexFormat.of().toHexDigits(copy.digest()));
+        column.accept("txid", (replica) -> Long.toString(replica.txid()));
+        column.accept("snapshot", (replica) -> Long.toString(replica.snapshotTxid()));
+        column.accept("keys", (replica) -> CompactNumbers.count(replica.keys()));
+        column.accept("old", (replica) -> CompactNumbers.count(replica.oldVersions()));
+        column.accept("bytes", (replica) -> CompactNumbers.count(replica.usedBytes()));
+        column.accept("full", (replica) -> 0 == replica.capacity() ? "-" : 100 * replica.usedBytes() / replica.capacity() + "%");
+        column.accept("digest", (replica) -> HexFormat.of().toHexDigits(replica.digest()));
         table.print(Terminal.widthOfStandardOutput(), spec.commandLine().getOut());
     }
 
-    private void printShard(final CopyStatus copy)
+    private void printShard(final CopyStatus replica)
     {
-        if (copy.txid() > 0)
+        if (replica.txid() > 0)
         {
-            println("market " + TerminalText.of(copy.market()) + ", applied up to " + Hlc.toString(copy.timestamp()));
-            println(0 == copy.compacted() ? "nothing is compacted" : "compacted below " + Hlc.toString(copy.compacted()));
+            println("market " + TerminalText.of(replica.market()) + ", applied up to " + Hlc.toString(replica.timestamp()));
+            println(0 == replica.compacted() ? "nothing is compacted" : "compacted below " + Hlc.toString(replica.compacted()));
         }
 
-        if (copy.foreignCount() > 0)
+        if (replica.foreignCount() > 0)
         {
-            println("skipped frames that are not store commands: " + copy.foreignCount() + ", the last at txid " +
-                copy.foreignTxid());
+            println("skipped frames that are not store commands: " + replica.foreignCount() + ", the last at txid " +
+                replica.foreignTxid());
         }
     }
 
-    private void printJson(final String node, final CopyStatus copy)
+    private void printJson(final String node, final CopyStatus replica)
     {
         line.text("copy", node);
-        line.word("state", stateOf(copy));
-        if (null != copy)
+        line.word("state", stateOf(replica));
+        if (null != replica)
         {
-            line.text("market", copy.market());
-            line.text("trouble", copy.trouble());
-            line.number("txid", copy.txid());
-            line.number("snapshotTxid", copy.snapshotTxid());
-            timestamp("timestamp", copy.timestamp());
-            timestamp("compacted", copy.compacted());
-            line.number("keys", copy.keys());
-            line.number("oldVersions", copy.oldVersions());
-            line.number("usedBytes", copy.usedBytes());
-            line.number("capacity", copy.capacity());
-            line.number("conflicts", copy.conflicts());
-            line.number("foreignFrames", copy.foreignCount());
-            line.number("foreignTxid", copy.foreignTxid());
-            line.word("digest", HexFormat.of().toHexDigits(copy.digest()));
+            line.text("market", replica.market());
+            line.text("trouble", replica.trouble());
+            line.number("txid", replica.txid());
+            line.number("snapshotTxid", replica.snapshotTxid());
+            timestamp("timestamp", replica.timestamp());
+            timestamp("compacted", replica.compacted());
+            line.number("keys", replica.keys());
+            line.number("oldVersions", replica.oldVersions());
+            line.number("usedBytes", replica.usedBytes());
+            line.number("capacity", replica.capacity());
+            line.number("conflicts", replica.conflicts());
+            line.number("foreignFrames", replica.foreignCount());
+            line.number("foreignTxid", replica.foreignTxid());
+            line.word("digest", HexFormat.of().toHexDigits(replica.digest()));
         }
 
         printLine();

@@ -46,8 +46,8 @@ import picocli.CommandLine.Parameters;
         "  del KEY            deletes the key",
         "Enclose a word with spaces in \"quotes\", which allow the escapes \\\" \\\\ \\n \\t.",
         "Lines that begin with # are ignored."},
-    footer = {"Exit status: 0 durable, 1 an 'if' is false or 'add' found a non-numeric value,", KvAction.EXIT_CODES,
-        KvWrites.EXIT_CODES},
+    footer = {"Exit status: 0 durable, 1 an 'if' is false or 'add' found a non-numeric value,", KvAction.COMMON_EXIT_STATUSES,
+        KvWrites.WRITE_EXIT_STATUSES},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvTransaction extends KvAction
@@ -56,29 +56,29 @@ final class KvTransaction extends KvAction
         Pattern.compile("\\G\\s*+(?:\"((?:[^\"\\\\]++|\\\\[\"\\\\nt])*+)\"|([^\\s\"]\\S*+))(?!\\S)");
 
     @Parameters(paramLabel = "STATEMENT", description = "One statement per argument, as in 'if a = 1' 'put a 2'.")
-    private List<String> given;
+    private List<String> statementArguments;
 
     @Option(names = "--file", paramLabel = "FILE", converter = InputPath.class, order = 1,
         description = "Reads the statements from this file instead, one per line; - for standard input.")
     private Path file;
 
-    private final List<Item> shown = new ArrayList<>();
+    private final List<Item> itemsToPrint = new ArrayList<>();
     /** The original expiry of each key that 'add' has changed and no later 'put' or 'del' has overwritten. */
     private final Map<ByteBuffer, Long> expiries = new HashMap<>();
 
     /** Aborts the transaction without writing anything. */
-    private static final class Unmet extends RuntimeException
+    private static final class ConditionFailedException extends RuntimeException
     {
         private static final long serialVersionUID = 1L;
 
-        Unmet(final String why)
+        ConditionFailedException(final String reason)
         {
-            super(why);
+            super(reason);
         }
     }
 
     @Override
-    boolean isOneWrite()
+    boolean isSingleWrite()
     {
         return true;
     }
@@ -86,17 +86,18 @@ final class KvTransaction extends KvAction
     @Override
     Action prepare() throws IOException
     {
-        if ((null == given) == (null == file))
+        if ((null == statementArguments) == (null == file))
         {
             throw new ParameterException(spec.commandLine(), "give the statements either as arguments or with --file");
         }
 
-        final List<String> lines = null != given ? given : PropertyFile.decode(KvWrites.contentOf(file)).lines().toList();
+        final List<String> lines = null != statementArguments ? statementArguments : PropertyFile.decode(KvWrites.contentOf(file))
+            .lines().toList();
         final List<Consumer<Transaction>> statements = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++)
         {
             final String text = lines.get(i).strip();
-            final String where = (null == given ? "line " : "statement ") + (i + 1);
+            final String where = (null == statementArguments ? "line " : "statement ") + (i + 1);
             try
             {
                 if (!text.isEmpty() && !text.startsWith("#"))
@@ -164,7 +165,7 @@ final class KvTransaction extends KvAction
         return switch (verb)
         {
             case "if" -> (transaction) -> require(transaction.get(key), key, value, where);
-            case "get" -> (transaction) -> Stream.ofNullable(transaction.get(key)).forEach(shown::add);
+            case "get" -> (transaction) -> Stream.ofNullable(transaction.get(key)).forEach(itemsToPrint::add);
             default -> (transaction) -> write(transaction, key, value);
         };
     }
@@ -189,12 +190,12 @@ final class KvTransaction extends KvAction
         return text.matches("[-+]?[0-9]{1,100}(\\.[0-9]{1,100})?") ? new BigDecimal(text) : null;
     }
 
-    private void require(final Item found, final byte[] key, final byte[] wanted, final String where)
+    private void require(final Item found, final byte[] key, final byte[] expected, final String where)
     {
-        if (!Arrays.equals(null == found ? null : found.value(), wanted))
+        if (!Arrays.equals(null == found ? null : found.value(), expected))
         {
-            throw new Unmet(where + " does not hold: key '" + shownKey(key) + "' has " +
-                (null == found ? "no value" : null == wanted ? "a value" : "a different value"));
+            throw new ConditionFailedException(where + " does not hold: key '" + formatKey(key) + "' has " +
+                (null == found ? "no value" : null == expected ? "a value" : "a different value"));
         }
     }
 
@@ -204,14 +205,14 @@ final class KvTransaction extends KvAction
         final BigDecimal number = null == found ? BigDecimal.ZERO : number(found.text());
         if (null == number)
         {
-            throw new Unmet(where + " cannot add: the value of key '" + shownKey(key) + "' is not a number");
+            throw new ConditionFailedException(where + " cannot add: the value of key '" + formatKey(key) + "' is not a number");
         }
 
         final long expiry = expiries.computeIfAbsent(ByteBuffer.wrap(key), (absent) -> null == found ? 0 : found.expiry());
         final long nowMs = Math.max(System.currentTimeMillis(), Hlc.millis(transaction.timestamp()));
         transaction.put(key, number.add(addend).toPlainString().getBytes(UTF_8),
             0 == expiry ? null : Duration.ofMillis(Math.max(1, Hlc.millis(expiry) - nowMs)));
-        shown.add(transaction.get(key));
+        itemsToPrint.add(transaction.get(key));
     }
 
     private int run(final BelayStore store, final List<Consumer<Transaction>> statements)
@@ -220,17 +221,17 @@ final class KvTransaction extends KvAction
         {
             final long timestamp = store.transaction((transaction) ->
             {
-                shown.clear();
+                itemsToPrint.clear();
                 expiries.clear();
                 statements.forEach((statement) -> statement.accept(transaction));
             });
-            shown.forEach((item) -> print(item, false, 0));
+            itemsToPrint.forEach((item) -> print(item, false, 0));
             timestamp("timestamp", timestamp);
             printLine();
 
             return ExitCodes.OK;
         }
-        catch (final Unmet ex)
+        catch (final ConditionFailedException ex)
         {
             warn(ex.getMessage() + ". Nothing was done");
             return ExitCodes.NEGATIVE;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** The commands that write to a store, except for transactions. */
 final class KvWrites
 {
-    static final String EXIT_CODES = "5 outcome unknown (the write may have been applied), 6 the store is full.";
+    static final String WRITE_EXIT_STATUSES = "5 outcome unknown (the write may have been applied), 6 the store is full.";
 
     /** The maximum length of a frame, and therefore of a command. */
     static final int BYTES_MAX = 1 << 20;
@@ -60,7 +60,7 @@ final class KvWrites
         name = "put",
         description = "Sets the value of a key and prints the commit timestamp. Put -- before a key or value that begins with " +
             "a minus sign.",
-        footer = {"Exit status: 0 durable,", KvAction.EXIT_CODES, KvWrites.EXIT_CODES},
+        footer = {"Exit status: 0 durable,", KvAction.COMMON_EXIT_STATUSES, KvWrites.WRITE_EXIT_STATUSES},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Put extends KvAction
@@ -80,7 +80,7 @@ final class KvWrites
         private String ttl;
 
         @Override
-        boolean isOneWrite()
+        boolean isSingleWrite()
         {
             return true;
         }
@@ -94,19 +94,19 @@ final class KvWrites
             }
 
             final byte[] key = key(name);
-            final Duration life = life();
+            final Duration parsedTtl = parsedTtl();
             final byte[] value = null == file ? value(text) : contentOf(file);
 
             return (store) ->
             {
-                timestamp("timestamp", store.put(key, value, life));
+                timestamp("timestamp", store.put(key, value, parsedTtl));
                 printLine();
 
                 return ExitCodes.OK;
             };
         }
 
-        private Duration life()
+        private Duration parsedTtl()
         {
             try
             {
@@ -124,7 +124,8 @@ final class KvWrites
         name = "del",
         description = "Deletes a key, or all keys with a prefix, and prints how many keys were deleted. Their old values can " +
             "still be read with --at.",
-        footer = {"Exit status: 0 durable,", KvAction.EXIT_CODES, "5 outcome unknown (the delete may have been applied)."},
+        footer = {"Exit status: 0 durable,", KvAction.COMMON_EXIT_STATUSES,
+        "5 outcome unknown (the delete may have been applied)."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Delete extends KvAction
@@ -145,7 +146,7 @@ final class KvWrites
 
         /** A prefix delete may be split into several commands, so only the delete of one key is a single write. */
         @Override
-        boolean isOneWrite()
+        boolean isSingleWrite()
         {
             return null != name;
         }
@@ -165,11 +166,11 @@ final class KvWrites
             }
 
             final byte[] key = null == name ? bound(isAll ? "" : prefix) : key(name);
-            final byte[] kept = null == except ? null : bound(except);
+            final byte[] exclusion = null == except ? null : bound(except);
 
             return (store) ->
             {
-                line.number("deleted", null == name ? store.deletePrefix(key, kept) : store.delete(key) ? 1 : 0);
+                line.number("deleted", null == name ? store.deletePrefix(key, exclusion) : store.delete(key) ? 1 : 0);
                 printLine();
 
                 return ExitCodes.OK;
@@ -183,13 +184,13 @@ final class KvWrites
         description = "Removes old versions from all replicas and prints the new compaction limit. Earlier times can no longer " +
             "be read, and earlier writes can no longer be resolved with 'belay kv resend'. A store automatically compacts " +
             "versions that are older than belay.kv.NAME.history.",
-        footer = {"Exit status: 0 done,", KvAction.EXIT_CODES, "5 outcome unknown (the compaction may be incomplete)."},
+        footer = {"Exit status: 0 done,", KvAction.COMMON_EXIT_STATUSES, "5 outcome unknown (the compaction may be incomplete)."},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Compact extends KvAction
     {
         /** Tolerance for times in the future, because timestamps run ahead of the wall clock after a failover. */
-        private static final long AHEAD_S_MAX = 5;
+        private static final long FUTURE_TOLERANCE_S = 5;
 
         @Option(names = "--at", paramLabel = "TIME", required = true, order = 1,
             description = "The new compaction limit: now, -5m, an ISO time, or a timestamp.")
@@ -199,7 +200,7 @@ final class KvWrites
         Action prepare()
         {
             final long limit = NOW.equals(at) ? Long.MAX_VALUE : parseTime(at);
-            if (!NOW.equals(at) && limit > Timestamps.of(Instant.now().plusSeconds(AHEAD_S_MAX)))
+            if (!NOW.equals(at) && limit > Timestamps.of(Instant.now().plusSeconds(FUTURE_TOLERANCE_S)))
             {
                 throw new IllegalArgumentException(Timestamps.instant(limit) + " is in the future and would discard all " +
                     "history: use --at now if that is intended. Nothing was done");

@@ -11,7 +11,7 @@ import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.FilesSettings;
 import io.belay.cli.common.LinkOptions;
 import io.belay.cli.journal.output.Format;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.journal.print.Payload;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
@@ -20,7 +20,7 @@ import io.belay.fanout.ResumeFile;
 import io.belay.fanout.WhenGone;
 import io.belay.journal.HlcText;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.text.Line;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,9 +59,9 @@ public final class ReadCommand implements Callable<Integer>
 {
     private static final int BATCH = 256;
     private static final int NAME_LENGTH_MAX = 64;
-    private static final long PATIENCE_NS = 100_000_000;
+    private static final long AWAIT_TIMEOUT_NS = 100_000_000;
     /** The minimum interval between saves of the position. Each save fsyncs a file, possibly on the journal's disk. */
-    private static final long STORE_NS = 100_000_000;
+    private static final long SAVE_INTERVAL_NS = 100_000_000;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
         description = "Market to read. May be repeated (default: all markets of the node).")
@@ -135,8 +135,8 @@ public final class ReadCommand implements Callable<Integer>
     private CommandSpec spec;
     private Line line;
     private PrintWriter out;
-    private String place;
-    private long storedNs;
+    private String currentNode;
+    private long lastSaveNs;
 
     @Override
     public Integer call() throws IOException
@@ -176,46 +176,47 @@ public final class ReadCommand implements Callable<Integer>
         }
 
         line = format.newLine();
-        try (Stop stop = new Stop(); // Closed last, so that the process does not exit before the others are.
+        // Closed last, so that the process does not exit before the others are.
+        try (GracefulStop gracefulStop = new GracefulStop();
             ResumeFile file = null == resume ? null : ResumeFile.open(resume);
             BelayReader reader = BelayReader.connect(context(null == file ? Map.of() : file.load()));
-            FedCommand command = null == exec ? null : FedCommand.start(exec))
+            PipedCommand command = null == exec ? null : PipedCommand.start(exec))
         {
             out = null == command ? spec.commandLine().getOut() : command.input();
             // Save the starting position, so that the next run misses nothing even if this one reads no frame.
-            store(file, reader);
-            long left = limit;
-            boolean isOwed = false;
-            while (left > 0 && !stop.isAsked())
+            savePosition(file, reader);
+            long remaining = limit;
+            boolean hasUnsavedPosition = false;
+            while (remaining > 0 && !gracefulStop.isRequested())
             {
-                final int count = reader.await(this::print, (int)Math.min(BATCH, left), PATIENCE_NS);
-                left -= count;
-                if (null == command ? OutputReader.isGone(out) : command.isOver())
+                final int count = reader.await(this::print, (int)Math.min(BATCH, remaining), AWAIT_TIMEOUT_NS);
+                remaining -= count;
+                if (null == command ? OutputPipeMonitor.isClosed(out) : command.isClosed())
                 {
-                    return null == command ? ExitCodes.OUTPUT_CLOSED : command.end(spec.commandLine().getErr());
+                    return null == command ? ExitCodes.OUTPUT_CLOSED : command.awaitExit(spec.commandLine().getErr());
                 }
 
-                isOwed |= count > 0;
-                if (isOwed && left > 0 && System.nanoTime() - storedNs >= STORE_NS)
+                hasUnsavedPosition |= count > 0;
+                if (hasUnsavedPosition && remaining > 0 && System.nanoTime() - lastSaveNs >= SAVE_INTERVAL_NS)
                 {
-                    store(file, reader);
-                    isOwed = false;
+                    savePosition(file, reader);
+                    hasUnsavedPosition = false;
                 }
 
-                tellWhere(reader.nodeName());
+                reportNodeChange(reader.nodeName());
             }
 
-            final int code = null == command ? ExitCodes.OK : command.end(spec.commandLine().getErr());
+            final int code = null == command ? ExitCodes.OK : command.awaitExit(spec.commandLine().getErr());
             if (ExitCodes.OK == code) // A failed command may have missed the last frames, so let the next run repeat them.
             {
-                store(file, reader);
+                savePosition(file, reader);
             }
 
             return code;
         }
     }
 
-    private void store(final ResumeFile file, final BelayReader reader)
+    private void savePosition(final ResumeFile file, final BelayReader reader)
     {
         if (null != file)
         {
@@ -224,37 +225,38 @@ public final class ReadCommand implements Callable<Integer>
 
         reader.store();
 
-        storedNs = System.nanoTime();
+        lastSaveNs = System.nanoTime();
     }
 
-    private void tellWhere(final String node)
+    private void reportNodeChange(final String node)
     {
-        if (null != place && !place.equals(node))
+        if (null != currentNode && !currentNode.equals(node))
         {
             final PrintWriter err = spec.commandLine().getErr();
-            err.println(node.isEmpty() ? "belay: " + lost() + " (press Ctrl-C to stop)" : "belay: continuing at node '" + node +
+            err.println(node.isEmpty() ? "belay: " + connectionLossMessage() + " (press Ctrl-C to stop)" :
+                "belay: continuing at node '" + node +
                 "'");
             err.flush();
         }
 
-        place = node;
+        currentNode = node;
     }
 
-    private String lost()
+    private String connectionLossMessage()
     {
         return null == server ?
-            "node '" + place + "' has stopped; waiting for it, or for another node on the same media driver" :
+            "node '" + currentNode + "' has stopped; waiting for it, or for another node on the same media driver" :
             "no response from server " + server + " or its nodes; waiting for them";
     }
 
-    private BelayReader.Context context(final Map<String, ReadPosition> known)
+    private BelayReader.Context context(final Map<String, ReadPosition> savedPositions)
     {
         final BelayReader.Context context = new BelayReader.Context()
             .aeronDirectoryName(aeronDirectory).node(nodeName).from(server).name(name).liveOnly(!isFromFirst).journal(journal)
             .whenGone(whenGone).jumpHandler((jump) -> FilesAction.warn(spec.commandLine().getErr(), jump.toString()));
         if (null != server)
         {
-            context.link(link.config()).aeronDirectoryName(link.driverOrOwn(aeronDirectory));
+            context.link(link.config()).aeronDirectoryName(link.driverDirectoryOrNull(aeronDirectory));
         }
 
         if (null != archive)
@@ -264,7 +266,7 @@ public final class ReadCommand implements Callable<Integer>
 
         try
         {
-            return context.positions(known).markets(markets);
+            return context.positions(savedPositions).markets(markets);
         }
         catch (final IllegalArgumentException ex)
         {

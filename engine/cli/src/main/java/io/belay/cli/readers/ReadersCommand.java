@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.UnreachableException;
 import io.belay.cli.status.StatusText;
-import io.belay.fanout.SeenReader;
+import io.belay.fanout.ObservedReader;
 import io.belay.node.cli.ExitCodes;
 import io.belay.transport.DriverNodes;
 import picocli.CommandLine.Command;
@@ -51,7 +51,7 @@ public final class ReadersCommand
     }
 
     /** The option that selects the media driver, whose directory contains the readers' status files. */
-    static final class Driver
+    static final class DriverOption
     {
         @Option(names = "--aeron-dir", paramLabel = "DIR",
             description = "Directory of the nodes' media driver (default: Aeron's default directory).")
@@ -91,7 +91,7 @@ public final class ReadersCommand
         private String name;
 
         @Mixin
-        private Driver driver;
+        private DriverOption driverOption;
 
         @Spec
         private CommandSpec spec;
@@ -99,16 +99,17 @@ public final class ReadersCommand
         @Override
         public Integer call() throws IOException
         {
-            final Path directory = Path.of(driver.directory());
-            final List<SeenReader> named = SeenReader.in(directory).stream().filter((seen) -> !seen.name().isEmpty()).toList();
-            final SeenReader reader = named.stream().filter((seen) -> name.equals(seen.name())).findAny().orElse(null);
+            final Path directory = Path.of(driverOption.directory());
+            final List<ObservedReader> named = ObservedReader.in(directory).stream().filter((seen) -> !seen.name().isEmpty())
+                .toList();
+            final ObservedReader reader = named.stream().filter((seen) -> name.equals(seen.name())).findAny().orElse(null);
             if (null == reader)
             {
                 throw new IOException("no reader in " + directory + " has the name '" + name + "': 'belay readers' lists them. " +
                     "A reader that is listed by its pid has no name, and no files are retained for it");
             }
 
-            if (!SeenReader.forget(directory, name))
+            if (!ObservedReader.forget(directory, name))
             {
                 FilesAction.warn(spec.commandLine().getErr(), "reader '" + name + "' is still running, in process " +
                     reader.pid() +

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.status.StatusJson;
 import io.belay.cli.status.StatusText;
-import io.belay.cli.watch.ShownReader;
+import io.belay.cli.watch.ReaderView;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
@@ -43,18 +43,18 @@ final class ReadersListCommand implements Callable<Integer>
 {
     private static final int NAME_COLUMNS = 26;
     private static final int NODE_COLUMNS = 16;
-    private static final String CUT = "...";
+    private static final String ELLIPSIS = "...";
 
     @Option(names = "--places",
         description = "Also print each reader's position in each market. JSON output always includes the positions.")
-    private boolean withPlaces;
+    private boolean showsPositions;
 
     @Option(names = "--format", defaultValue = "text",
         description = "Output format: text, or json for one line per reader (default: ${DEFAULT-VALUE}).")
     private Format format;
 
     @Mixin
-    private ReadersCommand.Driver driver;
+    private ReadersCommand.DriverOption driverOption;
 
     @Spec
     private CommandSpec spec;
@@ -63,7 +63,7 @@ final class ReadersListCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final PrintWriter out = spec.commandLine().getOut();
-        final List<ShownReader> readers = ShownReader.in(driver.directory());
+        final List<ReaderView> readers = ReaderView.in(driverOption.directory());
         if (Format.JSON == format)
         {
             readers.forEach((reader) -> out.println(json(reader)));
@@ -75,7 +75,7 @@ final class ReadersListCommand implements Callable<Integer>
         else
         {
             printReaders(readers, out);
-            printPlaces(withPlaces ? readers : List.of(), out);
+            printPositions(showsPositions ? readers : List.of(), out);
         }
 
         out.flush();
@@ -83,19 +83,19 @@ final class ReadersListCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    private static void printReaders(final List<ShownReader> readers, final PrintWriter out)
+    private static void printReaders(final List<ReaderView> readers, final PrintWriter out)
     {
-        final TextTable<ShownReader> table = new TextTable<>(readers);
-        table.left("READER", (shown) -> cut(shown.reader().name(), NAME_COLUMNS));
-        table.left("NODE", (shown) -> cut(shown.node(), NODE_COLUMNS));
-        table.left("STATE", (shown) -> shown.reader().state().toString());
-        table.right("LAG", (shown) -> shown.isLagKnown() ? ShortFigure.count(shown.reader().lagFrames()) : "?");
-        table.right("TIME", (shown) -> shown.isLagKnown() ? ShortFigure.time(shown.reader().lagNs()) : "?");
-        table.right("KEPT", (shown) -> StatusText.kept(shown.reader()));
+        final TextTable<ReaderView> table = new TextTable<>(readers);
+        table.left("READER", (status) -> abbreviate(status.reader().name(), NAME_COLUMNS));
+        table.left("NODE", (status) -> abbreviate(status.node(), NODE_COLUMNS));
+        table.left("STATE", (status) -> status.reader().state().toString());
+        table.right("LAG", (status) -> status.isLagKnown() ? CompactNumbers.count(status.reader().lagFrames()) : "?");
+        table.right("TIME", (status) -> status.isLagKnown() ? CompactNumbers.time(status.reader().lagNs()) : "?");
+        table.right("KEPT", (status) -> StatusText.retainedBytes(status.reader()));
         table.print(out);
-        for (final ShownReader shown : readers)
+        for (final ReaderView status : readers)
         {
-            final NodeStatus.Reader reader = shown.reader();
+            final NodeStatus.Reader reader = status.reader();
             if (!reader.error().isEmpty() || reader.name().length() > NAME_COLUMNS)
             {
                 out.println(Paragraph.of("- ", reader.name() + (reader.error().isEmpty() ? "" : ": " + reader.error())));
@@ -103,39 +103,41 @@ final class ReadersListCommand implements Callable<Integer>
         }
     }
 
-    private static void printPlaces(final List<ShownReader> readers, final PrintWriter out)
+    private static void printPositions(final List<ReaderView> readers, final PrintWriter out)
     {
-        final List<Map.Entry<ShownReader, ShownReader.Place>> rows =
-            readers.stream().flatMap((shown) -> shown.places().stream().map((place) -> Map.entry(shown, place))).toList();
-        final TextTable<Map.Entry<ShownReader, ShownReader.Place>> table = new TextTable<>(rows);
-        table.left("READER", (row) -> cut(row.getKey().reader().name(), NAME_COLUMNS));
-        table.left("MARKET", (row) -> cut(row.getValue().market(), NAME_COLUMNS));
+        final List<Map.Entry<ReaderView, ReaderView.MarketPosition>> rows =
+            readers.stream().flatMap((status) -> status.positions().stream().map((position) -> Map.entry(status, position)))
+            .toList();
+        final TextTable<Map.Entry<ReaderView, ReaderView.MarketPosition>> table = new TextTable<>(rows);
+        table.left("READER", (row) -> abbreviate(row.getKey().reader().name(), NAME_COLUMNS));
+        table.left("MARKET", (row) -> abbreviate(row.getValue().market(), NAME_COLUMNS));
         table.right("LAST TXID", (row) -> Long.toString(row.getValue().txid()));
-        table.right("LAG", (row) -> row.getKey().isLagKnown() ? ShortFigure.count(row.getValue().lagFrames()) : "?");
+        table.right("LAG", (row) -> row.getKey().isLagKnown() ? CompactNumbers.count(row.getValue().lagFrames()) : "?");
         out.print(rows.isEmpty() ? "" : System.lineSeparator());
         table.print(out);
     }
 
     /** Shortens a name by removing its middle, because names often differ only at the end. */
-    private static String cut(final String name, final int columns)
+    private static String abbreviate(final String name, final int columns)
     {
-        final String shown = StatusText.oneLine(name);
-        final int half = (columns - CUT.length()) / 2;
+        final String status = StatusText.oneLine(name);
+        final int half = (columns - ELLIPSIS.length()) / 2;
 
-        return shown.length() <= columns ? shown : shown.substring(0, half) + CUT + shown.substring(shown.length() - half);
+        return status.length() <= columns ? status : status.substring(0, half) + ELLIPSIS +
+            status.substring(status.length() - half);
     }
 
-    private String json(final ShownReader shown)
+    private String json(final ReaderView status)
     {
         final Line line = format.newLine();
-        StatusJson.reader(line, shown.reader());
-        line.text("node", shown.node());
-        line.flag("lagKnown", shown.isLagKnown());
-        line.objects("places", shown.places(), (place) ->
+        StatusJson.reader(line, status.reader());
+        line.text("node", status.node());
+        line.flag("lagKnown", status.isLagKnown());
+        line.objects("places", status.positions(), (position) ->
         {
-            line.text("market", place.market());
-            line.number("txid", place.txid());
-            line.number("lagFrames", place.lagFrames());
+            line.text("market", position.market());
+            line.number("txid", position.txid());
+            line.number("lagFrames", position.lagFrames());
         });
 
         return line.take();

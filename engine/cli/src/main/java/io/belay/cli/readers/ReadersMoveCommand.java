@@ -20,7 +20,7 @@ import io.belay.fanout.MarketExtent;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ResumeFile;
 import io.belay.journal.HlcText;
-import io.belay.journal.tools.read.Bound;
+import io.belay.journal.tools.read.RangeBound;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,18 +76,18 @@ final class ReadersMoveCommand implements Callable<Integer>
     private Format format;
 
     @Mixin
-    private ReadersCommand.Driver driver;
+    private ReadersCommand.DriverOption driverOption;
 
     @Spec
     private CommandSpec spec;
     /** The parsed value of {@code --to}; null for {@code oldest} and {@code newest}. */
-    private Bound bound;
+    private RangeBound rangeBound;
 
     @Override
     public Integer call() throws IOException
     {
         markets.forEach((market) -> ChangeOptions.checkMarketName(spec, market));
-        bound = OLDEST.equalsIgnoreCase(to) || NEWEST.equalsIgnoreCase(to) ? null : readBound();
+        rangeBound = OLDEST.equalsIgnoreCase(to) || NEWEST.equalsIgnoreCase(to) ? null : parseBound();
         if (Files.notExists(resume))
         {
             throw new IOException(resume + " does not exist: pass the file that 'belay read --resume' uses. For a reader that " +
@@ -96,12 +96,12 @@ final class ReadersMoveCommand implements Callable<Integer>
 
         try (ResumeFile file = ResumeFile.open(resume))
         {
-            final Map<String, ReadPosition> places = file.load();
+            final Map<String, ReadPosition> positions = file.load();
             final List<ReaderMove> moves = new ArrayList<>();
-            for (final Map.Entry<String, MarketExtent> market : extents(places).entrySet())
+            for (final Map.Entry<String, MarketExtent> market : extents(positions).entrySet())
             {
-                final ReadPosition place = places.get(market.getKey());
-                moves.add(new ReaderMove(market.getKey(), null == place ? ReaderMove.NO_PLACE : place.txid() + 1,
+                final ReadPosition position = positions.get(market.getKey());
+                moves.add(new ReaderMove(market.getKey(), null == position ? ReaderMove.NO_POSITION : position.txid() + 1,
                     txidIn(market.getKey(), market.getValue()), market.getValue()));
             }
 
@@ -117,17 +117,18 @@ final class ReadersMoveCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    private Bound readBound()
+    private RangeBound parseBound()
     {
         try
         {
-            final Bound read = Bound.parse(to);
-            if ((Bound.Unit.HLC == read.unit() && read.low() >= 0) || (Bound.Unit.TXID == read.unit() && read.low() > 0))
+            final RangeBound read = RangeBound.parse(to);
+            if ((RangeBound.Unit.HLC == read.unit() && read.low() >= 0) ||
+                (RangeBound.Unit.TXID == read.unit() && read.low() > 0))
             {
-                final String reading = read.reading(to, false, ZoneId.systemDefault());
-                if (null != reading)
+                final String interpretation = read.explainTime(to, false, ZoneId.systemDefault());
+                if (null != interpretation)
                 {
-                    FilesAction.warn(spec.commandLine().getErr(), reading);
+                    FilesAction.warn(spec.commandLine().getErr(), interpretation);
                 }
 
                 return read;
@@ -142,44 +143,46 @@ final class ReadersMoveCommand implements Callable<Integer>
             "such as 2026-11-21T09:30:00Z, '2026-11-21 09:30' (UTC) or -1h, not '" + to + "'");
     }
 
-    private boolean isTo(final Bound.Unit unit)
+    private boolean isTo(final RangeBound.Unit unit)
     {
-        return null != bound && unit == bound.unit();
+        return null != rangeBound && unit == rangeBound.unit();
     }
 
-    private Map<String, MarketExtent> extents(final Map<String, ReadPosition> places)
+    private Map<String, MarketExtent> extents(final Map<String, ReadPosition> positions)
     {
-        final List<String> names = markets.isEmpty() ? List.copyOf(places.keySet()) : markets;
+        final List<String> names = markets.isEmpty() ? List.copyOf(positions.keySet()) : markets;
         if (names.isEmpty())
         {
             throw new ParameterException(spec.commandLine(), resume + " contains no market yet: select one with --market");
         }
 
-        if (names.size() > 1 && isTo(Bound.Unit.TXID))
+        if (names.size() > 1 && isTo(RangeBound.Unit.TXID))
         {
             throw new ParameterException(spec.commandLine(),
                 "txids are per market: select one, for example with --market " + names.get(0));
         }
 
         return BelayReader.extents(
-            new BelayReader.Context().aeronDirectoryName(driver.directory()).node(nodeName).markets(names.toArray(new String[0])),
-            isTo(Bound.Unit.HLC) ? Instant.ofEpochMilli(bound.low() >>> HlcText.LOGICAL_BITS) : null);
+            new BelayReader.Context().aeronDirectoryName(driverOption.directory()).node(nodeName)
+            .markets(names.toArray(new String[0])),
+            isTo(RangeBound.Unit.HLC) ? Instant.ofEpochMilli(rangeBound.low() >>> HlcText.LOGICAL_BITS) : null);
     }
 
     private long txidIn(final String market, final MarketExtent extent) throws IOException
     {
-        if (null == bound)
+        if (null == rangeBound)
         {
             return OLDEST.equalsIgnoreCase(to) ? extent.oldestTxid() : extent.nextTxid();
         }
 
-        if (isTo(Bound.Unit.TXID) && bound.low() > extent.nextTxid())
+        if (isTo(RangeBound.Unit.TXID) && rangeBound.low() > extent.nextTxid())
         {
-            throw new IOException("market '" + market + "' has no txid " + bound.low() + " yet, so the file was not changed: " +
+            throw new IOException("market '" + market + "' has no txid " + rangeBound.low() +
+                " yet, so the file was not changed: " +
                 "the next txid is " + extent.nextTxid() + ", which --to newest selects");
         }
 
-        return isTo(Bound.Unit.TXID) ? bound.low() : extent.txidAtTime();
+        return isTo(RangeBound.Unit.TXID) ? rangeBound.low() : extent.txidAtTime();
     }
 
     private void print(final List<ReaderMove> moves)
@@ -190,10 +193,10 @@ final class ReadersMoveCommand implements Callable<Integer>
         for (final ReaderMove move : moves)
         {
             final long oldestTxid = move.extent().oldestTxid();
-            if (null != bound && oldestTxid > 1 && move.toTxid() < oldestTxid + (isTo(Bound.Unit.HLC) ? 1 : 0))
+            if (null != rangeBound && oldestTxid > 1 && move.toTxid() < oldestTxid + (isTo(RangeBound.Unit.HLC) ? 1 : 0))
             {
                 FilesAction.warn(spec.commandLine().getErr(), "WARNING the node retains '" + move.market() + "' only from txid " +
-                    oldestTxid + ": " + (isTo(Bound.Unit.HLC) ? "earlier frames of that time may be missing" :
+                    oldestTxid + ": " + (isTo(RangeBound.Unit.HLC) ? "earlier frames of that time may be missing" :
                     "the reader needs --archive for earlier frames"));
             }
         }

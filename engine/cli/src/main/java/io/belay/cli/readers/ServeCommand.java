@@ -3,7 +3,7 @@ package io.belay.cli.readers;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameServer;
 import io.belay.node.cli.ExitCodes;
@@ -65,13 +65,13 @@ public final class ServeCommand implements Callable<Integer>
         final PrintWriter err = spec.commandLine().getErr();
         final BelayReader.Context context =
             new BelayReader.Context().aeronDirectoryName(aeronDirectory).node(nodeName);
-        try (Stop stop = new Stop();
+        try (GracefulStop gracefulStop = new GracefulStop();
             FrameServer server = FrameServer.launch(context, listen, (error) -> warn(err, error)))
         {
             out.println("READY serve endpoint=" + server.endpoint());
             out.flush();
-            ServiceManager.tellReady(System.getenv(), err);
-            server.run(stop::isAsked);
+            ServiceManager.notifyReady(System.getenv(), err);
+            server.run(gracefulStop::isRequested);
         }
 
         return ExitCodes.OK;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.belay.cli.common.Defines;
+import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.InputPath;
 import io.belay.coordination.cluster.GroupMembers;
@@ -71,7 +71,7 @@ public final class CoordinatorCommand implements Callable<Integer>
     private boolean printConfig;
 
     @Mixin
-    private Defines defines;
+    private DefineOptions defineOptions;
 
     @Spec
     private CommandSpec spec;
@@ -79,7 +79,7 @@ public final class CoordinatorCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
+        final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defineOptions.values());
         final CoordinatorConfig config = CoordinatorConfig.from(settings);
         final LinkConfig linkConfig = LinkSettings.from(settings);
         final PrintWriter out = spec.commandLine().getOut();
@@ -93,62 +93,63 @@ public final class CoordinatorCommand implements Callable<Integer>
 
         TimerSlack.setNs(1);
         NodeCoordinator.keepStacksOffStandardError();
-        final AtomicBoolean hasEnded = new AtomicBoolean();
+        final AtomicBoolean hasTerminated = new AtomicBoolean();
         try (StopSignal stop = new StopSignal();
             Link link = Link.open(linkConfig);
-            Coordinator member = Coordinator.prepare(config.members(), config.name(), config.directory(),
-                (context) -> DriverLaunch.of(context, link), (error) -> say(config.name(), error), () -> end(hasEnded, stop)))
+            Coordinator coordinator = Coordinator.prepare(config.members(), config.name(), config.directory(),
+                (context) -> DriverLaunch.of(context, link), (error) -> logError(config.name(), error),
+                () -> onTerminated(hasTerminated, stop)))
         {
             if (null != link)
             {
                 link.warnings().forEach((warning) -> FilesAction.warn(spec.commandLine().getErr(), "WARNING " + warning));
             }
 
-            member.start(new Others());
-            out.println("READY coordinator member=" + member + " pid=" + ProcessHandle.current().pid() +
+            coordinator.start(new QuorumListener());
+            out.println("READY coordinator member=" + coordinator + " pid=" + ProcessHandle.current().pid() +
                 " members=" + config.members().all().size() + " dir=" + config.directory());
             out.flush();
-            ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
+            ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
             stop.await();
         }
 
-        return hasEnded.get() ? ExitCodes.INTERNAL : ExitCodes.OK;
+        return hasTerminated.get() ? ExitCodes.INTERNAL : ExitCodes.OK;
     }
 
     /** Logs when the coordinator cluster loses or regains its quorum, as seen by this coordinator. */
-    private final class Others implements CoordinatorLog.Listener
+    private final class QuorumListener implements CoordinatorLog.Listener
     {
         @Override
-        public void onLost(final NoCoordinatorException loss)
+        public void onUnreachable(final NoCoordinatorException loss)
         {
-            print("this coordinator is waiting for a quorum: no decisions are made until a majority of the coordinators is " +
+            log("this coordinator is waiting for a quorum: no decisions are made until a majority of the coordinators is " +
                 "running");
         }
 
         @Override
-        public void onFound(final NoCoordinatorException loss)
+        public void onReachable(final NoCoordinatorException loss)
         {
-            print("this coordinator has joined a quorum: the coordinators can make decisions");
+            log("this coordinator has joined a quorum: the coordinators can make decisions");
         }
     }
 
-    private void print(final String text)
+    private void log(final String text)
     {
         spec.commandLine().getErr().println("belay: " + text);
         spec.commandLine().getErr().flush();
     }
 
-    private static void end(final AtomicBoolean hasEnded, final StopSignal stop)
+    private static void onTerminated(final AtomicBoolean hasTerminated, final StopSignal stop)
     {
-        hasEnded.set(true);
+        hasTerminated.set(true);
         stop.raise();
     }
 
-    private void say(final String name, final Throwable error)
+    private void logError(final String name, final Throwable error)
     {
         if (!NodeCoordinator.isRoutine(error))
         {
-            print(NodeCoordinator.inWords(name, error));
+            log(NodeCoordinator.inWords(name, error));
         }
     }
 }

@@ -161,11 +161,11 @@ public final class DriverCommand implements Callable<Integer>
             config = config.withFile(file);
         }
 
-        final String ofEnvironment = System.getenv("BELAY_AERON_DIR");
-        if (ofEnvironment != null)
+        final String directoryFromEnvironment = System.getenv("BELAY_AERON_DIR");
+        if (directoryFromEnvironment != null)
         {
             config = config.with(
-                CommonContext.AERON_DIR_PROP_NAME, ofEnvironment, "environment variable BELAY_AERON_DIR");
+                CommonContext.AERON_DIR_PROP_NAME, directoryFromEnvironment, "environment variable BELAY_AERON_DIR");
         }
 
         for (final String key : Stream.concat(LinkConfig.KEYS.stream(), DriverScheduling.KEYS.stream()).toList())
@@ -214,7 +214,7 @@ public final class DriverCommand implements Callable<Integer>
     {
         final Preflight preflight = BelayDriver.preflight(config, Machine.probe(Path.of(config.directory())));
         final PrintWriter out = spec.commandLine().getOut();
-        new ConfigListing(preflight.fitted()).print(out, format);
+        new ConfigListing(preflight.adjustedConfig()).print(out, format);
         out.flush();
         warn(preflight.findings());
 
@@ -244,7 +244,7 @@ public final class DriverCommand implements Callable<Integer>
                 " cores=" + Runtime.getRuntime().availableProcessors() +
                 (null == driver.link() ? "" : " secret=" + Secret.nameOf(driver.link().keyring().sealingId())));
             out.flush();
-            ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
+            ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
             stop.await();
             if (driver.failure() instanceof DriverRefusedException refusal)
             {

@@ -91,8 +91,8 @@ public final class LinkCommand implements Callable<Integer>
             {
                 if (Files.isRegularFile(STANDARD_OUTPUT))
                 {
-                    closeToOthers(STANDARD_OUTPUT);
-                    spec.commandLine().getOut().print(endsWithinALine(STANDARD_OUTPUT) ? "\n" : "");
+                    removeAccessForOthers(STANDARD_OUTPUT);
+                    spec.commandLine().getOut().print(lacksFinalLineFeed(STANDARD_OUTPUT) ? "\n" : "");
                 }
             }
             catch (final IOException ex)
@@ -133,7 +133,7 @@ public final class LinkCommand implements Callable<Integer>
          * Returns whether the file's last line has no line feed. The secret would otherwise be appended to that line, which may
          * be a comment.
          */
-        private static boolean endsWithinALine(final Path file) throws IOException
+        private static boolean lacksFinalLineFeed(final Path file) throws IOException
         {
             if (!Files.isReadable(file))
             {
@@ -152,7 +152,7 @@ public final class LinkCommand implements Callable<Integer>
          * Removes the permissions of other users. The shell creates the file according to its umask, which usually lets everyone
          * read it.
          */
-        private static void closeToOthers(final Path file) throws IOException
+        private static void removeAccessForOthers(final Path file) throws IOException
         {
             final Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             if (permissions.removeAll(PosixFilePermissions.fromString("------rwx")))
@@ -190,8 +190,8 @@ public final class LinkCommand implements Callable<Integer>
         @Override
         public Integer call()
         {
-            final LinkConfig told = link.config();
-            final LinkConfig config = null == file ? told : new LinkConfig(told.mode(), file, told.cluster());
+            final LinkConfig configured = link.config();
+            final LinkConfig config = null == file ? configured : new LinkConfig(configured.mode(), file, configured.cluster());
             if (null == config.secretFile())
             {
                 throw new ParameterException(spec.commandLine(), "no secret file is given or configured; use 'belay link check " +

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 
-import io.belay.cli.common.Defines;
+import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
 import io.belay.driver.TimerSlack;
 import io.belay.node.ConfigException;
@@ -19,7 +19,7 @@ import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.runtime.NodeHistory;
+import io.belay.node.runtime.NodeEventLog;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.process.StopSignal;
 import picocli.CommandLine.Command;
@@ -65,7 +65,7 @@ public final class NodeCommand implements Callable<Integer>
     private boolean printConfig;
 
     @Mixin
-    private Defines defines;
+    private DefineOptions defineOptions;
 
     @Spec
     private CommandSpec spec;
@@ -74,10 +74,10 @@ public final class NodeCommand implements Callable<Integer>
     @SuppressWarnings("try") // The resource only keeps the journal locked between restarts.
     public Integer call() throws Exception
     {
-        final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defines.values());
+        final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defineOptions.values());
         final NodeConfig config = configOf(settings);
         settings.warnings()
-            .forEach((sentence) -> spec.commandLine().getErr().println("belay: WARNING " + sentence));
+            .forEach((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
         if (printConfig)
         {
             settings.listing().forEach(spec.commandLine().getOut()::println);
@@ -90,13 +90,13 @@ public final class NodeCommand implements Callable<Integer>
         NodeCoordinator.keepStacksOffStandardError();
         try (StopSignal stop = new StopSignal();
             NodeCoordinator coordinator = coordinator(config);
-            AutoCloseable kept = config.keepJournal())
+            AutoCloseable journalLock = config.keepJournal())
         {
             final long timeoutNs = config.driverTimeoutNs();
-            NodeFailure failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessEnding() && waitedNs <= timeoutNs);
-            while (null != failure && failure.isPassing() && !stop.isProcessEnding())
+            NodeFailure failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessExiting() && waitedNs <= timeoutNs);
+            while (null != failure && failure.isPassing() && !stop.isProcessExiting())
             {
-                failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessEnding());
+                failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessExiting());
             }
 
             return null == failure ? ExitCodes.OK : failure.kind().exitCode();
@@ -113,7 +113,7 @@ public final class NodeCommand implements Callable<Integer>
         {
             if (!printConfig && settings.has("belay.dir"))
             {
-                NodeHistory.refuse(settings.path("belay.dir"), ex.getMessage());
+                NodeEventLog.logFailedStart(settings.path("belay.dir"), ex.getMessage());
             }
 
             throw ex;
@@ -133,21 +133,22 @@ public final class NodeCommand implements Callable<Integer>
      */
     @SuppressWarnings("ClosingStandardOutputStreams") // The node does not close its log stream.
     private NodeFailure run(
-        final NodeConfig config, final NodeCoordinator coordinator, final StopSignal stop, final LongPredicate isToGoOn)
+        final NodeConfig config, final NodeCoordinator coordinator, final StopSignal stop, final LongPredicate shouldKeepWaiting)
     {
         final AtomicReference<NodeFailure> failure = new AtomicReference<>();
-        try (Node node = Node.launch(config, System.err, (cause) -> end(cause, failure, stop), isToGoOn, coordinator))
+        try (Node node =
+            Node.launch(config, System.err, (cause) -> onFailure(cause, failure, stop), shouldKeepWaiting, coordinator))
         {
             System.gc(); // Promote start-up objects now: a collection under load then takes 2 to 10 ms instead of 35 to 95.
             config.scheduling().standaloneCompiler(config.driverProfile(), config.idle()).applyDefault(System.err::println);
-            ready(node, config, System.out);
-            ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
-            while (null == failure.get() && !stop.isProcessEnding())
+            printReady(node, config, System.out);
+            ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
+            while (null == failure.get() && !stop.isProcessExiting())
             {
                 stop.await();
             }
 
-            say(failure.get());
+            logFailure(failure.get());
             if (null == failure.get())
             {
                 node.leave();
@@ -156,21 +157,21 @@ public final class NodeCommand implements Callable<Integer>
         }
         catch (final RuntimeException ex)
         {
-            if (!stop.isProcessEnding() &&
+            if (!stop.isProcessExiting() &&
                 !(ex instanceof NodeRefusedException refusal && NodeFailure.Kind.DRIVER_LOST == refusal.kind()))
             {
                 throw ex;
             }
 
             failure.compareAndSet(null, new NodeFailure(NodeFailure.Kind.DRIVER_LOST, ex.getMessage(), ex));
-            say(stop.isProcessEnding() ? null : failure.get());
+            logFailure(stop.isProcessExiting() ? null : failure.get());
         }
 
         return failure.get();
     }
 
     /** Handles a failure of the node. Called on a separate thread. */
-    private static void end(
+    private static void onFailure(
         final NodeFailure cause, final AtomicReference<NodeFailure> failure, final StopSignal stop)
     {
         failure.set(cause);
@@ -181,7 +182,7 @@ public final class NodeCommand implements Callable<Integer>
         }
     }
 
-    private void say(final NodeFailure failure)
+    private void logFailure(final NodeFailure failure)
     {
         if (null != failure)
         {
@@ -190,7 +191,7 @@ public final class NodeCommand implements Callable<Integer>
         }
     }
 
-    private static void ready(final Node node, final NodeConfig config, final PrintStream out)
+    private static void printReady(final Node node, final NodeConfig config, final PrintStream out)
     {
         out.println("READY node=" + config.self().name() + " pid=" + ProcessHandle.current().pid() + " endpoint=" +
             config.self().endpoint() + " markets=" + config.markets().size() + " dir=" + config.directory() +

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.CompactNumbers;
 import io.belay.node.MarketBackup;
 import io.belay.support.text.TextTable;
 
@@ -49,20 +49,20 @@ public final class BackupTable
     /**
      * Prints the table.
      *
-     * @param isFolded whether markets in the same state share a row.
+     * @param isGrouped whether markets in the same state share a row.
      * @param shorten  shortens a market name to fit its column.
      * @param width    the maximum line width; a wider table is split.
      */
     public static void print(
         final Map<String, MarketBackup> backups,
-        final boolean isFolded,
+        final boolean isGrouped,
         final UnaryOperator<String> shorten,
         final int width,
         final PrintWriter out)
     {
         final Map<String, Row> rows = new LinkedHashMap<>();
         backups.forEach((name, backup) -> rows.computeIfAbsent(
-            isFolded ? backup.state().name() : name, (key) -> new Row(name, new ArrayList<>())).backups.add(backup));
+            isGrouped ? backup.state().name() : name, (key) -> new Row(name, new ArrayList<>())).backups.add(backup));
         final TextTable<Row> table = new TextTable<>(
             rows.values().stream().sorted(Comparator.comparing((Row row) -> row.first().state()).reversed()).toList());
         // The state is the first column, so that a script that searches for a line starting with a market name finds only the row
@@ -80,6 +80,6 @@ public final class BackupTable
         final long pendingMs = backups.stream().mapToLong(MarketBackup::pendingMs).max().orElse(0);
 
         return 0 == pendingMs && !backups.stream().allMatch(MarketBackup::isPendingKnown) ? "?" :
-            ShortFigure.time(TimeUnit.MILLISECONDS.toNanos(pendingMs));
+            CompactNumbers.time(TimeUnit.MILLISECONDS.toNanos(pendingMs));
     }
 }

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.MachineOptions;
-import io.belay.cli.common.ShortFigure;
 import io.belay.cli.common.UnreachableException;
 import io.belay.cli.journal.output.Format;
-import io.belay.cli.watch.MachineNodes;
+import io.belay.cli.watch.MonitoredNodes;
 import io.belay.clock.Hlc;
-import io.belay.journal.Permission;
-import io.belay.journal.tools.read.Bound;
+import io.belay.journal.ReadPermission;
+import io.belay.journal.tools.read.RangeBound;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.history.Event;
 import io.belay.node.history.EventFile;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class EventsCommand implements Callable<Integer>
 {
-    private static final int NAMED_MAX = 4;
+    private static final int MARKET_NAMES_MAX = 4;
 
     @Option(names = "--since", paramLabel = "TIME", description = "Prints only events since this time: an age such as 2h, or a " +
         "UTC time such as '2026-11-21 09:30'.")
@@ -69,22 +69,22 @@ public final class EventsCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final long sinceMs = sinceMs();
-        final MachineNodes nodes = options.nodes(options.settings());
+        final MonitoredNodes nodes = options.nodes(options.settings());
         final List<Event> events = new ArrayList<>();
         if (nodes.directories().isEmpty())
         {
-            throw new UnreachableException(nodes.whyNone());
+            throw new UnreachableException(nodes.noNodesMessage());
         }
 
         for (final Path directory : nodes.directories())
         {
-            Permission.require(directory.resolve(NodeMarkFile.FILE_NAME));
+            ReadPermission.require(directory.resolve(NodeMarkFile.FILE_NAME));
             if (!Files.exists(directory.resolve(NodeMarkFile.FILE_NAME)) && !Files.exists(directory.resolve(EventFile.NAME)))
             {
                 throw new UnreachableException("no node has run in " + directory);
             }
 
-            final int badCount = new EventFile(directory).readAll((event) ->
+            final int malformedCount = new EventFile(directory).readAll((event) ->
             {
                 if (event.timeMs() >= sinceMs &&
                     (null == market || event.markets().isEmpty() || event.markets().contains(market)))
@@ -92,10 +92,10 @@ public final class EventsCommand implements Callable<Integer>
                     events.add(event);
                 }
             });
-            if (badCount > 0)
+            if (malformedCount > 0)
             {
                 FilesAction.warn(spec.commandLine().getErr(), "malformed lines skipped in the event log of " + directory + ": " +
-                    badCount);
+                    malformedCount);
             }
         }
 
@@ -114,10 +114,10 @@ public final class EventsCommand implements Callable<Integer>
 
         try
         {
-            final Bound bound = Bound.parse(since.matches("\\d+[a-z]+") ? "-" + since : since);
-            if (Bound.Unit.HLC == bound.unit())
+            final RangeBound rangeBound = RangeBound.parse(since.matches("\\d+[a-z]+") ? "-" + since : since);
+            if (RangeBound.Unit.HLC == rangeBound.unit())
             {
-                return Hlc.millis(bound.low());
+                return Hlc.millis(rangeBound.low());
             }
         }
         catch (final IllegalArgumentException ignore)
@@ -144,11 +144,11 @@ public final class EventsCommand implements Callable<Integer>
     private static String describe(final Event event)
     {
         final String markets =
-            event.markets().size() > NAMED_MAX ? event.markets().size() + " markets" : String.join(", ", event.markets());
+            event.markets().size() > MARKET_NAMES_MAX ? event.markets().size() + " markets" : String.join(", ", event.markets());
 
         return (markets.isEmpty() ? "" : markets + ": ") + event.what() +
-            (event.durationNs() > 0 ? " (" + ShortFigure.time(event.durationNs()) + ")" : "") +
-            (null == event.caller() ? "" : ", by " + event.caller().inWords()) +
+            (event.durationNs() > 0 ? " (" + CompactNumbers.time(event.durationNs()) + ")" : "") +
+            (null == event.caller() ? "" : ", by " + event.caller().describe()) +
             (event.cause().isEmpty() ? "" : "; " + event.cause());
     }
 }

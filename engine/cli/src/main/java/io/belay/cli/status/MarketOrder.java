@@ -20,7 +20,7 @@ enum MarketOrder
     /** Highest p99 acknowledgement latency first. */
     LATENCY;
 
-    List<NodeStatus.Market> of(final List<NodeStatus.Market> markets, final StatusRates rates)
+    List<NodeStatus.Market> sort(final List<NodeStatus.Market> markets, final StatusRates rates)
     {
         return markets.stream().sorted(order(rates).thenComparing(NodeStatus.Market::name)).toList();
     }
@@ -30,19 +30,19 @@ enum MarketOrder
         return switch (this)
         {
             case NAME -> Comparator.comparing(NodeStatus.Market::name);
-            case RATE -> most(rates::framesPerSecond);
-            case LAG -> most((market) -> Math.max(market.ownLagNs(), market.standbyLagNs()))
-                .thenComparing(most((market) -> Math.max(market.ownLag(), market.standbyLag())));
-            case LATENCY -> most(NodeStatus.Market::ackP99Ns);
+            case RATE -> descending(rates::framesPerSecond);
+            case LAG -> descending((market) -> Math.max(market.ownLagNs(), market.standbyLagNs()))
+                .thenComparing(descending((market) -> Math.max(market.ownLag(), market.standbyLag())));
+            case LATENCY -> descending(NodeStatus.Market::ackP99Ns);
         };
     }
 
     /** Returns a comparator that puts the highest value first and unknown values (NaN) last. */
-    private static Comparator<NodeStatus.Market> most(final ToDoubleFunction<NodeStatus.Market> figure)
+    private static Comparator<NodeStatus.Market> descending(final ToDoubleFunction<NodeStatus.Market> metric)
     {
         return Comparator.comparingDouble((market) ->
         {
-            final double value = figure.applyAsDouble(market);
+            final double value = metric.applyAsDouble(market);
 
             return Double.isNaN(value) ? Double.POSITIVE_INFINITY : -value;
         });

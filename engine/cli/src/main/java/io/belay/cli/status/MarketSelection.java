@@ -13,9 +13,9 @@ import io.belay.node.NodeStatus;
  */
 record MarketSelection(Set<String> names, MarketOrder order)
 {
-    List<NodeStatus.Market> of(final NodeStatus status, final StatusRates rates)
+    List<NodeStatus.Market> select(final NodeStatus status, final StatusRates rates)
     {
-        return order.of(
+        return order.sort(
             status.markets().stream().filter((market) -> names.isEmpty() || names.contains(market.name())).toList(),
             rates);
     }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-import io.belay.cli.common.Defines;
+import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.journal.output.Format;
-import io.belay.journal.Permission;
+import io.belay.journal.ReadPermission;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketBackup;
 import io.belay.node.NodeConfig;
@@ -130,7 +130,7 @@ public final class StatusCommand implements Callable<Integer>
 
     @Option(names = "--watch", description = "Refreshes the output, with rates, until interrupted, and waits for a node that " +
         "is not running. With --format json, prints one object per line.")
-    private boolean isToWatch;
+    private boolean isWatching;
 
     @Option(names = "--interval", paramLabel = "DURATION", defaultValue = "1s",
         description = "With --watch: time between updates, such as 500ms or 2s (default: ${DEFAULT-VALUE}).")
@@ -147,10 +147,10 @@ public final class StatusCommand implements Callable<Integer>
 
     @Option(names = "--all-errors", description = "Also shows errors that last occurred more than ten minutes ago. JSON output " +
         "always includes them.")
-    private boolean areAllErrors;
+    private boolean includesOldErrors;
 
     @Mixin
-    private Defines defines;
+    private DefineOptions defineOptions;
 
     @Spec
     private CommandSpec spec;
@@ -158,7 +158,7 @@ public final class StatusCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        Permission.require(node);
+        ReadPermission.require(node);
         if (!Files.exists(node))
         {
             spec.commandLine().getErr().println(
@@ -189,13 +189,13 @@ public final class StatusCommand implements Callable<Integer>
             return ExitCodes.PRECONDITION;
         }
 
-        return isToWatch ? watch(directory, selection) : show(status, selection);
+        return isWatching ? watch(directory, selection) : printOnce(status, selection);
     }
 
-    private int show(final NodeStatus status, final MarketSelection selection)
+    private int printOnce(final NodeStatus status, final MarketSelection selection)
     {
-        final List<NodeStatus.Market> markets = selection.of(status, StatusRates.UNKNOWN);
-        final int code = codeOf(status, markets);
+        final List<NodeStatus.Market> markets = selection.select(status, StatusRates.UNKNOWN);
+        final int exitStatus = exitStatusOf(status, markets);
         final PrintWriter out = spec.commandLine().getOut();
         if (Format.JSON == format)
         {
@@ -203,12 +203,13 @@ public final class StatusCommand implements Callable<Integer>
         }
         else
         {
-            StatusText.print(status, markets, ExitCodes.OK == code, areAllErrors, Terminal.widthOfStandardOutput(), out);
+            StatusText.print(status, markets, ExitCodes.OK == exitStatus, includesOldErrors, Terminal.widthOfStandardOutput(),
+                out);
         }
 
         out.flush();
 
-        return code;
+        return exitStatus;
     }
 
     private int watch(final Path directory, final MarketSelection selection)
@@ -226,7 +227,7 @@ public final class StatusCommand implements Callable<Integer>
             return ExitCodes.OUTPUT_CLOSED;
         }
 
-        return null == last ? ExitCodes.UNREACHABLE : codeOf(last, selection.of(last, StatusRates.UNKNOWN));
+        return null == last ? ExitCodes.UNREACHABLE : exitStatusOf(last, selection.select(last, StatusRates.UNKNOWN));
     }
 
     public static long intervalNs(final CommandSpec spec, final String interval)
@@ -255,16 +256,16 @@ public final class StatusCommand implements Callable<Integer>
      * backup may be written by the other node's process, or by a process of an earlier version, which an upgrade restarts last.
      * {@code belay cluster status} and the alerts cover that case.
      */
-    private static int codeOf(final NodeStatus status, final List<NodeStatus.Market> markets)
+    private static int exitStatusOf(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
-        final int code = codeWithoutBackups(status, markets);
+        final int exitStatus = exitStatusIgnoringBackups(status, markets);
         final boolean hasBadBackup = status.backups().hasStatusFile() &&
             !status.backups().select(markets).values().stream().allMatch(MarketBackup::isOk);
 
-        return ExitCodes.OK == code && hasBadBackup ? ExitCodes.NEGATIVE : code;
+        return ExitCodes.OK == exitStatus && hasBadBackup ? ExitCodes.NEGATIVE : exitStatus;
     }
 
-    private static int codeWithoutBackups(final NodeStatus status, final List<NodeStatus.Market> markets)
+    private static int exitStatusIgnoringBackups(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
         if (status.starting())
         {
@@ -285,6 +286,6 @@ public final class StatusCommand implements Callable<Integer>
     private Path directoryOf(final Path file)
     {
         return NodeConfig.from(
-            Settings.load(List.of(file), System.getenv(), System.getProperties(), defines.values())).directory();
+            Settings.load(List.of(file), System.getenv(), System.getProperties(), defineOptions.values())).directory();
     }
 }

@@ -3,13 +3,13 @@ package io.belay.cli.status;
 import java.util.List;
 import java.util.Locale;
 
-import io.belay.node.Figure;
 import io.belay.node.MarketField;
+import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
 import io.belay.node.runtime.BatchStorage;
-import io.belay.node.status.SeenLink;
+import io.belay.node.status.LinkStatus;
 import io.belay.support.text.JsonLine;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
@@ -41,7 +41,7 @@ public final class StatusJson
         final StatusJson json = new StatusJson(status, rates);
         json.node();
         json.line.objects("markets", markets, json::market);
-        json.figure(Figure.of(NodeField.ERRORS), status);
+        json.metric(MetricDefinition.of(NodeField.ERRORS), status);
         json.line.objects("errors", status.errors(), json::error);
         json.line.objects("readers", status.readers(), (reader) -> reader(json.line, reader));
 
@@ -49,26 +49,26 @@ public final class StatusJson
     }
 
     /** Returns the JSON for a node whose status cannot currently be read. */
-    static String waiting(final String why)
+    static String unavailable(final String reason)
     {
         final JsonLine line = new JsonLine();
         line.flag("alive", false);
-        line.text("why", why);
+        line.text("why", reason);
 
         return line.take();
     }
 
-    private <T> void figure(final Figure<T> figure, final T seen)
+    private <T> void metric(final MetricDefinition<T> metric, final T source)
     {
-        final String name = figure.name().substring(1 + figure.name().indexOf('.'));
-        final Object value = figure.value().apply(seen);
+        final String name = metric.name().substring(1 + metric.name().indexOf('.'));
+        final Object value = metric.value().apply(source);
         if (value instanceof Long number)
         {
             line.number(name, number);
         }
-        else if (value instanceof Boolean isSo)
+        else if (value instanceof Boolean flag)
         {
-            line.flag(name, isSo);
+            line.flag(name, flag);
         }
         else
         {
@@ -92,10 +92,10 @@ public final class StatusJson
         line.number("startMs", status.startMs());
         line.text("aeronDir", status.aeronDirectory());
         line.beginObject("journal");
-        figures("journal.");
+        metrics("journal.");
         line.text("storedBatches", BatchStorage.of(status).name());
         line.endObject();
-        figures("");
+        metrics("");
         link();
         coordinators();
         if (null != rates)
@@ -108,40 +108,40 @@ public final class StatusJson
      * Writes the metrics whose names have the given object prefix. The error count is skipped, because it is written just before
      * the list of errors.
      */
-    private void figures(final String object)
+    private void metrics(final String objectPrefix)
     {
         for (final NodeField field : NodeField.values())
         {
-            final Figure<NodeStatus> figure = Figure.of(field);
-            if (null != figure && NodeField.ERRORS != field && object.equals(figure.name().replaceFirst("\\w+$", "")))
+            final MetricDefinition<NodeStatus> metric = MetricDefinition.of(field);
+            if (null != metric && NodeField.ERRORS != field && objectPrefix.equals(metric.name().replaceFirst("\\w+$", "")))
             {
-                figure(figure, status);
+                metric(metric, status);
             }
         }
     }
 
     private void link()
     {
-        final SeenLink seen = SeenLink.of(status);
-        if (null != seen)
+        final LinkStatus source = LinkStatus.of(status);
+        if (null != source)
         {
             line.beginObject("link");
-            line.flag("sealed", seen.isSealing());
-            textOrNull("secret", seen.secret());
-            line.text("network", seen.network().name().toLowerCase(Locale.ROOT));
-            figures("link.");
+            line.flag("sealed", source.isEncrypting());
+            textOrNull("secret", source.secret());
+            line.text("network", source.network().name().toLowerCase(Locale.ROOT));
+            metrics("link.");
             line.endObject();
         }
     }
 
     private void coordinators()
     {
-        final SeenCoordinators seen = status.coordinators();
+        final SeenCoordinators source = status.coordinators();
         line.beginObject("coordinators");
-        line.texts("names", seen.names());
-        textOrNull("leader", seen.leader());
-        line.flag("silent", seen.isSilent());
-        line.texts("away", seen.away());
+        line.texts("names", source.names());
+        textOrNull("leader", source.leader());
+        line.flag("silent", source.isSilent());
+        line.texts("away", source.away());
         line.endObject();
     }
 
@@ -179,9 +179,9 @@ public final class StatusJson
                 line.rounded("commitsPerSecond", rates.commitsPerSecond(market), 1);
             }
 
-            if (null != Figure.of(field))
+            if (null != MetricDefinition.of(field))
             {
-                figure(Figure.of(field), market);
+                metric(MetricDefinition.of(field), market);
             }
         }
 

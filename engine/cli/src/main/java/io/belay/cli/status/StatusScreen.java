@@ -11,12 +11,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.watch.BackupProblem;
 import io.belay.node.MarketBackup;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
-import io.belay.node.status.SeenLink;
+import io.belay.node.status.LinkStatus;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
@@ -27,13 +27,13 @@ final class StatusScreen
 {
     private static final int NAME_LENGTH = 14;
     private static final int STATE_LENGTH = 10;
-    private static final int FIGURE_LENGTH = 5;
-    private static final int STATE_AND_RATE_LENGTH = STATE_LENGTH + 1 + FIGURE_LENGTH;
+    private static final int VALUE_LENGTH = 5;
+    private static final int STATE_AND_RATE_LENGTH = STATE_LENGTH + 1 + VALUE_LENGTH;
     /** The width of a market's row, excluding the market name. */
-    private static final int FIGURES_LENGTH = 65;
+    private static final int ROW_LENGTH_WITHOUT_NAME = 65;
     private static final int ERRORS_MAX = 3;
     private static final int READERS_MAX = 5;
-    private static final int HEIRS_MAX = 3;
+    private static final int FAILOVER_LINES_MAX = 3;
     private static final int ROWS_MIN = 3;
 
     private final List<String> lines = new ArrayList<>();
@@ -71,8 +71,8 @@ final class StatusScreen
     {
         final StatusScreen screen = new StatusScreen(status, rates, columns, rows);
         screen.node();
-        screen.figures();
-        screen.heirs(markets);
+        screen.metrics();
+        screen.failoverCandidates(markets);
         screen.backups(status.backups().select(markets));
         screen.markets(markets, order);
         screen.readers();
@@ -86,15 +86,15 @@ final class StatusScreen
         final boolean isUp = status.alive() || status.starting();
         line(Instant.ofEpochMilli(System.currentTimeMillis()).toString().substring(11, 19) + "Z  node " +
             status.nodeName() + "  pid " + status.pid() + "  " + StatusText.state(status) +
-            (isUp ? "  up " + ShortFigure.time((System.currentTimeMillis() - status.startMs()) * 1_000_000) :
+            (isUp ? "  up " + CompactNumbers.time((System.currentTimeMillis() - status.startMs()) * 1_000_000) :
                 ": waiting for a restart"));
     }
 
-    private void figures()
+    private void metrics()
     {
         line(String.format(Locale.ROOT, "appends  %5s/s  acks %5s/s  refused %5s/s  unknown %5s/s  clients %s",
             rate(NodeField.APPENDS), rate(NodeField.ACKS), rate(NodeField.APPENDS_REFUSED), rate(NodeField.UNKNOWN),
-            ShortFigure.count(status.clients())));
+            CompactNumbers.count(status.clients())));
         line(String.format(Locale.ROOT, "acks     p50 %5s  p99 %5s  p99.9 %5s  max %5s  (owner, last second)",
             time(NodeField.ACK_P50_NS), time(NodeField.ACK_P99_NS), time(NodeField.ACK_P999_NS),
             time(NodeField.ACK_MAX_NS)));
@@ -106,11 +106,12 @@ final class StatusScreen
             StatusText.journalState(status)));
         line(String.format(Locale.ROOT, "heap     owner thread %5s bytes/s  journal thread %5s bytes/s",
             rate(NodeField.OWNER_ALLOCATED), rate(NodeField.JOURNAL_ALLOCATED)));
-        line(String.format(Locale.ROOT, "errors   %5s  %5s/s  unreadable messages %s  %s", ShortFigure.count(status.errorCount()),
-            rate(NodeField.ERRORS), ShortFigure.count(status.defects()), StatusText.figures(status)));
-        if (null != SeenLink.of(status))
+        line(String.format(Locale.ROOT, "errors   %5s  %5s/s  unreadable messages %s  %s",
+            CompactNumbers.count(status.errorCount()),
+            rate(NodeField.ERRORS), CompactNumbers.count(status.defects()), StatusText.metrics(status)));
+        if (null != LinkStatus.of(status))
         {
-            line("links    " + StatusText.link(status) + "  refused " + ShortFigure.count(
+            line("links    " + StatusText.link(status) + "  refused " + CompactNumbers.count(
                 Stream.of(NodeField.LINK_PLAIN, NodeField.LINK_FOREIGN, NodeField.LINK_REPEATED, NodeField.LINK_STALE,
                     NodeField.LINK_FORBIDDEN).mapToLong(status::value).sum()));
         }
@@ -120,30 +121,30 @@ final class StatusScreen
      * Adds the coordinators' state and the failover candidates. Markets with the same failover behaviour share a line, and the
      * largest group comes first.
      */
-    private void heirs(final List<NodeStatus.Market> markets)
+    private void failoverCandidates(final List<NodeStatus.Market> markets)
     {
         if (!status.coordinators().names().isEmpty())
         {
             line(StatusText.coordinators(status.coordinators()));
         }
 
-        final Map<String, List<String>> namesByHeir = markets.stream().collect(Collectors.groupingBy(
-            StatusScreen::heir, TreeMap::new, Collectors.mapping(NodeStatus.Market::name, Collectors.toList())));
-        namesByHeir.entrySet().stream()
-            .sorted(Comparator.comparingInt((heir) -> -heir.getValue().size()))
-            .limit(HEIRS_MAX)
-            .forEach((heir) -> line(String.format(Locale.ROOT, "heir     %s  (%s)", heir.getKey(),
-                heir.getValue().size() == markets.size() && markets.size() > 1 ?
-                    "all markets" : String.join(", ", heir.getValue()))));
-        if (namesByHeir.size() > HEIRS_MAX)
+        final Map<String, List<String>> marketsByFailover = markets.stream().collect(Collectors.groupingBy(
+            StatusScreen::failover, TreeMap::new, Collectors.mapping(NodeStatus.Market::name, Collectors.toList())));
+        marketsByFailover.entrySet().stream()
+            .sorted(Comparator.comparingInt((failover) -> -failover.getValue().size()))
+            .limit(FAILOVER_LINES_MAX)
+            .forEach((failover) -> line(String.format(Locale.ROOT, "heir     %s  (%s)", failover.getKey(),
+                failover.getValue().size() == markets.size() && markets.size() > 1 ?
+                    "all markets" : String.join(", ", failover.getValue()))));
+        if (marketsByFailover.size() > FAILOVER_LINES_MAX)
         {
             line("heir     run without --watch to see the remaining markets");
         }
     }
 
-    private static String heir(final NodeStatus.Market market)
+    private static String failover(final NodeStatus.Market market)
     {
-        return (market.heir().isEmpty() ? "none" : market.heir() + " after " + StatusText.patience(market)) +
+        return (market.heir().isEmpty() ? "none" : market.heir() + " after " + StatusText.failoverTimeout(market)) +
             ", alone: " + market.mayGoAlone();
     }
 
@@ -156,18 +157,18 @@ final class StatusScreen
                 .collect(Collectors.groupingBy(MarketBackup::state, TreeMap::new, Collectors.counting()));
             line("backup   " + counts.entrySet().stream().map((count) -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining(", ")) + "  longest pending " + BackupTable.longestPending(backups.values()));
-            BackupProblem.sentences(backups).stream().limit(1).forEach((sentence) -> line("         " + sentence));
+            BackupProblem.messages(backups).stream().limit(1).forEach((sentence) -> line("         " + sentence));
         }
     }
 
     private String rate(final NodeField field)
     {
-        return ShortFigure.count(rates.perSecond(field));
+        return CompactNumbers.count(rates.perSecond(field));
     }
 
     private String time(final NodeField field)
     {
-        return ShortFigure.time(status.value(field));
+        return CompactNumbers.time(status.value(field));
     }
 
     private void markets(final List<NodeStatus.Market> markets, final MarketOrder order)
@@ -178,47 +179,47 @@ final class StatusScreen
         }
 
         final int longest = markets.stream().mapToInt((market) -> market.name().length()).max().orElse(0);
-        final int nameLength = Math.max(NAME_LENGTH, Math.min(longest, columns - FIGURES_LENGTH));
-        final int room = rows - lines.size() - 4 - Math.min(ERRORS_MAX, status.errors().size()) - readerLines();
-        final int shown = Math.min(markets.size(), Math.max(ROWS_MIN, room));
+        final int nameLength = Math.max(NAME_LENGTH, Math.min(longest, columns - ROW_LENGTH_WITHOUT_NAME));
+        final int availableRows = rows - lines.size() - 4 - Math.min(ERRORS_MAX, status.errors().size()) - readerLines();
+        final int visibleCount = Math.min(markets.size(), Math.max(ROWS_MIN, availableRows));
         line(String.format("%-" + (nameLength + 18) + "s|-- own journal -|---- standby ----|--- acks --",
             status.alive() ? "" : "AS LAST SEEN"));
-        marketTable(markets.subList(0, shown), nameLength).lines().forEach(this::line);
-        if (shown < markets.size())
+        marketTable(markets.subList(0, visibleCount), nameLength).lines().forEach(this::line);
+        if (visibleCount < markets.size())
         {
             line(String.format(Locale.ROOT, "and %,d more of %,d, sorted by %s (--sort, --market, --rows)",
-                markets.size() - shown, markets.size(), order.name().toLowerCase(Locale.ROOT)));
+                markets.size() - visibleCount, markets.size(), order.name().toLowerCase(Locale.ROOT)));
         }
     }
 
     private TextTable<NodeStatus.Market> marketTable(final List<NodeStatus.Market> markets, final int nameLength)
     {
         final TextTable<NodeStatus.Market> table = new TextTable<>(markets, 1);
-        table.left("MARKET", (market) -> cut(market.name(), nameLength)).width(nameLength);
+        table.left("MARKET", (market) -> abbreviate(market.name(), nameLength)).width(nameLength);
         table.left(stateAndRate("STATE", "/s"), (market) ->
-            stateAndRate(market.state(), ShortFigure.count(rates.framesPerSecond(market)))).width(STATE_AND_RATE_LENGTH);
-        figure(table, "LAG", (market) -> lag(market.isOwner(), true, market.ownLag()));
-        figure(table, "BYTES", (market) -> lag(market.isOwner(), true, market.ownLagBytes()));
-        figure(table, "TIME", (market) -> ShortFigure.time(market.ownLagNs()));
-        figure(table, "LAG", (market) -> standbyLag(market, market.standbyLag()));
-        figure(table, "BYTES", (market) -> standbyLag(market, market.standbyLagBytes()));
-        figure(table, "TIME", (market) -> ShortFigure.time(market.standbyLagNs()));
-        figure(table, "P50", (market) -> ShortFigure.time(market.ackP50Ns()));
-        figure(table, "P99", (market) -> ShortFigure.time(market.ackP99Ns()));
+            stateAndRate(market.state(), CompactNumbers.count(rates.framesPerSecond(market)))).width(STATE_AND_RATE_LENGTH);
+        valueColumn(table, "LAG", (market) -> lag(market.isOwner(), true, market.ownLag()));
+        valueColumn(table, "BYTES", (market) -> lag(market.isOwner(), true, market.ownLagBytes()));
+        valueColumn(table, "TIME", (market) -> CompactNumbers.time(market.ownLagNs()));
+        valueColumn(table, "LAG", (market) -> standbyLag(market, market.standbyLag()));
+        valueColumn(table, "BYTES", (market) -> standbyLag(market, market.standbyLagBytes()));
+        valueColumn(table, "TIME", (market) -> CompactNumbers.time(market.standbyLagNs()));
+        valueColumn(table, "P50", (market) -> CompactNumbers.time(market.ackP50Ns()));
+        valueColumn(table, "P99", (market) -> CompactNumbers.time(market.ackP99Ns()));
 
         return table;
     }
 
-    private static <T> void figure(final TextTable<T> table, final String heading, final Function<T, String> cell)
+    private static <T> void valueColumn(final TextTable<T> table, final String heading, final Function<T, String> cell)
     {
-        table.right(heading, cell).width(FIGURE_LENGTH);
+        table.right(heading, cell).width(VALUE_LENGTH);
     }
 
     /** Formats the state and the rate. A long state replaces the rate, because a market in such a state accepts no appends. */
     private static String stateAndRate(final String state, final String rate)
     {
         return state.length() > STATE_LENGTH ?
-            cut(state, STATE_AND_RATE_LENGTH) : String.format(Locale.ROOT, "%-10s %5s", state, rate);
+            abbreviate(state, STATE_AND_RATE_LENGTH) : String.format(Locale.ROOT, "%-10s %5s", state, rate);
     }
 
     private static String standbyLag(final NodeStatus.Market market, final long lag)
@@ -226,14 +227,14 @@ final class StatusScreen
         return lag(market.isOwner() && 2 == market.w(), market.isLagKnown(), lag);
     }
 
-    private static String lag(final boolean isThere, final boolean isKnown, final long lag)
+    private static String lag(final boolean isApplicable, final boolean isKnown, final long lag)
     {
-        if (!isThere)
+        if (!isApplicable)
         {
             return "-";
         }
 
-        return isKnown ? ShortFigure.count(lag) : "?";
+        return isKnown ? CompactNumbers.count(lag) : "?";
     }
 
     /** Returns the number of lines that the readers need, including the heading and the line that counts omitted readers. */
@@ -255,13 +256,13 @@ final class StatusScreen
 
         final TextTable<NodeStatus.Reader> table = new TextTable<>(readers.stream()
             .sorted(Comparator.comparingLong(NodeStatus.Reader::lagFrames).reversed()).limit(READERS_MAX).toList(), 1);
-        table.left("READER", (reader) -> cut(StatusText.oneLine(reader.name()), 20)).width(20);
+        table.left("READER", (reader) -> abbreviate(StatusText.oneLine(reader.name()), 20)).width(20);
         table.left("STATE", (reader) -> reader.state().toString()).width(11);
-        figure(table, "/s", (reader) -> ShortFigure.count(reader.framesPerSecond()));
-        figure(table, "LAG", (reader) -> ShortFigure.count(reader.lagFrames()));
-        figure(table, "TIME", (reader) -> ShortFigure.time(reader.lagNs()));
-        table.right("RECONNECTS", (reader) -> ShortFigure.count(reader.reconnectCount()));
-        figure(table, "KEPT", StatusText::kept);
+        valueColumn(table, "/s", (reader) -> CompactNumbers.count(reader.framesPerSecond()));
+        valueColumn(table, "LAG", (reader) -> CompactNumbers.count(reader.lagFrames()));
+        valueColumn(table, "TIME", (reader) -> CompactNumbers.time(reader.lagNs()));
+        table.right("RECONNECTS", (reader) -> CompactNumbers.count(reader.reconnectCount()));
+        valueColumn(table, "KEPT", StatusText::retainedBytes);
         table.left("", (reader) -> StatusText.oneLine(reader.error())).gap(2);
         table.lines().forEach(this::line);
         if (readers.size() > READERS_MAX)
@@ -277,15 +278,15 @@ final class StatusScreen
             .limit(ERRORS_MAX)
             .forEach((error) -> line((error.isNotice() ? "notice " : "error ") +
                 Instant.ofEpochMilli(error.lastMs()).toString().substring(0, 19) +
-                "Z " + ShortFigure.count(error.count()) + "x " + TerminalText.of(error.firstLine())));
+                "Z " + CompactNumbers.count(error.count()) + "x " + TerminalText.of(error.firstLine())));
     }
 
     private void line(final String text)
     {
-        lines.add(cut(text.stripTrailing(), columns));
+        lines.add(abbreviate(text.stripTrailing(), columns));
     }
 
-    private static String cut(final String text, final int length)
+    private static String abbreviate(final String text, final int length)
     {
         return text.length() <= length ? text : text.substring(0, length - 1) + "~";
     }

@@ -12,18 +12,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.cli.common.ShortFigure;
+import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.watch.BackupProblem;
-import io.belay.node.Figure;
 import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
 import io.belay.node.MayGoAlone;
+import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
 import io.belay.node.runtime.BatchStorage;
-import io.belay.node.status.SeenLink;
+import io.belay.node.status.LinkStatus;
 import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
@@ -45,32 +45,32 @@ public final class StatusText
     static void print(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
-        final boolean isWell,
-        final boolean areAllErrors,
+        final boolean isHealthy,
+        final boolean includesOldErrors,
         final PrintWriter out)
     {
-        print(status, markets, isWell, areAllErrors, Terminal.NONE.columns(), out);
+        print(status, markets, isHealthy, includesOldErrors, Terminal.NONE.columns(), out);
     }
 
     /** Prints the status in lines of at most the given width. */
     static void print(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
-        final boolean isWell,
-        final boolean areAllErrors,
+        final boolean isHealthy,
+        final boolean includesOldErrors,
         final int width,
         final PrintWriter out)
     {
         final StringWriter text = new StringWriter();
-        printUnfolded(status, markets, isWell, areAllErrors, width, new PrintWriter(text));
+        printUnwrapped(status, markets, isHealthy, includesOldErrors, width, new PrintWriter(text));
         text.toString().lines().flatMap((line) -> Paragraph.fold(line, width).stream()).forEach(out::println);
     }
 
-    private static void printUnfolded(
+    private static void printUnwrapped(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
-        final boolean isWell,
-        final boolean areAllErrors,
+        final boolean isHealthy,
+        final boolean includesOldErrors,
         final int width,
         final PrintWriter out)
     {
@@ -94,7 +94,7 @@ public final class StatusText
         if (status.alive())
         {
             out.printf(Locale.ROOT, "%s  in the last second: acks p50 %s p99 %s  forces p50 %s p99 %s%n",
-                figures(status, NodeField.APPENDS, NodeField.ACKS, NodeField.UNKNOWN, NodeField.FORCES),
+                metrics(status, NodeField.APPENDS, NodeField.ACKS, NodeField.UNKNOWN, NodeField.FORCES),
                 time(status, NodeField.ACK_P50_NS), time(status, NodeField.ACK_P99_NS),
                 time(status, NodeField.FORCE_P50_NS), time(status, NodeField.FORCE_P99_NS));
         }
@@ -104,9 +104,9 @@ public final class StatusText
             out.println(BatchStorage.of(status).line());
         }
 
-        if (status.alive() && null != SeenLink.of(status))
+        if (status.alive() && null != LinkStatus.of(status))
         {
-            out.println("links " + link(status) + "  " + refusals(status));
+            out.println("links " + link(status) + "  " + rejectedDatagrams(status));
         }
 
         if (status.alive() && !status.coordinators().names().isEmpty())
@@ -117,7 +117,7 @@ public final class StatusText
         markets(status, markets, width, out);
         backups(status.backups().select(markets), width, out);
         readers(status, width, out);
-        errors(status, isWell, areAllErrors || !status.alive() ? 0 : System.currentTimeMillis() - RECENT_MS, out);
+        errors(status, isHealthy, includesOldErrors || !status.alive() ? 0 : System.currentTimeMillis() - RECENT_MS, out);
     }
 
     private static void markets(
@@ -138,7 +138,7 @@ public final class StatusText
             .filter((field) -> field.compareTo(MarketField.CONFIGURED_OWNER_NODE) > 0)
             .forEach((field) -> column(table, field));
         table.left("HEIR", (market) -> market.heir().isEmpty() ? "-" : market.heir());
-        table.left("AFTER", (market) -> market.heir().isEmpty() ? "-" : patience(market));
+        table.left("AFTER", (market) -> market.heir().isEmpty() ? "-" : failoverTimeout(market));
         table.left("ALONE", (market) -> market.mayGoAlone().toString());
         table.left("", (market) -> note(status, market));
         table.print(width, out);
@@ -146,35 +146,36 @@ public final class StatusText
 
     private static void column(final TextTable<NodeStatus.Market> table, final MarketField field)
     {
-        table.right(words(Figure.of(field)).toUpperCase(Locale.ROOT), (market) -> value(Figure.of(field), market));
+        table.right(label(MetricDefinition.of(field)).toUpperCase(Locale.ROOT),
+            (market) -> value(MetricDefinition.of(field), market));
     }
 
     /**
      * Formats the given fields, followed by all fields that are declared after {@code COORDINATORS_AWAY}, which have no fixed
      * position in the output.
      */
-    static String figures(final NodeStatus status, final NodeField... named)
+    static String metrics(final NodeStatus status, final NodeField... named)
     {
         final Stream<NodeField> others =
             Stream.of(NodeField.values()).filter((field) -> field.compareTo(NodeField.COORDINATORS_AWAY) > 0);
 
         return Stream.concat(Stream.of(named), others)
-            .map((field) -> words(Figure.of(field)) + " " + value(Figure.of(field), status))
+            .map((field) -> label(MetricDefinition.of(field)) + " " + value(MetricDefinition.of(field), status))
             .collect(Collectors.joining("  "));
     }
 
     /** Returns the label of a metric: its name in lower-case words, without the JSON object prefix and the {@code Ns} suffix. */
-    private static String words(final Figure<?> figure)
+    private static String label(final MetricDefinition<?> metric)
     {
-        return figure.name().replaceAll("^.*\\.|Ns$", "").replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+        return metric.name().replaceAll("^.*\\.|Ns$", "").replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     }
 
-    private static <T> String value(final Figure<T> figure, final T seen)
+    private static <T> String value(final MetricDefinition<T> metric, final T source)
     {
-        final Object value = figure.value().apply(seen);
+        final Object value = metric.value().apply(source);
 
         return value instanceof Long number ?
-            Figure.Unit.NS == figure.unit() ? ShortFigure.time(number) : number(number) : String.valueOf(value);
+            MetricDefinition.Unit.NS == metric.unit() ? CompactNumbers.time(number) : number(number) : String.valueOf(value);
     }
 
     public static String number(final long value)
@@ -185,27 +186,27 @@ public final class StatusText
     /** Describes whether the node's links are encrypted, and if plaintext is accepted, which network they are exposed to. */
     static String link(final NodeStatus status)
     {
-        final SeenLink link = SeenLink.of(status);
+        final LinkStatus link = LinkStatus.of(status);
         final long secrets = status.value(NodeField.LINK_SECRETS);
-        final boolean takesPlain = 0 != status.value(NodeField.LINK_TAKES_PLAIN);
-        final StringJoiner words = new StringJoiner(", ");
+        final boolean acceptsPlaintext = 0 != status.value(NodeField.LINK_TAKES_PLAIN);
+        final StringJoiner label = new StringJoiner(", ");
         if (0 != status.value(NodeField.LINK_FILE_REFUSED))
         {
-            words.add("SECRET FILE REFUSED (see the driver's log)");
+            label.add("SECRET FILE REFUSED (see the driver's log)");
         }
 
-        words.add(link.isSealing() ? "encrypted with " + link.secret() : "plaintext");
-        if (secrets > (link.isSealing() ? 1 : 0))
+        label.add(link.isEncrypting() ? "encrypted with " + link.secret() : "plaintext");
+        if (secrets > (link.isEncrypting() ? 1 : 0))
         {
-            words.add(secrets + (1 == secrets ? " secret accepted" : " secrets accepted"));
+            label.add(secrets + (1 == secrets ? " secret accepted" : " secrets accepted"));
         }
 
-        if (link.isSealing() && takesPlain)
+        if (link.isEncrypting() && acceptsPlaintext)
         {
-            words.add("plaintext accepted");
+            label.add("plaintext accepted");
         }
 
-        return words + (!takesPlain ? "" : switch (link.network())
+        return label + (!acceptsPlaintext ? "" : switch (link.network())
         {
             case LOOPBACK -> ", on this machine only";
             case TRUSTED -> ", on a trusted network";
@@ -213,7 +214,7 @@ public final class StatusText
         });
     }
 
-    private static String refusals(final NodeStatus status)
+    private static String rejectedDatagrams(final NodeStatus status)
     {
         final long forbidden = status.value(NodeField.LINK_FORBIDDEN);
 
@@ -229,11 +230,11 @@ public final class StatusText
         return "coordinators " + String.join(", ", coordinators.names()) + ": " + (coordinators.isSilent() ?
             "NO LEADER ANSWERS. No further market can switch to W=1 until a majority of the coordinators is running" :
             (coordinators.leader().isEmpty() ? "looking for the leader" : coordinators.leader() + " is the leader") +
-                SpareCoordinators.afterLossOf(coordinators.away(), coordinators.names().size()));
+                QuorumMargin.describe(coordinators.away(), coordinators.names().size()));
     }
 
     /** Formats how long the owner may be unresponsive before the failover candidate takes over. */
-    static String patience(final NodeStatus.Market market)
+    static String failoverTimeout(final NodeStatus.Market market)
     {
         return SystemUtil.formatDuration(market.failoverAfterNs());
     }
@@ -241,7 +242,7 @@ public final class StatusText
     private static void backups(final Map<String, MarketBackup> backups, final int width, final PrintWriter out)
     {
         BackupTable.print(backups, false, (name) -> name, width, out);
-        BackupProblem.sentences(backups).forEach((sentence) -> out.println("- " + sentence));
+        BackupProblem.messages(backups).forEach((sentence) -> out.println("- " + sentence));
     }
 
     private static void readers(final NodeStatus status, final int width, final PrintWriter out)
@@ -250,17 +251,17 @@ public final class StatusText
         table.left("READER", (reader) -> oneLine(reader.name()));
         table.left("STATE", (reader) -> reader.state().toString());
         table.right("LAG", (reader) -> number(reader.lagFrames()));
-        table.right("TIME", (reader) -> ShortFigure.time(reader.lagNs()));
+        table.right("TIME", (reader) -> CompactNumbers.time(reader.lagNs()));
         table.right("FRAMES/S", (reader) -> number(reader.framesPerSecond()));
         table.right("RECONNECTS", (reader) -> number(reader.reconnectCount()));
-        table.right("KEPT", StatusText::kept);
+        table.right("KEPT", StatusText::retainedBytes);
         table.left("", (reader) -> oneLine(reader.error()));
         table.print(width, out);
     }
 
-    public static String kept(final NodeStatus.Reader reader)
+    public static String retainedBytes(final NodeStatus.Reader reader)
     {
-        return 0 == reader.keptBytes() ? "-" : ShortFigure.count(reader.keptBytes());
+        return 0 == reader.keptBytes() ? "-" : CompactNumbers.count(reader.keptBytes());
     }
 
     /** Makes text from another process safe to print on one line, so that it cannot be mistaken for a separate row. */
@@ -271,9 +272,9 @@ public final class StatusText
 
     /** Prints the errors that last occurred at or after the given time, and only the number of older ones. */
     private static void errors(
-        final NodeStatus status, final boolean isWell, final long fromMs, final PrintWriter out)
+        final NodeStatus status, final boolean isHealthy, final long fromMs, final PrintWriter out)
     {
-        if (isWell && status.errors().stream().anyMatch((error) -> error.lastMs() >= fromMs))
+        if (isHealthy && status.errors().stream().anyMatch((error) -> error.lastMs() >= fromMs))
         {
             out.println("the node is healthy now; reported earlier:");
         }
@@ -322,7 +323,7 @@ public final class StatusText
             notes.add((status.value(NodeField.LINK_FOREIGN) + status.value(NodeField.LINK_PLAIN) > 0 ?
                 "datagrams were rejected, so the owner may be running with a different secret: check that first. Otherwise " :
                 "") +
-                onSilence(status.nodeName(), market));
+                unresponsiveOwnerAdvice(status.nodeName(), market));
         }
 
         if (market.configDiffers())
@@ -337,18 +338,18 @@ public final class StatusText
      * Describes what happens when the owner is unresponsive: either this standby takes over automatically, or an operator must
      * act.
      */
-    private static String onSilence(final String self, final NodeStatus.Market market)
+    private static String unresponsiveOwnerAdvice(final String self, final NodeStatus.Market market)
     {
-        final MayGoAlone right = market.mayGoAlone();
+        final MayGoAlone permitHolder = market.mayGoAlone();
         if (self.equals(market.heir()))
         {
-            return "this node takes over automatically once the owner has been unresponsive for " + patience(market) +
-                (MayGoAlone.COORDINATORS == right ? ", if the coordinators permit it" : "");
+            return "this node takes over automatically once the owner has been unresponsive for " + failoverTimeout(market) +
+                (MayGoAlone.COORDINATORS == permitHolder ? ", if the coordinators permit it" : "");
         }
 
-        final boolean isStandbys = MayGoAlone.STANDBY == right || MayGoAlone.COORDINATORS == right;
+        final boolean mayStandbyTakeOver = MayGoAlone.STANDBY == permitHolder || MayGoAlone.COORDINATORS == permitHolder;
 
-        return "start node " + market.owner() + (isStandbys && self.equals(market.standby()) ?
+        return "start node " + market.owner() + (mayStandbyTakeOver && self.equals(market.standby()) ?
             ", or take over on this node: 'belay promote --node " + self + " --market " + market.name() + "'" :
             ": this node is not permitted to run the market at W=1");
     }
@@ -377,7 +378,7 @@ public final class StatusText
 
     private static String time(final NodeStatus status, final NodeField field)
     {
-        return ShortFigure.time(status.value(field));
+        return CompactNumbers.time(status.value(field));
     }
 
     private static String lag(final NodeStatus.Market market)

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import io.belay.cli.common.Terminal;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.thread.Interrupts;
 
 /**
@@ -66,16 +66,16 @@ public final class StatusWatch
         if (first.isScreen())
         {
             first.clear(out);
-            show(first);
+            printUpdate(first);
         }
         else
         {
-            look();
+            sample();
         }
 
-        for (long shown = 0; (0 == count || shown < count) && pause(intervalNs) && !isOutClosed(); shown++)
+        for (long updateCount = 0; (0 == count || updateCount < count) && pause(intervalNs) && !isOutClosed(); updateCount++)
         {
-            show(terminal.get());
+            printUpdate(terminal.get());
         }
 
         return last;
@@ -95,11 +95,11 @@ public final class StatusWatch
      */
     boolean isOutClosed()
     {
-        return OutputReader.isGone(out);
+        return OutputPipeMonitor.isClosed(out);
     }
 
     /** Samples the node's status. Returns null on success, or else the reason why the status cannot be read. */
-    private String look()
+    private String sample()
     {
         try
         {
@@ -116,24 +116,24 @@ public final class StatusWatch
         }
     }
 
-    private void show(final Terminal screen)
+    private void printUpdate(final Terminal screen)
     {
         final NodeStatus before = last;
         final long beforeNs = lastNs;
-        final String why = look();
+        final String failure = sample();
         final StatusRates rates =
-            null == why ? StatusRates.between(before, last, lastNs - beforeNs) : StatusRates.UNKNOWN;
+            null == failure ? StatusRates.between(before, last, lastNs - beforeNs) : StatusRates.UNKNOWN;
         if (isJson)
         {
-            out.println(null == why ?
-                StatusJson.of(last, selection.of(last, rates), rates) : StatusJson.waiting(why));
+            out.println(null == failure ?
+                StatusJson.of(last, selection.select(last, rates), rates) : StatusJson.unavailable(failure));
         }
         else
         {
             final int rows = rowsMax > 0 ? rowsMax : screen.rows();
-            screen.draw(out, null == why ?
-                StatusScreen.of(last, selection.of(last, rates), rates, selection.order(), screen.columns(), rows) :
-                List.of("waiting for the node: " + why));
+            screen.draw(out, null == failure ?
+                StatusScreen.of(last, selection.select(last, rates), rates, selection.order(), screen.columns(), rows) :
+                List.of("waiting for the node: " + failure));
         }
 
         out.flush();

@@ -41,16 +41,16 @@ public record BackupProblem(MarketBackup.State state, String reason, List<String
     }
 
     /** Returns one line for each of the worst problems, escaped for printing on a terminal. */
-    public static List<String> sentences(final Map<String, MarketBackup> backups)
+    public static List<String> messages(final Map<String, MarketBackup> backups)
     {
         final List<BackupProblem> problems = in(backups);
         final int others = problems.stream().skip(LISTED_MAX).mapToInt((problem) -> problem.markets.size()).sum();
 
-        return Stream.concat(problems.stream().limit(LISTED_MAX).map(BackupProblem::sentence), 0 == others ? Stream.empty() :
+        return Stream.concat(problems.stream().limit(LISTED_MAX).map(BackupProblem::message), 0 == others ? Stream.empty() :
             Stream.of("other markets whose backup is not OK: " + others + "; --format json lists every reason")).toList();
     }
 
-    private String sentence()
+    private String message()
     {
         final String names = markets.size() > NAMES_MAX ? markets.size() + " markets" : String.join(", ", markets);
 

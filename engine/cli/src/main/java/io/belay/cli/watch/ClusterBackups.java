@@ -31,8 +31,8 @@ final class ClusterBackups
                 final MarketBackup backup = node.report().backups().markets().get(row.name());
                 if (null != backup)
                 {
-                    final boolean isReplaced = row.isOwner() && !node.name().equals(owners.get(row.name()));
-                    combined.merge(row.name(), at(node.name(), backup, isReplaced), ClusterBackups::choose);
+                    final boolean isDeposed = row.isOwner() && !node.name().equals(owners.get(row.name()));
+                    combined.merge(row.name(), attributedTo(node.name(), backup, isDeposed), ClusterBackups::choose);
                 }
             }
         }
@@ -44,11 +44,11 @@ final class ClusterBackups
      * Adds the node's name to the reason. A deposed owner's OK becomes UNKNOWN: that node has nothing pending only because it
      * receives no commits.
      */
-    private static MarketBackup at(final String node, final MarketBackup backup, final boolean isReplaced)
+    private static MarketBackup attributedTo(final String node, final MarketBackup backup, final boolean isDeposed)
     {
         if (backup.isOk())
         {
-            return !isReplaced ? backup : backup.with(MarketBackup.State.UNKNOWN,
+            return !isDeposed ? backup : backup.with(MarketBackup.State.UNKNOWN,
                 "at " + node + ", which is no longer the owner, so the cold tier may lack newer entries");
         }
 
@@ -65,6 +65,6 @@ final class ClusterBackups
         final MarketBackup better = one.state().compareTo(other.state()) < 0 ? one : other;
         final MarketBackup worse = one.state().compareTo(other.state()) < 0 ? other : one;
 
-        return worse.state().isOfContents() ? worse : better;
+        return worse.state().describesContents() ? worse : better;
     }
 }

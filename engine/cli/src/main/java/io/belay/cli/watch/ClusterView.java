@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.belay.node.Figure;
 import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
+import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.support.text.JsonLine;
@@ -44,7 +44,7 @@ public record ClusterView(
      */
     public record Coordinator(String name, String address, String state)
     {
-        boolean takesPart()
+        boolean isParticipating()
         {
             return "LEADS".equals(state) || "THERE".equals(state);
         }
@@ -66,28 +66,28 @@ public record ClusterView(
         nodes.forEach((node) ->
             node.markets().forEach((row) -> rows.computeIfAbsent(row.name(), (name) -> new TreeMap<>()).put(node.name(), row)));
         // A machine that fails may also host a coordinator, and the quorum may not survive the loss of another one.
-        final long awayCount = coordinators.stream().filter((each) -> !each.takesPart()).count();
-        final String arbitrated = !isDecided(coordinators) ? "stops" :
-            awayCount > 0 && awayCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
+        final long unavailableCount = coordinators.stream().filter((each) -> !each.isParticipating()).count();
+        final String effectWithArbiter = !hasLeader(coordinators) ? "stops" :
+            unavailableCount > 0 && unavailableCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
         final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
         final List<MarketView> markets = rows.entrySet().stream()
-            .map((market) -> MarketView.of(market.getKey(), market.getValue(), arbitrated, oldNodes)).toList();
+            .map((market) -> MarketView.of(market.getKey(), market.getValue(), effectWithArbiter, oldNodes)).toList();
 
         return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets));
     }
 
-    private static boolean isDecided(final List<Coordinator> coordinators)
+    private static boolean hasLeader(final List<Coordinator> coordinators)
     {
         return coordinators.stream().anyMatch((each) -> "LEADS".equals(each.state));
     }
 
-    public Verdict verdict()
+    public ClusterHealth health()
     {
-        final List<Verdict> parts = new ArrayList<>(markets.stream().map(MarketView::verdict).toList());
-        parts.add(coordinators.isEmpty() || isDecided(coordinators) ? Verdict.WELL : Verdict.DOWN);
-        parts.add(nodes.stream().allMatch(NodeView::isUp) && coordinators.stream().allMatch(Coordinator::takesPart) ?
-            Verdict.WELL : Verdict.AT_RISK);
-        parts.add(backups.values().stream().allMatch(MarketBackup::isOk) ? Verdict.WELL : Verdict.AT_RISK);
+        final List<ClusterHealth> parts = new ArrayList<>(markets.stream().map(MarketView::health).toList());
+        parts.add(coordinators.isEmpty() || hasLeader(coordinators) ? ClusterHealth.WELL : ClusterHealth.DOWN);
+        parts.add(nodes.stream().allMatch(NodeView::isUp) && coordinators.stream().allMatch(Coordinator::isParticipating) ?
+            ClusterHealth.WELL : ClusterHealth.AT_RISK);
+        parts.add(backups.values().stream().allMatch(MarketBackup::isOk) ? ClusterHealth.WELL : ClusterHealth.AT_RISK);
 
         return Collections.max(parts);
     }
@@ -96,24 +96,24 @@ public record ClusterView(
     public List<String> reasons()
     {
         final List<String> reasons = new ArrayList<>();
-        markets.stream().filter((market) -> Verdict.WELL != market.verdict())
-            .sorted(Comparator.comparing(MarketView::verdict).reversed())
+        markets.stream().filter((market) -> ClusterHealth.WELL != market.health())
+            .sorted(Comparator.comparing(MarketView::health).reversed())
             .collect(Collectors.groupingBy(MarketView::advice, LinkedHashMap::new, Collectors.toList()))
-            .forEach((advice, like) -> reasons.add((like.size() > 2 ? like.size() + " markets" :
-                like.stream().map(MarketView::name).collect(Collectors.joining(", "))) + ": " + advice));
+            .forEach((advice, group) -> reasons.add((group.size() > 2 ? group.size() + " markets" :
+                group.stream().map(MarketView::name).collect(Collectors.joining(", "))) + ": " + advice));
         nodes.stream().filter((node) -> !node.isUp()).forEach((node) -> reasons.add("node " + node.name() + ": " +
             (null != node.report() ? node.state().toLowerCase(Locale.ROOT) + "; run 'belay status' on its machine" :
             node.isOldVersion() ? "runs an earlier version, which cannot report its state; run 'belay status' on its machine" :
             "down, unreachable, or using a different secret")));
-        if (!coordinators.isEmpty() && !isDecided(coordinators))
+        if (!coordinators.isEmpty() && !hasLeader(coordinators))
         {
             reasons.add("the coordinators have no leader: no market can switch to W=1 until a majority of them is running");
         }
 
-        coordinators.stream().filter((each) -> !each.takesPart())
+        coordinators.stream().filter((each) -> !each.isParticipating())
             .forEach((each) -> reasons.add("coordinator " + each.name + ": " +
                 ("BEHIND".equals(each.state) ? "running, but not following the leader" : "unreachable")));
-        reasons.addAll(BackupProblem.sentences(backups));
+        reasons.addAll(BackupProblem.messages(backups));
 
         return reasons;
     }
@@ -129,7 +129,7 @@ public record ClusterView(
     {
         final JsonLine line = new JsonLine();
         line.text("time", time.toString());
-        line.text("verdict", verdict().word());
+        line.text("verdict", health().jsonValue());
         line.texts("reasons", reasons());
         line.objects("nodes", nodes, (node) -> node(line, node));
         line.objects("coordinators", coordinators, (each) ->
@@ -156,7 +156,7 @@ public record ClusterView(
             for (final NodeField field : List.of(NodeField.CLIENTS, NodeField.ACKS, NodeField.ACK_P50_NS, NodeField.ACK_P99_NS,
                 NodeField.FORCE_P99_NS, NodeField.ERRORS))
             {
-                line.number(Figure.of(field).name().replace("journal.", ""), node.report().value(field));
+                line.number(MetricDefinition.of(field).name().replace("journal.", ""), node.report().value(field));
             }
         }
     }
@@ -164,19 +164,19 @@ public record ClusterView(
     private void market(final JsonLine line, final MarketView market)
     {
         line.text("market", market.name());
-        line.text("verdict", market.verdict().word());
+        line.text("verdict", market.health().jsonValue());
         line.text("state", market.state());
         line.lead("owner", market.owner().isEmpty() ? null : market.owner());
         line.lead("standby", market.standby().isEmpty() ? null : market.standby());
-        line.lead("oneMoreLoss", market.loss().isEmpty() ? null : market.loss());
+        line.lead("oneMoreLoss", market.nextFailureEffect().isEmpty() ? null : market.nextFailureEffect());
         if (null != market.row())
         {
             for (final MarketField field : List.of(MarketField.W, MarketField.EPOCH, MarketField.COMMITTED_TXID,
                 MarketField.STANDBY_LAG, MarketField.STANDBY_LAG_NS, MarketField.ACK_P99_NS))
             {
-                if (Figure.of(field).value().apply(market.row()) instanceof Long value)
+                if (MetricDefinition.of(field).value().apply(market.row()) instanceof Long value)
                 {
-                    line.number(Figure.of(field).name(), value);
+                    line.number(MetricDefinition.of(field).name(), value);
                 }
             }
         }

@@ -20,25 +20,27 @@ public final class CoordinatorMetrics
 {
     private static final String DIRECTORY_KEY = "belay.coordination.directory";
 
-    private final List<Path> named;
+    private final List<Path> explicitDirectories;
 
     /**
      * Creates the exporter.
      *
-     * @param named    the coordinator directories given on the command line. If there are none, the configured directory is used,
-     *                 or else those of the packaged services.
-     * @param settings the settings of this machine.
+     * @param explicitDirectories the coordinator directories given on the command line. If there are none, the configured
+     *                            directory is used, or else those of the packaged services.
+     * @param settings            the settings of this machine.
      */
-    public CoordinatorMetrics(final List<Path> named, final Settings settings)
+    public CoordinatorMetrics(final List<Path> explicitDirectories, final Settings settings)
     {
-        this.named = named.isEmpty() && settings.has(DIRECTORY_KEY) && settings.has("belay.coordination.member") ?
-            List.of(settings.path(DIRECTORY_KEY)) : named;
+        this.explicitDirectories = explicitDirectories.isEmpty() && settings.has(DIRECTORY_KEY) &&
+            settings.has("belay.coordination.member") ?
+            List.of(settings.path(DIRECTORY_KEY)) : explicitDirectories;
     }
 
     /** Returns the directories of the coordinators whose metrics are currently exported. */
     public List<Path> directories()
     {
-        return !named.isEmpty() ? named : Stream.ofNullable(MachineNodes.INSTALLED.toFile().listFiles()).flatMap(Stream::of)
+        return !explicitDirectories.isEmpty() ? explicitDirectories :
+            Stream.ofNullable(MonitoredNodes.PACKAGE_DATA_DIRECTORY.toFile().listFiles()).flatMap(Stream::of)
             .map(File::toPath).filter(CoordinatorReport::isMemberDirectory).sorted().toList();
     }
 

@@ -32,7 +32,7 @@ final class DriverMetrics
         {
             final Path shared = Path.of(node.aeronDirectory());
             metrics.read(node, "shared", shared);
-            final Integer id = MachineNodes.configuredAt(node).get(node.nodeName());
+            final Integer id = MonitoredNodes.configuredAt(node).get(node.nodeName());
             if (null != id)
             {
                 metrics.read(node, "private", PrivateDriver.directoryIn(shared, id));

@@ -15,27 +15,28 @@ import io.belay.node.NodeStatus;
  * @param standby the standby's name, or empty if there is none.
  * @param state   the state reported by the owner, or a summary such as NO OWNER or UNKNOWN.
  * @param row     the owner's report of the market, or null if no owner responded.
- * @param loss    the effect of one more node failure; empty unless an owner reports that it accepts appends.
- * @param verdict the market's health.
+ * @param nextFailureEffect    the effect of one more node failure; empty unless an owner reports that it accepts appends.
+ * @param health the market's health.
  * @param advice  the problem and its remedy, or empty if the market is healthy. The text omits the market's name, so that markets
  *                with the same problem can be grouped.
  */
 public record MarketView(
-    String name, String owner, String standby, String state, NodeStatus.Market row, String loss, Verdict verdict, String advice)
+    String name, String owner, String standby, String state, NodeStatus.Market row, String nextFailureEffect,
+    ClusterHealth health, String advice)
 {
     /**
      * Combines the nodes' reports of one market.
      *
      * @param rows       the market's status by node name, for each node that responded and has the market.
-     * @param arbitrated the effect of one more node failure if the coordinators grant the degraded-mode permission.
+     * @param effectWithArbiter the effect of one more node failure if the coordinators grant the degraded-mode permission.
      * @param oldNodes   the nodes that are reachable, but run a version that cannot send a report.
      */
     static MarketView of(
-        final String name, final Map<String, NodeStatus.Market> rows, final String arbitrated, final List<String> oldNodes)
+        final String name, final Map<String, NodeStatus.Market> rows, final String effectWithArbiter, final List<String> oldNodes)
     {
         final List<Map.Entry<String, NodeStatus.Market>> owners = rows.entrySet().stream()
             .filter((node) -> node.getValue().isOwner())
-            .sorted(Comparator.comparing((Map.Entry<String, NodeStatus.Market> node) -> takesAppends(node.getValue()))
+            .sorted(Comparator.comparing((Map.Entry<String, NodeStatus.Market> node) -> acceptsAppends(node.getValue()))
                 .thenComparingLong((node) -> node.getValue().epoch()).reversed()).toList();
         if (owners.isEmpty())
         {
@@ -46,41 +47,42 @@ public record MarketView(
         final NodeStatus.Market row = owners.get(0).getValue();
         final String standby = owner.equals(row.standby()) ? "" : row.standby();
         final String other = standby.isEmpty() ? "its standby" : standby;
-        if (!takesAppends(row))
+        if (!acceptsAppends(row))
         {
             return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
-                Verdict.DOWN, "not accepting appends until " + other + " has caught up: start that node, or check 'belay " +
+                ClusterHealth.DOWN, "not accepting appends until " + other + " has caught up: start that node, or check 'belay " +
                     "status' of " + owner);
         }
 
-        if (owners.size() > 1 && takesAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
+        if (owners.size() > 1 && acceptsAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
         {
-            return new MarketView(name, owner, standby, "2 OWNERS", row, "loses data", Verdict.AT_RISK,
+            return new MarketView(name, owner, standby, "2 OWNERS", row, "loses data", ClusterHealth.AT_RISK,
                 owners.get(1).getKey() + " also accepts appends, so the logs diverge: see 'Two histories' in the manual");
         }
 
-        final String loss = lossOf(row, rows.get(standby), owner, other, arbitrated);
+        final String nextFailureEffect = nextFailureEffectOf(row, rows.get(standby), owner, other, effectWithArbiter);
 
         return row.isShortOfDisks() ?
-            new MarketView(name, owner, standby, row.state(), row, loss, Verdict.AT_RISK, "running degraded (W=1) on " + owner +
+            new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.AT_RISK,
+            "running degraded (W=1) on " + owner +
                 (standby.isEmpty() ? ": add a standby with 'belay assign'" : " until " + standby + " has caught up")) :
-            new MarketView(name, owner, standby, row.state(), row, loss, Verdict.WELL, "");
+            new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.WELL, "");
     }
 
     /**
      * Returns whether the owner accepts appends. A hand-over counts as accepting, because it pauses them for only milliseconds.
      */
-    private static boolean takesAppends(final NodeStatus.Market row)
+    private static boolean acceptsAppends(final NodeStatus.Market row)
     {
         return row.isWell() || "PASSING".equals(row.state());
     }
 
-    private static String lossOf(
+    private static String nextFailureEffectOf(
         final NodeStatus.Market row,
-        final NodeStatus.Market standbys,
+        final NodeStatus.Market standbyRow,
         final String owner,
         final String standby,
-        final String arbitrated)
+        final String effectWithArbiter)
     {
         if (1 == row.w())
         {
@@ -89,10 +91,10 @@ public record MarketView(
 
         return switch (row.mayGoAlone())
         {
-            case COORDINATORS -> arbitrated;
+            case COORDINATORS -> effectWithArbiter;
             case OWNER -> "stops if " + owner;
             // Automatic failover depends on the standby's own configuration, so prefer its report.
-            case STANDBY -> (null == standbys ? row : standbys).failoverAfterNs() > 0 ? "stops if " + standby : "stops";
+            case STANDBY -> (null == standbyRow ? row : standbyRow).failoverAfterNs() > 0 ? "stops if " + standby : "stops";
             default -> "stops";
         };
     }
@@ -100,23 +102,24 @@ public record MarketView(
     private static MarketView withoutOwner(
         final String name, final Map<String, NodeStatus.Market> rows, final List<String> oldNodes)
     {
-        final Map.Entry<String, NodeStatus.Market> teller = rows.entrySet().stream()
+        final Map.Entry<String, NodeStatus.Market> reporter = rows.entrySet().stream()
             .max(Comparator.comparing((Map.Entry<String, NodeStatus.Market> node) -> !node.getValue().isSpare())
                 .thenComparingLong((node) -> node.getValue().epoch())).orElse(null);
-        if (null == teller)
+        if (null == reporter)
         {
             return !oldNodes.isEmpty() ? unreported(name, "", "", oldNodes) :
-                new MarketView(name, "", "", "UNKNOWN", null, "", Verdict.DOWN, "no responding node has a replica of the market");
+                new MarketView(name, "", "", "UNKNOWN", null, "", ClusterHealth.DOWN,
+                "no responding node has a replica of the market");
         }
 
-        final NodeStatus.Market row = teller.getValue();
+        final NodeStatus.Market row = reporter.getValue();
         final String owner = row.owner().isEmpty() ? row.configuredOwner() : row.owner();
         if ("FOLLOWING".equals(row.state()))
         {
-            return new MarketView(name, owner, teller.getKey(), "UNSURE", null, "", Verdict.AT_RISK,
+            return new MarketView(name, owner, reporter.getKey(), "UNSURE", null, "", ClusterHealth.AT_RISK,
                 "owner " + owner + (oldNodes.contains(owner) ? " runs an earlier version; " : " does not respond to this " +
                     "command, but ") +
-                teller.getKey() + " still receives its heartbeats");
+                reporter.getKey() + " still receives its heartbeats");
         }
 
         // A spare may not know the market's current owner and standby.
@@ -128,9 +131,9 @@ public record MarketView(
         }
 
         final String next = row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " will take over if permitted" :
-            MayGoAlone.STANDBY == row.mayGoAlone() ? ", or 'belay promote' " + teller.getKey() : "";
+            MayGoAlone.STANDBY == row.mayGoAlone() ? ", or 'belay promote' " + reporter.getKey() : "";
 
-        return new MarketView(name, owner, row.standby(), "NO OWNER", null, "", Verdict.DOWN,
+        return new MarketView(name, owner, row.standby(), "NO OWNER", null, "", ClusterHealth.DOWN,
             "not accepting appends: start " + owner + next);
     }
 
@@ -140,7 +143,7 @@ public record MarketView(
      */
     private static MarketView unreported(final String name, final String owner, final String standby, final List<String> oldNodes)
     {
-        return new MarketView(name, owner, standby, "UNKNOWN", null, "", Verdict.AT_RISK,
+        return new MarketView(name, owner, standby, "UNKNOWN", null, "", ClusterHealth.AT_RISK,
             "may be owned by a node of an earlier version; check 'belay status' of " + String.join(", ", oldNodes));
     }
 }

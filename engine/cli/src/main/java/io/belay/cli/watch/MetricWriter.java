@@ -42,8 +42,8 @@ final class MetricWriter
     void begin(final String family, final String type, final String help)
     {
         name = family;
-        final String headed = isOpenMetrics && "counter".equals(type) ? family.replaceFirst("_total$", "") : family;
-        out.append("# HELP " + headed + ' ' + help + "\n# TYPE " + headed + ' ' + type + '\n');
+        final String headerName = isOpenMetrics && "counter".equals(type) ? family.replaceFirst("_total$", "") : family;
+        out.append("# HELP " + headerName + ' ' + help + "\n# TYPE " + headerName + ' ' + type + '\n');
     }
 
     void sample(final String labels, final long value)

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-import io.belay.node.Figure;
 import io.belay.node.MarketField;
+import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.status.NodeTotals;
@@ -21,9 +21,9 @@ import io.belay.node.status.ProductVersion;
 import io.belay.sbe.client.RefusalCode;
 
 /**
- * Exports the metrics of a machine's nodes in Prometheus format. Each numeric or boolean {@link Figure} becomes a metric with a
- * derived name, so no metric is declared twice. A node that is not running exports none of these, because stale values would hide
- * the outage.
+ * Exports the metrics of a machine's nodes in Prometheus format. Each numeric or boolean {@link MetricDefinition} becomes a
+ * metric with a derived name, so no metric is declared twice. A node that is not running exports none of these, because stale
+ * values would hide the outage.
  */
 public final class Metrics
 {
@@ -32,14 +32,14 @@ public final class Metrics
     private static final int ERROR_LENGTH_MAX = 200;
 
     private final MetricWriter out;
-    private final List<Labelled<MachineNodes.Seen>> all;
+    private final List<Labelled<MonitoredNodes.NodeSample>> all;
     private final List<Labelled<NodeStatus>> nodes = new ArrayList<>();
     private final List<Labelled<long[]>> totals = new ArrayList<>();
     private final List<Labelled<NodeStatus.Market>> markets = new ArrayList<>();
     private final List<Labelled<NodeStatus.Reader>> readers = new ArrayList<>();
     private final List<Labelled<Long>> readerBytes = new ArrayList<>();
 
-    private record Labelled<T>(String labels, T seen)
+    private record Labelled<T>(String labels, T source)
     {
         <U> Labelled<U> and(final String label, final String value, final U part)
         {
@@ -47,26 +47,26 @@ public final class Metrics
         }
     }
 
-    private Metrics(final List<MachineNodes.Seen> seen, final MetricWriter out)
+    private Metrics(final List<MonitoredNodes.NodeSample> source, final MetricWriter out)
     {
         this.out = out;
-        all = seen.stream().map((node) -> new Labelled<>(MetricWriter.labels("node", node.name()), node)).toList();
-        all.stream().filter((node) -> isUp(node.seen)).forEach(this::add);
+        all = source.stream().map((node) -> new Labelled<>(MetricWriter.labels("node", node.name()), node)).toList();
+        all.stream().filter((node) -> isUp(node.source)).forEach(this::add);
     }
 
-    private static boolean isUp(final MachineNodes.Seen node)
+    private static boolean isUp(final MonitoredNodes.NodeSample node)
     {
         return null != node.status() && node.status().alive() && !node.status().starting();
     }
 
-    private void add(final Labelled<MachineNodes.Seen> node)
+    private void add(final Labelled<MonitoredNodes.NodeSample> node)
     {
-        final NodeStatus status = node.seen.status();
+        final NodeStatus status = node.source.status();
         nodes.add(new Labelled<>(node.labels, status));
-        final long[] shown = NodeTotals.read(node.seen.directory());
-        if (null != shown)
+        final long[] counters = NodeTotals.read(node.source.directory());
+        if (null != counters)
         {
-            totals.add(new Labelled<>(node.labels, shown));
+            totals.add(new Labelled<>(node.labels, counters));
         }
 
         status.markets().stream().filter((market) -> !"-".equals(market.role()))
@@ -75,8 +75,8 @@ public final class Metrics
         final Map<String, NodeStatus.Reader> byName = new TreeMap<>();
         status.readers().forEach((reader) ->
             byName.merge(reader.name(), reader, (one, other) -> one.lagFrames() >= other.lagFrames() ? one : other));
-        final long meanBytes = null == shown ? 0 :
-            status.value(NodeField.JOURNAL_BYTES) / Math.max(1, status.journalSequence() - shown[NodeTotals.FIRST_SEQUENCE]);
+        final long meanBytes = null == counters ? 0 :
+            status.value(NodeField.JOURNAL_BYTES) / Math.max(1, status.journalSequence() - counters[NodeTotals.FIRST_SEQUENCE]);
         byName.forEach((name, reader) ->
         {
             readers.add(node.and("reader", name, reader));
@@ -90,13 +90,13 @@ public final class Metrics
      * @param isOpenMetrics true for OpenMetrics, false for version 0.0.4 of the Prometheus text format.
      */
     public static String of(
-        final List<MachineNodes.Seen> nodes,
-        final Expectations expected,
+        final List<MonitoredNodes.NodeSample> nodes,
+        final ExpectedResources expected,
         final CoordinatorMetrics coordinators,
         final boolean isOpenMetrics)
     {
         final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
-        final List<NodeStatus> running = metrics.nodes.stream().map(Labelled::seen).toList();
+        final List<NodeStatus> running = metrics.nodes.stream().map(Labelled::source).toList();
         metrics.versions();
         expected.write(running, metrics.out);
         metrics.nodes();
@@ -119,7 +119,7 @@ public final class Metrics
         out.begin("belay_node_info", "gauge", "always 1: the label is the version of the running node");
         for (final Labelled<long[]> node : totals)
         {
-            out.sample(node.and("version", ProductVersion.decode(node.seen[NodeTotals.VERSION]), node).labels, 1);
+            out.sample(node.and("version", ProductVersion.decode(node.source[NodeTotals.VERSION]), node).labels, 1);
         }
     }
 
@@ -137,7 +137,7 @@ public final class Metrics
             node.startMs() / 1000);
         for (final NodeField field : NodeField.values())
         {
-            figure("belay_", Figure.of(field), nodes);
+            metric("belay_", MetricDefinition.of(field), nodes);
         }
 
         number("belay_coordinators", "number of configured coordinators", nodes, (node) -> node.coordinators().names().size());
@@ -151,7 +151,7 @@ public final class Metrics
         for (final Labelled<NodeStatus> node : nodes)
         {
             final Map<String, Long> latest = new LinkedHashMap<>();
-            errorsOf(node.seen).sorted(Comparator.comparingLong(NodeStatus.ObservedError::lastMs).reversed())
+            errorsOf(node.source).sorted(Comparator.comparingLong(NodeStatus.ObservedError::lastMs).reversed())
                 .limit(ERRORS_MAX).forEach((error) -> latest.putIfAbsent(shortened(error.firstLine()), error.lastMs() / 1000));
             for (final Map.Entry<String, Long> error : latest.entrySet())
             {
@@ -173,24 +173,24 @@ public final class Metrics
     private void totals()
     {
         number("belay_failovers_total", "markets that the node has taken over automatically from an unresponsive owner", totals,
-            (shown) -> shown[NodeTotals.FAILOVERS]);
+            (counters) -> counters[NodeTotals.FAILOVERS]);
         number("belay_takeovers_total", "markets that the node has taken over by failover, promotion or hand-over", totals,
-            (shown) -> shown[NodeTotals.TAKEOVERS]);
+            (counters) -> counters[NodeTotals.TAKEOVERS]);
         number("belay_link_encryption_required", "the node is configured with belay.link=encrypted",
-            totals.stream().filter((node) -> 0 != node.seen[NodeTotals.VERSION]).toList(),
-            (shown) -> shown[NodeTotals.ENCRYPTION_REQUIRED]);
+            totals.stream().filter((node) -> 0 != node.source[NodeTotals.VERSION]).toList(),
+            (counters) -> counters[NodeTotals.ENCRYPTION_REQUIRED]);
         out.begin("belay_refusals_total", "counter", "appends refused, by the refusal code returned to the client");
         for (final Labelled<long[]> node : totals)
         {
             for (final RefusalCode code : EnumSet.complementOf(EnumSet.of(RefusalCode.NONE, RefusalCode.NULL_VAL)))
             {
-                out.sample(node.and("code", code.name(), code).labels, node.seen[NodeTotals.REFUSALS + code.value()]);
+                out.sample(node.and("code", code.name(), code).labels, node.source[NodeTotals.REFUSALS + code.value()]);
             }
         }
 
         histogram("belay_ack_duration_seconds", "latency from an append's arrival at the owner to its DURABLE outcome",
             NodeTotals.ACKS);
-        histogram("belay_sync_duration_seconds", "duration of the journal's fsyncs", NodeTotals.SYNCS);
+        histogram("belay_sync_duration_seconds", "duration of the journal's fsyncs", NodeTotals.FSYNCS);
     }
 
     private void histogram(final String name, final String help, final int first)
@@ -198,7 +198,7 @@ public final class Metrics
         out.begin(name, "histogram", help);
         for (final Labelled<long[]> node : totals)
         {
-            out.histogram(node.labels, node.seen, first);
+            out.histogram(node.labels, node.source, first);
         }
     }
 
@@ -208,12 +208,12 @@ public final class Metrics
             "placement");
         for (final Labelled<NodeStatus.Market> market : markets)
         {
-            final NodeStatus.Market row = market.seen;
+            final NodeStatus.Market row = market.source;
             out.sample(market.labels + ',' + MetricWriter.labels("role", row.role(), "state", row.state(), "owner", row.owner(),
                 "standby", row.standby(), "may_go_alone", row.mayGoAlone().toString()), 1);
         }
 
-        final List<Labelled<NodeStatus.Market>> owned = markets.stream().filter((market) -> market.seen.isOwner()).toList();
+        final List<Labelled<NodeStatus.Market>> owned = markets.stream().filter((market) -> market.source.isOwner()).toList();
         flag("belay_market_well", "the market is healthy on this node: as the owner it accepts appends, or as the standby it " +
             "follows the owner and has caught up", markets,
             NodeStatus.Market::isWell);
@@ -222,10 +222,10 @@ public final class Metrics
         for (final MarketField field : MarketField.values())
         {
             // A spare exports no series for the market, so this metric would always be 0.
-            final Figure<NodeStatus.Market> figure = MarketField.SPARE == field ? null : Figure.of(field);
+            final MetricDefinition<NodeStatus.Market> metric = MarketField.SPARE == field ? null : MetricDefinition.of(field);
             // A standby reports 0 for values that only the owner knows, so export those for owners only.
-            final boolean isOwners = null != figure && figure.name().matches("w|.*Lag.*|ack.*|standby.*");
-            figure("belay_market_", figure, isOwners ? owned : markets);
+            final boolean isOwnerOnly = null != metric && metric.name().matches("w|.*Lag.*|ack.*|standby.*");
+            metric("belay_market_", metric, isOwnerOnly ? owned : markets);
         }
     }
 
@@ -250,39 +250,39 @@ public final class Metrics
      * {@code journal_force_p50_seconds}, {@code errorCount} becomes {@code errors_total}, and {@code standbyLag} becomes
      * {@code standby_lag_entries}.
      */
-    static String nameOf(final Figure<?> figure)
+    static String nameOf(final MetricDefinition<?> metric)
     {
-        final String name = figure.name().replaceFirst("Count$", "s").replaceFirst("Ns$", "Seconds")
+        final String name = metric.name().replaceFirst("Count$", "s").replaceFirst("Ns$", "Seconds")
             .replaceFirst("Lag$", "LagEntries").replace('.', '_').replaceAll("(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
 
-        return Figure.Unit.TOTAL == figure.unit() ? name + "_total" : name;
+        return MetricDefinition.Unit.TOTAL == metric.unit() ? name + "_total" : name;
     }
 
-    private <T> void figure(final String prefix, final Figure<T> figure, final List<Labelled<T>> list)
+    private <T> void metric(final String prefix, final MetricDefinition<T> metric, final List<Labelled<T>> list)
     {
-        if (null == figure || Figure.Unit.TEXT == figure.unit())
+        if (null == metric || MetricDefinition.Unit.TEXT == metric.unit())
         {
             return;
         }
 
-        out.begin(prefix + nameOf(figure), Figure.Unit.TOTAL == figure.unit() ? "counter" : "gauge", figure.help());
+        out.begin(prefix + nameOf(metric), MetricDefinition.Unit.TOTAL == metric.unit() ? "counter" : "gauge", metric.help());
         for (final Labelled<T> each : list)
         {
-            final Object value = figure.value().apply(each.seen);
-            if (value instanceof Boolean isSo)
+            final Object value = metric.value().apply(each.source);
+            if (value instanceof Boolean isSet)
             {
-                out.sample(each.labels, isSo ? 1 : 0);
+                out.sample(each.labels, isSet ? 1 : 0);
             }
             else if (value instanceof Long number)
             {
-                write(each.labels, number, Figure.Unit.NS == figure.unit());
+                write(each.labels, number, MetricDefinition.Unit.NS == metric.unit());
             }
         }
     }
 
-    private <T> void flag(final String name, final String help, final List<Labelled<T>> list, final Predicate<T> isSo)
+    private <T> void flag(final String name, final String help, final List<Labelled<T>> list, final Predicate<T> isSet)
     {
-        number(name, help, list, (seen) -> isSo.test(seen) ? 1 : 0);
+        number(name, help, list, (source) -> isSet.test(source) ? 1 : 0);
     }
 
     /**
@@ -295,7 +295,7 @@ public final class Metrics
         out.begin(name, name.endsWith("_total") ? "counter" : "gauge", help);
         for (final Labelled<T> each : list)
         {
-            write(each.labels, value.applyAsLong(each.seen), name.endsWith("_seconds") && !name.endsWith("_time_seconds"));
+            write(each.labels, value.applyAsLong(each.source), name.endsWith("_seconds") && !name.endsWith("_time_seconds"));
         }
     }
 

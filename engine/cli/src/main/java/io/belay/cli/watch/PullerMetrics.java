@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.files.FilesFolder;
+import io.belay.files.FilesDirectory;
 import io.belay.files.pull.AnnouncementLog;
-import io.belay.files.pull.PullCount;
+import io.belay.files.pull.DownloadCounter;
 
 /**
  * Writes the metrics of the puller, which downloads published files to each node's machine. A puller that is not running exports
@@ -28,7 +28,7 @@ final class PullerMetrics
         this.out = out;
     }
 
-    static void write(final List<MachineNodes.Seen> nodes, final MetricWriter out)
+    static void write(final List<MonitoredNodes.NodeSample> nodes, final MetricWriter out)
     {
         final PullerMetrics metrics = new PullerMetrics(out);
         nodes.forEach(metrics::read);
@@ -39,27 +39,28 @@ final class PullerMetrics
 
         metrics.family("belay_files_puller_up", UP, "the puller, which downloads published files, is running and its state can " +
             "be read");
-        metrics.family("belay_files_caught_up", FilesFolder.CAUGHT_UP, "the puller has processed all earlier file announcements");
-        metrics.family("belay_files_complete", FilesFolder.COMPLETE, "every published file is on this machine");
-        metrics.family("belay_files_queue_depth", FilesFolder.QUEUE_DEPTH, "files queued for a download worker");
-        for (final PullCount count : PullCount.values())
+        metrics.family("belay_files_caught_up", FilesDirectory.CAUGHT_UP,
+            "the puller has processed all earlier file announcements");
+        metrics.family("belay_files_complete", FilesDirectory.COMPLETE, "every published file is on this machine");
+        metrics.family("belay_files_queue_depth", FilesDirectory.QUEUE_DEPTH, "files queued for a download worker");
+        for (final DownloadCounter count : DownloadCounter.values())
         {
             metrics.family("belay_files_" + count.key() + "_total", count.key(), count.help());
         }
     }
 
-    private void read(final MachineNodes.Seen node)
+    private void read(final MonitoredNodes.NodeSample node)
     {
         final Map<String, Long> state = new HashMap<>();
         try
         {
-            final FilesFolder folder = FilesFolder.ofNode(node.directory());
-            if (Files.notExists(AnnouncementLog.fileIn(folder.path())))
+            final FilesDirectory filesDirectory = FilesDirectory.ofNode(node.directory());
+            if (Files.notExists(AnnouncementLog.fileIn(filesDirectory.path())))
             {
                 return; // No puller has ever run here.
             }
 
-            state.putAll(folder.isTaken() ? folder.state() : Map.of());
+            state.putAll(filesDirectory.isLocked() ? filesDirectory.state() : Map.of());
         }
         catch (final IOException ignore)
         {

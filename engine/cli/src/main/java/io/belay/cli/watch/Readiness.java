@@ -24,11 +24,11 @@ public final class Readiness
     }
 
     /** Returns why the node is not ready, one sentence for each reason; an empty list if it is ready. */
-    public static List<String> problems(final MachineNodes.Seen node)
+    public static List<String> problems(final MonitoredNodes.NodeSample node)
     {
         if (null == node.status())
         {
-            return List.of(node.trouble());
+            return List.of(node.error());
         }
 
         final List<String> problems = nodeProblem(node.status()).map(List::of).orElseGet(() -> marketProblems(node.status()));

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 
 import io.belay.cli.common.InputPath;
 import io.belay.cli.common.MachineOptions;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.journal.OutputFile;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
@@ -45,7 +45,7 @@ public final class DashboardCommand implements Callable<Integer>
     @Option(names = "--from", paramLabel = "FILE", converter = InputPath.class,
         description = "Displays the saved output of 'belay status' or 'belay cluster status' with --format json, with or " +
             "without --watch. No node needs to be running.")
-    private Path saved;
+    private Path savedStatusFile;
 
     @Option(names = "--out", paramLabel = "FILE", description = "Writes the page and its data to a single HTML file, and exits.")
     private Path out;
@@ -62,41 +62,43 @@ public final class DashboardCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        try (Stop stop = new Stop())
+        try (GracefulStop gracefulStop = new GracefulStop())
         {
-            return run(stop);
+            return run(gracefulStop);
         }
     }
 
-    private int run(final Stop stop) throws IOException
+    private int run(final GracefulStop gracefulStop) throws IOException
     {
         final OutputFile file = null == out ? null : OutputFile.of(out);
         final WebServer server = new WebServer(spec, listen, hosts);
-        if (null != saved)
+        if (null != savedStatusFile)
         {
-            return show(DashboardPage.of(DashboardPage.samplesIn(saved)), file, server, stop);
+            return serveOrWrite(DashboardPage.of(DashboardPage.samplesIn(savedStatusFile)), file, server, gracefulStop);
         }
 
         final Settings settings = options.settings();
         try (DashboardData data = new DashboardData(settings, options.nodes(settings)))
         {
-            server.with("/data.json", (accepted) ->
+            server.with("/data.json", (acceptHeader) ->
             {
                 final String json = data.json();
 
-                return new WebServer.Answer(HttpURLConnection.HTTP_OK, "application/json", json);
+                return new WebServer.Response(HttpURLConnection.HTTP_OK, "application/json", json);
             });
 
-            return show(DashboardPage.of(null == file ? List.of() : List.of(data.json())), file, server, stop);
+            return serveOrWrite(DashboardPage.of(null == file ? List.of() : List.of(data.json())), file, server, gracefulStop);
         }
     }
 
-    private static int show(final String page, final OutputFile file, final WebServer server, final Stop stop)
+    private static int serveOrWrite(final String page, final OutputFile file, final WebServer server,
+        final GracefulStop gracefulStop)
         throws IOException
     {
         if (null == file)
         {
-            server.with("/", (accepted) -> new WebServer.Answer(HttpURLConnection.HTTP_OK, HTML, page)).run("/", stop);
+            server.with("/", (acceptHeader) -> new WebServer.Response(HttpURLConnection.HTTP_OK, HTML, page))
+                .run("/", gracefulStop);
         }
         else
         {

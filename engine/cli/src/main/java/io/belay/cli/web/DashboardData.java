@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.cli.status.StatusJson;
-import io.belay.cli.watch.ClusterLook;
-import io.belay.cli.watch.MachineNodes;
-import io.belay.files.FilesFolder;
+import io.belay.cli.watch.ClusterPoller;
+import io.belay.cli.watch.MonitoredNodes;
+import io.belay.files.FilesDirectory;
 import io.belay.node.Settings;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.history.Event;
@@ -26,32 +26,32 @@ import org.agrona.CloseHelper;
  */
 final class DashboardData implements AutoCloseable
 {
-    private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CACHE_TTL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int EVENTS_MAX = 50;
 
     private final Settings settings;
-    private final MachineNodes nodes;
+    private final MonitoredNodes nodes;
     /** Null if the configuration defines no nodes. In that case only this machine's nodes are shown. */
-    private final ClusterLook cluster;
+    private final ClusterPoller cluster;
     private String json;
-    private long madeNs;
+    private long refreshedNs;
 
-    DashboardData(final Settings settings, final MachineNodes nodes)
+    DashboardData(final Settings settings, final MonitoredNodes nodes)
     {
         this.settings = settings;
         this.nodes = nodes;
-        cluster = settings.between("belay.node.", ".endpoint").isEmpty() ? null : new ClusterLook(settings);
+        cluster = settings.between("belay.node.", ".endpoint").isEmpty() ? null : new ClusterPoller(settings);
     }
 
     synchronized String json() throws IOException
     {
-        if (null == json || System.nanoTime() - madeNs >= FRESH_NS)
+        if (null == json || System.nanoTime() - refreshedNs >= CACHE_TTL_NS)
         {
-            final String view = null == cluster ? "null" : cluster.look().json();
+            final String view = null == cluster ? "null" : cluster.poll().json();
             final List<String> statuses = new ArrayList<>();
             final List<String> files = new ArrayList<>();
             final List<Event> events = new ArrayList<>();
-            for (final MachineNodes.Seen node : nodes.look().stream().filter((each) -> null != each.status()).toList())
+            for (final MonitoredNodes.NodeSample node : nodes.sample().stream().filter((each) -> null != each.status()).toList())
             {
                 statuses.add(StatusJson.of(node.status(), node.status().markets(), null));
                 files.add(files(node));
@@ -66,13 +66,13 @@ final class DashboardData implements AutoCloseable
             line.nested("files", files);
             line.nested("events", events.stream().skip(Math.max(0, events.size() - EVENTS_MAX)).map(Event::json).toList());
             json = line.take();
-            madeNs = System.nanoTime();
+            refreshedNs = System.nanoTime();
         }
 
         return json;
     }
 
-    private String files(final MachineNodes.Seen node)
+    private String files(final MonitoredNodes.NodeSample node)
     {
         final JsonLine line = new JsonLine();
         line.text("node", node.name());
@@ -81,7 +81,7 @@ final class DashboardData implements AutoCloseable
         line.number("diskBytes", node.directory().toFile().getTotalSpace());
         if (settings.has(FilesKeys.MARKET))
         {
-            line.text("announced", announced(new FilesFolder(
+            line.text("announced", downloadState(new FilesDirectory(
                 settings.has("belay.files.dir") ? settings.path("belay.files.dir") : node.directory().resolve("files"))));
         }
 
@@ -95,12 +95,12 @@ final class DashboardData implements AutoCloseable
         return null == parts ? file.length() : Stream.of(parts).mapToLong(DashboardData::bytesOf).sum();
     }
 
-    private static String announced(final FilesFolder folder)
+    private static String downloadState(final FilesDirectory filesDirectory)
     {
         try
         {
-            return !folder.isTaken() ? "no puller runs" :
-                Objects.equals(1L, folder.state().get(FilesFolder.COMPLETE)) ? "all here" : "some are missing";
+            return !filesDirectory.isLocked() ? "no puller runs" :
+                Objects.equals(1L, filesDirectory.state().get(FilesDirectory.COMPLETE)) ? "all here" : "some are missing";
         }
         catch (final IOException ex)
         {

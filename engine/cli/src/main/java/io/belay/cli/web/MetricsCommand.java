@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.MachineOptions;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.watch.CoordinatorMetrics;
-import io.belay.cli.watch.Expectations;
-import io.belay.cli.watch.MachineNodes;
+import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
+import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.Readiness;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -73,13 +73,14 @@ public final class MetricsCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final Settings settings = options.settings();
-        final MachineNodes nodes = options.nodes(settings);
-        final Expectations expected = new Expectations(settings);
+        final MonitoredNodes nodes = options.nodes(settings);
+        final ExpectedResources expected = new ExpectedResources(settings);
         final CoordinatorMetrics coordinators = new CoordinatorMetrics(coordinatorDirectories, settings);
-        final Function<Boolean, String> scrape = (isOpen) -> Metrics.of(nodes.look(), expected, coordinators, isOpen);
+        final Function<Boolean, String> scrape = (isOpenMetrics) ->
+            Metrics.of(nodes.sample(), expected, coordinators, isOpenMetrics);
         if (nodes.directories().isEmpty() && coordinators.directories().isEmpty())
         {
-            FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.whyNone());
+            FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.noNodesMessage());
         }
 
         if (isOnce)
@@ -90,44 +91,45 @@ public final class MetricsCommand implements Callable<Integer>
         }
 
         final WebServer server = new WebServer(spec, listen, hosts)
-            .with("/metrics", (accepted) -> metrics(scrape, accepted.contains(OPEN_METRICS)))
-            .with("/healthz", (accepted) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
-            .with("/readyz", (accepted) -> readiness(nodes));
-        try (Stop stop = new Stop())
+            .with("/metrics", (acceptHeader) -> metrics(scrape, acceptHeader.contains(OPEN_METRICS)))
+            .with("/healthz", (acceptHeader) -> probe(nodes, (status) -> status.alive() && !status.isStalled()))
+            .with("/readyz", (acceptHeader) -> readiness(nodes));
+        try (GracefulStop gracefulStop = new GracefulStop())
         {
-            server.run("/metrics", stop);
+            server.run("/metrics", gracefulStop);
         }
 
         return ExitCodes.OK;
     }
 
-    private static WebServer.Answer metrics(final Function<Boolean, String> scrape, final boolean isOpenMetrics)
+    private static WebServer.Response metrics(final Function<Boolean, String> scrape, final boolean isOpenMetrics)
     {
-        return new WebServer.Answer(HttpURLConnection.HTTP_OK,
+        return new WebServer.Response(HttpURLConnection.HTTP_OK,
             (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8",
             scrape.apply(isOpenMetrics));
     }
 
-    private static WebServer.Answer readiness(final MachineNodes nodes)
+    private static WebServer.Response readiness(final MonitoredNodes nodes)
     {
-        final List<MachineNodes.Seen> all = nodes.look();
+        final List<MonitoredNodes.NodeSample> all = nodes.sample();
         final List<String> problems =
-            all.isEmpty() ? List.of(nodes.whyNone()) : all.stream().map(Readiness::problems).flatMap(List::stream).toList();
+            all.isEmpty() ? List.of(nodes.noNodesMessage()) : all.stream().map(Readiness::problems).flatMap(List::stream)
+            .toList();
 
-        return problems.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :
-            WebServer.Answer.text(HttpURLConnection.HTTP_UNAVAILABLE, String.join("\n", problems));
+        return problems.isEmpty() ? WebServer.Response.text(HttpURLConnection.HTTP_OK, "ok") :
+            WebServer.Response.text(HttpURLConnection.HTTP_UNAVAILABLE, String.join("\n", problems));
     }
 
-    private static WebServer.Answer probe(final MachineNodes nodes, final Predicate<NodeStatus> isWell)
+    private static WebServer.Response probe(final MonitoredNodes nodes, final Predicate<NodeStatus> isHealthy)
     {
-        final List<MachineNodes.Seen> all = nodes.look();
-        final String troubles = all.isEmpty() ? nodes.whyNone() : all.stream()
-            .filter((node) -> null == node.status() || !isWell.test(node.status()))
-            .map((node) -> null == node.status() ? node.trouble() : "node " + node.name() +
+        final List<MonitoredNodes.NodeSample> all = nodes.sample();
+        final String problems = all.isEmpty() ? nodes.noNodesMessage() : all.stream()
+            .filter((node) -> null == node.status() || !isHealthy.test(node.status()))
+            .map((node) -> null == node.status() ? node.error() : "node " + node.name() +
                 (node.status().alive() ? " is unhealthy" : " is not running") + ": belay status " + node.directory())
             .collect(Collectors.joining("\n"));
 
-        return troubles.isEmpty() ? WebServer.Answer.text(HttpURLConnection.HTTP_OK, "ok") :
-            WebServer.Answer.text(HttpURLConnection.HTTP_UNAVAILABLE, troubles);
+        return problems.isEmpty() ? WebServer.Response.text(HttpURLConnection.HTTP_OK, "ok") :
+            WebServer.Response.text(HttpURLConnection.HTTP_UNAVAILABLE, problems);
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.belay.cli.common.FilesAction;
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.support.process.ServiceManager;
 import io.belay.transport.HostAddress;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,7 +38,7 @@ final class WebServer
      * writes would waste memory.
      */
     private static final int WRITE_BYTES = 64 << 10;
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long STOP_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final CommandSpec spec;
     private final InetSocketAddress address;
@@ -52,26 +52,26 @@ final class WebServer
     @FunctionalInterface
     interface Page
     {
-        Answer answer(String accepted) throws IOException;
+        Response response(String acceptHeader) throws IOException;
     }
 
     /** An HTTP response. */
-    static final class Answer
+    static final class Response
     {
         private final int code;
         private final String type;
         private final byte[] body;
 
-        Answer(final int code, final String type, final String body)
+        Response(final int code, final String type, final String body)
         {
             this.code = code;
             this.type = type;
             this.body = body.getBytes(UTF_8);
         }
 
-        static Answer text(final int code, final String words)
+        static Response text(final int code, final String message)
         {
-            return new Answer(code, TEXT, words + '\n');
+            return new Response(code, TEXT, message + '\n');
         }
     }
 
@@ -99,10 +99,11 @@ final class WebServer
     /**
      * Starts the server, prints the READY line, and blocks until a stop is requested or the thread is interrupted.
      *
-     * @param path the path of the URL in the READY line.
-     * @param stop the caller's stop signal. The caller owns it, so that shutdown waits until the caller has closed its resources.
+     * @param path         the path of the URL in the READY line.
+     * @param gracefulStop the caller's stop signal. The caller owns it, so that shutdown waits until the caller has closed its
+     *                     resources.
      */
-    void run(final String path, final Stop stop) throws IOException
+    void run(final String path, final GracefulStop gracefulStop) throws IOException
     {
         // Without these timeouts, a client that neither sends nor reads would occupy a thread forever.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
@@ -118,10 +119,10 @@ final class WebServer
                 (address.getHostString().contains(":") ? '[' + address.getHostString() + ']' : address.getHostString()) + ':' +
                 server.getAddress().getPort() + path);
             spec.commandLine().getOut().flush();
-            ServiceManager.tellReady(System.getenv(), spec.commandLine().getErr());
-            while (!stop.isAsked() && !Thread.currentThread().isInterrupted())
+            ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
+            while (!gracefulStop.isRequested() && !Thread.currentThread().isInterrupted())
             {
-                LockSupport.parkNanos(LOOK_NS);
+                LockSupport.parkNanos(STOP_POLL_INTERVAL_NS);
             }
         }
         finally
@@ -148,41 +149,41 @@ final class WebServer
     {
         try (exchange)
         {
-            final Answer answer = answer(exchange);
+            final Response response = response(exchange);
             final boolean isHead = "HEAD".equals(exchange.getRequestMethod());
-            exchange.getResponseHeaders().set("Content-Type", answer.type);
+            exchange.getResponseHeaders().set("Content-Type", response.type);
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
             // Send the content length to avoid chunked encoding, whose 4 KiB chunks would each wake the client.
-            exchange.sendResponseHeaders(answer.code, isHead ? -1 : answer.body.length);
-            for (int offset = 0; !isHead && offset < answer.body.length; offset += WRITE_BYTES)
+            exchange.sendResponseHeaders(response.code, isHead ? -1 : response.body.length);
+            for (int offset = 0; !isHead && offset < response.body.length; offset += WRITE_BYTES)
             {
-                exchange.getResponseBody().write(answer.body, offset, Math.min(WRITE_BYTES, answer.body.length - offset));
+                exchange.getResponseBody().write(response.body, offset, Math.min(WRITE_BYTES, response.body.length - offset));
             }
         }
     }
 
-    private Answer answer(final HttpExchange exchange) throws InterruptedIOException
+    private Response response(final HttpExchange exchange) throws InterruptedIOException
     {
         final String path = Objects.toString(exchange.getRequestURI().getPath(), "");
         final Page page = pages.get(path);
         final String host = exchange.getRequestHeaders().getFirst("Host");
         if (!hosts.allows(host, address))
         {
-            return Answer.text(HttpURLConnection.HTTP_FORBIDDEN, "the Host header of this request is not allowed: use " +
+            return Response.text(HttpURLConnection.HTTP_FORBIDDEN, "the Host header of this request is not allowed: use " +
                 "localhost, or start 'belay " + spec.name() + "' with " + AllowedHosts.OPTION + " and that host name");
         }
 
         if (null == page || !List.of("GET", "HEAD").contains(exchange.getRequestMethod()))
         {
-            return Answer.text(null == page ? HttpURLConnection.HTTP_NOT_FOUND : HttpURLConnection.HTTP_BAD_METHOD,
+            return Response.text(null == page ? HttpURLConnection.HTTP_NOT_FOUND : HttpURLConnection.HTTP_BAD_METHOD,
                 "this server supports only GET " + String.join(", ", pages.keySet()));
         }
 
         return build(page, locks.get(path), String.join(",", exchange.getRequestHeaders().getOrDefault("Accept", List.of())));
     }
 
-    private Answer build(final Page page, final Lock lock, final String accepted) throws InterruptedIOException
+    private Response build(final Page page, final Lock lock, final String acceptHeader) throws InterruptedIOException
     {
         try
         {
@@ -197,10 +198,10 @@ final class WebServer
         try
         {
             threads.preventDisconnect();
-            final Answer answer = answerOf(page, accepted);
-            threads.allowDisconnect(answer.body.length);
+            final Response response = responseOf(page, acceptHeader);
+            threads.allowDisconnect(response.body.length);
 
-            return answer;
+            return response;
         }
         finally
         {
@@ -208,16 +209,16 @@ final class WebServer
         }
     }
 
-    private Answer answerOf(final Page page, final String accepted)
+    private Response responseOf(final Page page, final String acceptHeader)
     {
         try
         {
-            return page.answer(accepted);
+            return page.response(acceptHeader);
         }
         catch (final IOException | RuntimeException ex)
         {
             FilesAction.warn(spec.commandLine().getErr(), "cannot build the HTTP response: " + ex);
-            return Answer.text(HttpURLConnection.HTTP_INTERNAL_ERROR, ex.toString());
+            return Response.text(HttpURLConnection.HTTP_INTERNAL_ERROR, ex.toString());
         }
     }
 }

@@ -19,7 +19,7 @@ class AppendJsonTest
     @Test
     void shouldWriteARefusalOfALineThatIsTooLong()
     {
-        printer.tooLong(3);
+        printer.printTooLong(3);
 
         assertEquals("""
             {"line":3,"outcome":"REFUSED","code":"FRAME_TOO_LONG"}

@@ -18,16 +18,17 @@ class RebalancePlanTest
     private static final String BETA = "beta";
     private static final String GAMMA = "gamma";
 
-    private static RebalancePlan.Place place(final String market, final String owner, final String standby, final String home)
+    private static RebalancePlan.MarketPlacement place(final String market, final String owner, final String standby,
+        final String home)
     {
-        return new RebalancePlan.Place(market, owner, standby, home, true);
+        return new RebalancePlan.MarketPlacement(market, owner, standby, home, true);
     }
 
     /** All moves that it wants, as market and new owner. */
     private static List<String> run(final RebalancePlan plan)
     {
         final List<String> moves = new ArrayList<>();
-        for (RebalancePlan.Place next = plan.next(); null != next; next = plan.next())
+        for (RebalancePlan.MarketPlacement next = plan.next(); null != next; next = plan.next())
         {
             moves.add(next.market() + " " + next.standby());
             plan.moved(next);
@@ -40,9 +41,9 @@ class RebalancePlanTest
     void shouldMoveNothingThatCannotPassOrHasNowhereToGo()
     {
         final RebalancePlan plan = new RebalancePlan(List.of(
-            new RebalancePlan.Place("A", ALPHA, BETA, BETA, false),
-            new RebalancePlan.Place("B", ALPHA, "", ALPHA, true),
-            new RebalancePlan.Place("C", ALPHA, "", ALPHA, true)));
+            new RebalancePlan.MarketPlacement("A", ALPHA, BETA, BETA, false),
+            new RebalancePlan.MarketPlacement("B", ALPHA, "", ALPHA, true),
+            new RebalancePlan.MarketPlacement("C", ALPHA, "", ALPHA, true)));
         assertNull(plan.next());
         assertFalse(plan.isBalanced());
         assertEquals(List.of("A"), plan.stuck());

@@ -9,8 +9,8 @@ class ClusterTextTest
     @Test
     void shouldKeepTheStartOfALongHostNameAndItsPort()
     {
-        assertEquals("node-1.node.bel~:20123", ClusterText.cutHost("node-1.node.belay.svc.cluster.local:20123"));
-        assertEquals("10.0.0.7:20123", ClusterText.cutHost("10.0.0.7:20123"));
-        assertEquals("-", ClusterText.cutHost(""));
+        assertEquals("node-1.node.bel~:20123", ClusterText.abbreviateHost("node-1.node.belay.svc.cluster.local:20123"));
+        assertEquals("10.0.0.7:20123", ClusterText.abbreviateHost("10.0.0.7:20123"));
+        assertEquals("-", ClusterText.abbreviateHost(""));
     }
 }

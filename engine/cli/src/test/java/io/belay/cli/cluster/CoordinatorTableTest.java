@@ -9,7 +9,7 @@ import java.util.Set;
 
 import io.belay.cli.common.Terminal;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.support.text.Paragraph;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,8 @@ class CoordinatorTableTest
     {
         final StringWriter out = new StringWriter();
         CoordinatorTable.print(
-            MEMBERS, new CoordinatorInquiry.Findings(Set.of("c2"), null, null, null, null), width, new PrintWriter(out));
+            MEMBERS, new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c2"), null, null, null, null), width,
+            new PrintWriter(out));
 
         return out.toString().lines().limit(3).toList();
     }

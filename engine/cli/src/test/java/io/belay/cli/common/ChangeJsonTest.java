@@ -20,10 +20,11 @@ class ChangeJsonTest
     @Test
     void shouldWriteAForecastAsPlanned()
     {
-        final Forecast forecast = Forecast.done("promote beta", "beta", "", "by force").losing("txid 7").notKnowing("alpha");
+        final DryRunResult dryRunResult = DryRunResult.done("promote beta", "beta", "", "by force").withLoss("txid 7")
+            .withUnknown("alpha");
 
         assertEquals("""
             {"change":"promote beta","ending":"PLANNED","expected":"DONE","owner":"beta","standby":"","w":1,"text":"by force",\
-            "mayLose":true,"loss":"txid 7","unknown":"alpha"}""", forecast.json());
+            "mayLose":true,"loss":"txid 7","unknown":"alpha"}""", dryRunResult.json());
     }
 }

@@ -88,8 +88,8 @@ class KvSettingsTest
                 new StoreConfig("a", "limits", 1 << 30, TimeUnit.MINUTES.toNanos(30), TimeUnit.MINUTES.toNanos(10)),
                 new StoreConfig("b", "other", 64 << 20, TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(2))),
             process.stores());
-        assertEquals(directory.resolve("alpha/kv"), process.folder());
+        assertEquals(directory.resolve("alpha/kv"), process.directory());
         assertEquals("127.0.0.1:20130", process.address());
-        assertEquals(Path.of("/srv/kv"), new KvSettings(settings("kv.a.markets=limits kv.dir=/srv/kv")).process().folder());
+        assertEquals(Path.of("/srv/kv"), new KvSettings(settings("kv.a.markets=limits kv.dir=/srv/kv")).process().directory());
     }
 }

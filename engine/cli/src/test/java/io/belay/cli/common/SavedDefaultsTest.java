@@ -43,7 +43,7 @@ class SavedDefaultsTest
     {
         final StringWriter err = new StringWriter();
         final CommandLine commandLine = Belay.commandLine().setErr(new PrintWriter(err)).setOut(new PrintWriter(err));
-        new SavedDefaults(environment, List.of(own, installed)).serve(commandLine);
+        new SavedDefaults(environment, List.of(own, installed)).install(commandLine);
         assertEquals(code, commandLine.execute(args), err::toString);
 
         return err.toString();
@@ -57,7 +57,7 @@ class SavedDefaultsTest
     private String valueOf(final String option, final String... args)
     {
         final CommandLine commandLine = Belay.commandLine();
-        new SavedDefaults(environment, List.of(own, installed)).serve(commandLine);
+        new SavedDefaults(environment, List.of(own, installed)).install(commandLine);
         final ArgSpec spec = commandLine.parseArgs(args).subcommand().commandSpec().findOption(option);
 
         return spec.getValue();

@@ -18,7 +18,7 @@ import java.util.Set;
 
 import io.belay.coordination.CoordinationState;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.Check;
 import io.belay.driver.SecretFile;
 import io.belay.journal.ChronicleJournal;
@@ -54,7 +54,7 @@ class DoctorTest
 
     private List<Check> examine()
     {
-        return Doctor.examine(Settings.of(properties), machine.root(), machine, probeNs, progress::add);
+        return Doctor.runChecks(Settings.of(properties), machine.root(), machine, probeNs, progress::add);
     }
 
     private Check assertRow(final String title, final String expected)
@@ -62,7 +62,7 @@ class DoctorTest
         final List<Check> checks = examine();
         final Check check = checks.stream().filter((each) -> each.title().equals(title)).findFirst()
             .orElseThrow(() -> new AssertionError(checks.stream().map(Check::title).toList()));
-        assertEquals(expected, check.is() + ": " + check.result(), check::toString);
+        assertEquals(expected, check.actual() + ": " + check.result(), check::toString);
 
         return check;
     }
@@ -106,10 +106,10 @@ class DoctorTest
         {
             assertRow("endpoint port alpha", socket.getLocalPort() + " in use: failure");
 
-            machine.answers.put("alpha", true);
+            machine.queryNodes.put("alpha", true);
             assertRow("endpoint port alpha", port + " used by node: ok");
 
-            machine.answers.clear();
+            machine.queryNodes.clear();
             final ChronicleJournal journal = ChronicleJournal.open(
                 JournalConfig.of(directory.resolve("disk/alpha/journal")).withCycleBytes(4 << 20), () -> 0);
             try (journal)
@@ -138,13 +138,13 @@ class DoctorTest
     @Test
     void shouldCheckTheNodesOfThisMachineAndTheLinksToTheOthers()
     {
-        assertTrue(assertRow("host names", "1 unresolved: failure").why().endsWith("cannot resolve there"));
+        assertTrue(assertRow("host names", "1 unresolved: failure").reason().endsWith("cannot resolve there"));
         assertRow("link beta", "-: unknown");
 
-        machine.answers.put("beta", false);
+        machine.queryNodes.put("beta", false);
         assertRow("link beta", "no answer: warning");
 
-        machine.answers.put("beta", true);
+        machine.queryNodes.put("beta", true);
         assertRow("link beta", "answers: ok");
         assertEquals(List.of("link"), examine().stream().filter((row) -> "beta".equals(row.subject())).map(Check::name).toList());
 
@@ -169,7 +169,7 @@ class DoctorTest
         assertEquals(List.of(List.of("chmod", "o=", file.toString())), assertRow("secret file", "rejected: failure").commands());
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
-        assertTrue(examine().stream().anyMatch((row) -> row.is().startsWith("encrypts with ") && !row.isTrouble()));
+        assertTrue(examine().stream().anyMatch((row) -> row.actual().startsWith("encrypts with ") && !row.isProblem()));
     }
 
     @Test
@@ -180,17 +180,19 @@ class DoctorTest
         properties.put("belay.coordination.members", members);
         assertRow("coordinators", "-: unknown");
 
-        machine.findings = new CoordinatorInquiry.Findings(Set.of("c1"), null, null, null, null);
+        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1"), null, null, null, null);
         assertRow("coordinators", "1 of 3, no leader: warning");
 
-        machine.answers.put("alpha", true);
+        machine.queryNodes.put("alpha", true);
         assertRow("coordinators", "1 of 3, no leader: failure");
 
-        machine.findings = new CoordinatorInquiry.Findings(Set.of("c1", "c2"), leader, new CoordinationState(3), leader, null);
-        assertEquals("unreachable or behind: c3@three:9100", assertRow("coordinators", "2 of 3: warning").why());
+        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1", "c2"), leader,
+            new CoordinationState(3), leader, null);
+        assertEquals("unreachable or behind: c3@three:9100", assertRow("coordinators", "2 of 3: warning").reason());
 
-        machine.findings =
-            new CoordinatorInquiry.Findings(Set.of("c1", "c2", "c3"), leader, new CoordinationState(3), leader, null);
+        machine.queryResult =
+            new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1", "c2", "c3"), leader, new CoordinationState(3), leader,
+            null);
         assertRow("coordinators", "3 of 3: ok");
     }
 
@@ -223,9 +225,10 @@ class DoctorTest
     void shouldWriteAScriptInWhichNoValueBecomesACommand() throws IOException, InterruptedException
     {
         final String odd = "it's $(touch one) `touch two`;\ntouch three\n*";
-        final Check mended = Check.of("odd", "", "").about(odd).failure(odd, odd).mendedBy("printf", "%s", odd);
+        final Check mended = Check.of("odd", "", "").withSubject(odd).failure(odd, odd).withFixCommand("printf", "%s", odd);
         final Path script = Files.writeString(directory.resolve("fix.sh"), FixScript.of(List.of(
-            Check.of("passed", "", "").mendedBy("touch", "four"), Check.of("first", "", "").warning("", "").mendedBy("false"),
+            Check.of("passed", "", "").withFixCommand("touch", "four"),
+            Check.of("first", "", "").warning("", "").withFixCommand("false"),
             mended, mended, Check.of("by hand", "", "").warning(odd, odd))));
         final Path work = Files.createDirectory(directory.resolve("work"));
         final Path out = directory.resolve("out");

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.coordination.server.CoordinatorInquiry;
+import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
@@ -19,8 +19,8 @@ import io.belay.node.NodeConfig;
 /** The kernel's files and the network of a machine that shows nothing until a test says so. Only the host "here" is known. */
 public final class FakeMachine implements Network
 {
-    final Map<String, Boolean> answers = new HashMap<>();
-    CoordinatorInquiry.Findings findings;
+    final Map<String, Boolean> queryNodes = new HashMap<>();
+    CoordinatorAdminClient.CoordinatorQueryResult queryResult;
     private final Path root;
 
     public FakeMachine(final Path root)
@@ -76,19 +76,19 @@ public final class FakeMachine implements Network
     }
 
     @Override
-    public Map<String, Boolean> answers(final NodeConfig config)
+    public Map<String, Boolean> queryNodes(final NodeConfig config)
     {
-        return answers;
+        return queryNodes;
     }
 
     @Override
-    public CoordinatorInquiry.Findings coordinators(final GroupMembers members, final LinkConfig link)
+    public CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators(final GroupMembers members, final LinkConfig link)
     {
-        if (null == findings)
+        if (null == queryResult)
         {
             throw new DriverRefusedException("no room");
         }
 
-        return findings;
+        return queryResult;
     }
 }

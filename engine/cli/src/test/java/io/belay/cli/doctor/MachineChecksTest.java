@@ -47,7 +47,7 @@ class MachineChecksTest
     private Check assertRow(final String name, final String expected)
     {
         final Check check = all().stream().filter((each) -> each.name().equals(name)).findFirst().orElseThrow();
-        assertEquals(expected, check.is() + ": " + check.result());
+        assertEquals(expected, check.actual() + ": " + check.result());
 
         return check;
     }
@@ -154,7 +154,7 @@ class MachineChecksTest
         machine.with("/run/systemd/system/any", "").with("/proc/self/status", "Name:\tjava\nUid:\t1000\t1000")
             .with("/etc/passwd", "belay:x:110:1000::/:/bin/false\nann:x:1000:1000::/:/bin/sh")
             .with("/etc/systemd/logind.conf", "[Login]\n#RemoveIPC=no");
-        assertEquals("loginctl enable-linger ann", assertRow("RemoveIPC", "yes: warning").mend());
+        assertEquals("loginctl enable-linger ann", assertRow("RemoveIPC", "yes: warning").fix());
 
         machine.with("/var/lib/systemd/linger/ann", "");
         assertRow("RemoveIPC", "yes, user lingers: ok");
@@ -173,7 +173,7 @@ class MachineChecksTest
 
         final Check check = JavaChecks.opens((name) -> !name.equals("sun.nio.ch"));
         assertEquals(Check.Result.FAILURE, check.result());
-        assertTrue(check.mend().endsWith("start java with --add-opens=java.base/sun.nio.ch=ALL-UNNAMED"), check.mend());
+        assertTrue(check.fix().endsWith("start java with --add-opens=java.base/sun.nio.ch=ALL-UNNAMED"), check.fix());
     }
 
     @Test
@@ -204,16 +204,16 @@ class MachineChecksTest
         final DiskChecks disks = new DiskChecks(new SystemFiles(root), null);
         final JournalConfig journal = JournalConfig.of(root.resolve("journal")).withRetention(1000 * MIB, 0);
 
-        assertEquals(Check.Result.FAILURE, disks.room(journal, 0, 79 * MIB, "small").result());
-        assertEquals(Check.Result.WARNING, disks.room(journal, Long.MAX_VALUE, 2000 * MIB, "boundless").result());
+        assertEquals(Check.Result.FAILURE, disks.freeSpace(journal, 0, 79 * MIB, "small").result());
+        assertEquals(Check.Result.WARNING, disks.freeSpace(journal, Long.MAX_VALUE, 2000 * MIB, "boundless").result());
 
-        final Check first = disks.room(journal, 100 * MIB, 2000 * MIB, "shared");
-        assertEquals("1244 MiB: ok", first.wanted() + ": " + first.result());
-        final Check second = disks.room(journal, 0, 2000 * MIB, "shared");
-        assertEquals("2388 MiB: warning", second.wanted() + ": " + second.result());
+        final Check first = disks.freeSpace(journal, 100 * MIB, 2000 * MIB, "shared");
+        assertEquals("1244 MiB: ok", first.expected() + ": " + first.result());
+        final Check second = disks.freeSpace(journal, 0, 2000 * MIB, "shared");
+        assertEquals("2388 MiB: warning", second.expected() + ": " + second.result());
 
         machine.with("/journal/held", "x".repeat((1 << 20) - 1));
-        assertEquals("1143 MiB", disks.room(journal, 0, 2000 * MIB, "other").wanted());
+        assertEquals("1143 MiB", disks.freeSpace(journal, 0, 2000 * MIB, "other").expected());
     }
 
     @Test
@@ -227,7 +227,7 @@ class MachineChecksTest
 
     private static String judge(final DriverProfile profile, final SyncTimes times)
     {
-        return new SyncChecks(profile, 1, null).judge(times, WriteMode.DIRECT, 2000 * MS).stream().map(Check::result).toList()
+        return new FsyncChecks(profile, 1, null).evaluate(times, WriteMode.DIRECT, 2000 * MS).stream().map(Check::result).toList()
             .toString();
     }
 }

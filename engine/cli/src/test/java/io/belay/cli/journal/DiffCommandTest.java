@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-import io.belay.journal.KeptNames;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.tools.WalEntries;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.AfterEach;
@@ -189,7 +189,7 @@ class DiffCommandTest
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 1);
         journalB.append(new WalEntries("BTC-USD").frame("another"));
-        KeptNames.keep(temp, List.of("BTC-USD"));
+        MarketNamesFile.save(temp, List.of("BTC-USD"));
 
         assertDifferent(diff(), "BTC-USD differs ");
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.belay.journal.KeptNames;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.tools.NextSchema;
 import io.belay.journal.tools.WalEntries;
 import io.belay.wire.MarketId;
@@ -290,8 +290,8 @@ class DumpCommandTest
         journal.append(btc.frame("a"));
         journal.append(eth.frame("b"));
         journal.sync();
-        KeptNames.keep(temp, List.of("BTC-USD"));
-        KeptNames.keep(temp, List.of("ETH-USD", "no name at all"));
+        MarketNamesFile.save(temp, List.of("BTC-USD"));
+        MarketNamesFile.save(temp, List.of("ETH-USD", "no name at all"));
 
         for (final Path place : List.of(directory, temp))
         {

@@ -430,7 +430,7 @@ class TailCommandTest
                 Files.delete(files.get(1));
                 assertEquals(EntryWalk.Step.FILE, walk.next());
                 assertTrue(walk.nextSequence() > next, "it did not jump");
-                assertEquals(walk.nextSequence() - next, walk.retiredEntries());
+                assertEquals(walk.nextSequence() - next, walk.entriesDeletedByRetention());
             }
         }
     }

@@ -128,7 +128,7 @@ class KvCommandTest
         expect(4, "belay driver", kv("put", "a", "1", "--aeron-dir", nowhere, "--timeout", "200ms"));
         expect(4, "no store is configured", Site.belay("kv", "status", "--config", empty, "--aeron-dir", nowhere));
         expect(2, "--from needs the name", Site.belay("kv", "get", "a", "--config", empty, "--from", "127.0.0.1:1"));
-        Files.createFile(StoreStreams.file(Path.of(site.cluster.aeronDirectory()), "ended", ALPHA));
+        Files.createFile(StoreStreams.lockFile(Path.of(site.cluster.aeronDirectory()), "ended", ALPHA));
         expect(1, "has no value", Site.belay("kv", "get", "a", "--config", empty, "--aeron-dir", site.cluster.aeronDirectory()));
     }
 

@@ -109,11 +109,11 @@ class StatusScreenTest
             market("B", 10, 0, 5), market("A", 10, 70, 0), market("C", 99, 3, 9), market("D", 0, 0, 0));
         final StatusRates rates = StatusRates.between(
             node(INSTANCE, 0, earlier), node(INSTANCE, 0, later), SECOND_NS);
-        assertEquals(List.of("A", "B", "C", "D"), names(MarketOrder.NAME.of(later, rates)));
-        assertEquals(List.of("C", "A", "B", "D"), names(MarketOrder.RATE.of(later, rates)));
-        assertEquals(List.of("A", "C", "B", "D"), names(MarketOrder.LAG.of(later, rates)));
-        assertEquals(List.of("C", "B", "A", "D"), names(MarketOrder.LATENCY.of(later, rates)));
-        assertEquals(List.of("A", "B", "C", "D"), names(MarketOrder.RATE.of(later, StatusRates.UNKNOWN)));
+        assertEquals(List.of("A", "B", "C", "D"), names(MarketOrder.NAME.sort(later, rates)));
+        assertEquals(List.of("C", "A", "B", "D"), names(MarketOrder.RATE.sort(later, rates)));
+        assertEquals(List.of("A", "C", "B", "D"), names(MarketOrder.LAG.sort(later, rates)));
+        assertEquals(List.of("C", "B", "A", "D"), names(MarketOrder.LATENCY.sort(later, rates)));
+        assertEquals(List.of("A", "B", "C", "D"), names(MarketOrder.RATE.sort(later, StatusRates.UNKNOWN)));
     }
 
     @Test

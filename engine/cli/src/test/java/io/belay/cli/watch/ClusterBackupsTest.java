@@ -62,7 +62,7 @@ class ClusterBackupsTest
                 view(node("alpha", OWNED, backup(states.get(0), 1)), node("beta", FOLLOWED, backup(states.get(1), 1)));
 
             assertEquals(combined, view.backups().get("M").state());
-            assertEquals(State.OK == combined ? Verdict.WELL : Verdict.AT_RISK, view.verdict());
+            assertEquals(State.OK == combined ? ClusterHealth.WELL : ClusterHealth.AT_RISK, view.health());
             assertEquals(State.OK == combined ? List.of() :
                 List.of("M: backup " + combined + ": at " + (combined == states.get(0) ? "alpha" : "beta") + ": why"),
                 view.reasons());
@@ -90,7 +90,7 @@ class ClusterBackupsTest
     {
         final ClusterView view = view(node("alpha", OWNED, null), node("beta", FOLLOWED, null));
 
-        assertEquals(Verdict.WELL, view.verdict());
+        assertEquals(ClusterHealth.WELL, view.health());
         assertFalse(view.json().contains("backup"), view::json);
     }
 
@@ -104,7 +104,7 @@ class ClusterBackupsTest
         }
 
         backups.put("Z", new MarketBackup(State.BROKEN, MarketBackup.NO_TXID, 0, 0, "a\nb\u001b[2J"));
-        final List<String> sentences = BackupProblem.sentences(backups);
+        final List<String> sentences = BackupProblem.messages(backups);
 
         assertEquals(11, sentences.size());
         assertEquals("Z: backup BROKEN: a b\\u001b[2J", sentences.get(0));

@@ -53,7 +53,7 @@ class ClusterViewTest
 
     private static String summary(final ClusterView view)
     {
-        return view.verdict() + " " + view.markets().get(0).state() + " " + view.markets().get(0).loss();
+        return view.health() + " " + view.markets().get(0).state() + " " + view.markets().get(0).nextFailureEffect();
     }
 
     @Test

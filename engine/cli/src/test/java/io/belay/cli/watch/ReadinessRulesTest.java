@@ -31,7 +31,7 @@ class ReadinessRulesTest
     void shouldNotBeReadyWhenTheNodeOrItsMarketsCannotBeRead()
     {
         assertEquals(List.of("permission denied"),
-            Readiness.problems(new MachineNodes.Seen(Path.of("beta"), null, "permission denied")));
+            Readiness.problems(new MonitoredNodes.NodeSample(Path.of("beta"), null, "permission denied")));
         assertEquals(List.of("node beta reports no markets: belay status beta"), problems(DECIDING, List.of()));
     }
 
@@ -94,7 +94,8 @@ class ReadinessRulesTest
 
     private static List<String> problems(final SeenCoordinators coordinators, final List<NodeStatus.Market> markets)
     {
-        return Readiness.problems(new MachineNodes.Seen(Path.of("beta"), new NodeStatus("beta", 1, true, false, 100, 0, "", 0, 0,
+        return Readiness.problems(
+            new MonitoredNodes.NodeSample(Path.of("beta"), new NodeStatus("beta", 1, true, false, 100, 0, "", 0, 0,
             false, 0, 0, 0, 0, 0, Map.of(), markets, List.of(), coordinators, List.of(), NodeBackups.NONE), ""));
     }
 }

@@ -19,7 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-import io.belay.cli.journal.output.Stop;
+import io.belay.cli.journal.output.GracefulStop;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +38,7 @@ class WebServerTest
     private int port;
 
     @AfterEach
-    void stop()
+    void gracefulStop()
     {
         slowPage.release(RequestThreads.REQUESTS_MAX);
         CloseHelper.closeAll(closeables);
@@ -54,18 +54,18 @@ class WebServerTest
         final StringWriter out = new StringWriter();
         final CommandLine command = new CommandLine(new DashboardCommand()).setOut(new PrintWriter(out));
         final WebServer server = new WebServer(command.getCommandSpec(), "127.0.0.1:0", hosts(options))
-            .with("/probe", (accepted) -> WebServer.Answer.text(200, "ok"))
-            .with("/large", (accepted) -> WebServer.Answer.text(200, "x".repeat(LARGE_BYTES)))
-            .with("/slow", (accepted) ->
+            .with("/probe", (acceptHeader) -> WebServer.Response.text(200, "ok"))
+            .with("/large", (acceptHeader) -> WebServer.Response.text(200, "x".repeat(LARGE_BYTES)))
+            .with("/slow", (acceptHeader) ->
             {
                 slowPage.acquireUninterruptibly();
-                return WebServer.Answer.text(200, "ok");
+                return WebServer.Response.text(200, "ok");
             });
         final Thread thread = new Thread(() ->
         {
-            try (Stop stop = new Stop())
+            try (GracefulStop gracefulStop = new GracefulStop())
             {
-                server.run("/", stop);
+                server.run("/", gracefulStop);
             }
             catch (final IOException ex)
             {

@@ -107,7 +107,7 @@ public record GroupMembers(List<Member> all)
         final List<Member> all = new ArrayList<>();
         for (final Member member : unnumbered)
         {
-            all.forEach((other) -> requireApart(member, other));
+            all.forEach((other) -> requireDistinct(member, other));
             all.add(new Member(member.name, all.size(), member.host, member.port));
         }
 
@@ -133,7 +133,7 @@ public record GroupMembers(List<Member> all)
         return new Member(matcher.group(1), 0, matcher.group(2), port);
     }
 
-    private static void requireApart(final Member member, final Member other)
+    private static void requireDistinct(final Member member, final Member other)
     {
         if (member.name.equals(other.name))
         {
@@ -169,11 +169,11 @@ public record GroupMembers(List<Member> all)
     public Member at(final String endpoint)
     {
         return all.stream().filter((member) -> IntStream.range(0, PORT_COUNT).mapToObj(member::endpoint)
-            .anyMatch((own) -> inNumbers(own).equals(inNumbers(endpoint)))).findFirst().orElse(null);
+            .anyMatch((own) -> normaliseLocalhost(own).equals(normaliseLocalhost(endpoint)))).findFirst().orElse(null);
     }
 
     /** Replaces {@code localhost} with its address. Other names are not resolved here, because a lookup can block. */
-    private static String inNumbers(final String endpoint)
+    private static String normaliseLocalhost(final String endpoint)
     {
         return endpoint.replaceFirst("^localhost:", "127.0.0.1:");
     }

@@ -26,18 +26,18 @@ import org.agrona.concurrent.SystemNanoClock;
 public final class Coordinator implements AutoCloseable
 {
     /** The shared memory that a coordinator needs with about ten concurrent clients. */
-    private static final long ROOM_BYTES = 40 << 20;
+    private static final long SHARED_MEMORY_BYTES = 40 << 20;
 
     private final GroupMembers members;
     private final GroupMembers.Member self;
     private final CoordinatorDirectory directory;
     private final Function<MediaDriver.Context, MediaDriver> drivers;
     private final ErrorHandler errorHandler;
-    private final Runnable onEnd;
+    private final Runnable onTerminated;
     private final Supplier<EpochClock> clocks;
-    private final OutsideWatch watch = new OutsideWatch(this::beginAnew, SystemNanoClock.INSTANCE);
+    private final RejoinWatchdog watchdog = new RejoinWatchdog(this::restart, SystemNanoClock.INSTANCE);
     private CoordinatorLog.Listener listener;
-    private CoordinatorLife life;
+    private CoordinatorIncarnation incarnation;
     private volatile boolean isClosing;
 
     private Coordinator(
@@ -46,15 +46,15 @@ public final class Coordinator implements AutoCloseable
         final CoordinatorDirectory directory,
         final Function<MediaDriver.Context, MediaDriver> drivers,
         final ErrorHandler errorHandler,
-        final Runnable onEnd,
+        final Runnable onTerminated,
         final Supplier<EpochClock> clocks)
     {
         this.members = members;
         this.self = self;
         this.directory = directory;
         this.drivers = drivers;
-        this.errorHandler = new SaidErrors(errorHandler);
-        this.onEnd = onEnd;
+        this.errorHandler = new DistinctErrorHandler(errorHandler);
+        this.onTerminated = onTerminated;
         this.clocks = clocks;
     }
 
@@ -67,7 +67,7 @@ public final class Coordinator implements AutoCloseable
      * @param directory    the directory for the Raft log and snapshots.
      * @param drivers      launches the coordinator's media driver.
      * @param errorHandler receives errors on any thread. Each kind of error is reported once, because Aeron repeats them.
-     * @param onEnd        called on one of the coordinator's threads if it terminates unexpectedly. It must then be closed.
+     * @param onTerminated called on one of the coordinator's threads if it terminates unexpectedly. It must then be closed.
      * @return the coordinator, which the caller must start or close. It participates once a majority is running.
      * @throws CoordinatorRefusedException if the directory or a port cannot be used, or shared memory is short.
      * @throws IllegalArgumentException if no member has that name.
@@ -78,9 +78,9 @@ public final class Coordinator implements AutoCloseable
         final Path directory,
         final Function<MediaDriver.Context, MediaDriver> drivers,
         final ErrorHandler errorHandler,
-        final Runnable onEnd)
+        final Runnable onTerminated)
     {
-        return prepare(members, name, directory, drivers, errorHandler, onEnd, SteadyEpochClock::new);
+        return prepare(members, name, directory, drivers, errorHandler, onTerminated, SteadyEpochClock::new);
     }
 
     /** Prepares a coordinator with the given clock, which its Aeron components use for their liveness timeouts. */
@@ -90,23 +90,23 @@ public final class Coordinator implements AutoCloseable
         final Path directory,
         final Function<MediaDriver.Context, MediaDriver> drivers,
         final ErrorHandler errorHandler,
-        final Runnable onEnd,
+        final Runnable onTerminated,
         final Supplier<EpochClock> clocks)
     {
         final GroupMembers.Member self = members.named(name);
-        final CoordinatorDirectory held = CoordinatorDirectory.open(directory, members, self);
+        final CoordinatorDirectory lockedDirectory = CoordinatorDirectory.open(directory, members, self);
         try
         {
             requireFreePorts(self);
-            final File memory = aeronDirectory(name, directory).toFile();
-            IoUtil.delete(memory, true); // Left over from a killed coordinator.
-            requireRoom(self, memory.getAbsoluteFile().getParentFile());
+            final File driverDirectory = aeronDirectory(name, directory).toFile();
+            IoUtil.delete(driverDirectory, true); // Left over from a killed coordinator.
+            requireSharedMemory(self, driverDirectory.getAbsoluteFile().getParentFile());
 
-            return new Coordinator(members, self, held, drivers, errorHandler, onEnd, clocks);
+            return new Coordinator(members, self, lockedDirectory, drivers, errorHandler, onTerminated, clocks);
         }
         catch (final RuntimeException ex)
         {
-            held.close();
+            lockedDirectory.close();
             throw ex;
         }
     }
@@ -135,12 +135,13 @@ public final class Coordinator implements AutoCloseable
     }
 
     /** Checks the free shared memory, because a coordinator that exhausts it crashes in the middle of a write. */
-    static void requireRoom(final GroupMembers.Member self, final File place)
+    static void requireSharedMemory(final GroupMembers.Member self, final File sharedMemoryDirectory)
     {
-        if (place.getUsableSpace() < ROOM_BYTES)
+        if (sharedMemoryDirectory.getUsableSpace() < SHARED_MEMORY_BYTES)
         {
-            throw new CoordinatorRefusedException("coordinator " + self + " needs up to " + (ROOM_BYTES >> 20) +
-                " MB of shared memory in " + place + ", but only " + (place.getUsableSpace() >> 20) +
+            throw new CoordinatorRefusedException("coordinator " + self + " needs up to " + (SHARED_MEMORY_BYTES >> 20) +
+                " MB of shared memory in " + sharedMemoryDirectory + ", but only " +
+                (sharedMemoryDirectory.getUsableSpace() >> 20) +
                 " MB are free: free up space or enlarge the file system (in a container: --shm-size)", null);
         }
     }
@@ -148,14 +149,15 @@ public final class Coordinator implements AutoCloseable
     /**
      * Starts a prepared coordinator, and closes it if the start fails. May be called only once.
      *
-     * @param others notified, on one of the coordinator's threads, when no leader has been reachable for several seconds.
+     * @param connectionListener notified, on one of the coordinator's threads, when no leader has been reachable for several
+     *                           seconds.
      */
-    public void start(final CoordinatorLog.Listener others)
+    public void start(final CoordinatorLog.Listener connectionListener)
     {
-        listener = others;
+        listener = connectionListener;
         try
         {
-            begin();
+            startIncarnation();
         }
         catch (final Throwable ex) // A full tmpfs raises an Error, and Agrona throws undeclared checked exceptions.
         {
@@ -164,38 +166,38 @@ public final class Coordinator implements AutoCloseable
         }
     }
 
-    private synchronized void begin()
+    private synchronized void startIncarnation()
     {
-        CloseHelper.close(life);
+        CloseHelper.close(incarnation);
         if (!isClosing)
         {
-            life = new CoordinatorLife(members, self, directory, drivers, errorHandler, onEnd);
-            life.start(clocks.get(), listener, watch, () -> isClosing);
+            incarnation = new CoordinatorIncarnation(members, self, directory, drivers, errorHandler, onTerminated);
+            incarnation.start(clocks.get(), listener, watchdog, () -> isClosing);
         }
     }
 
     /** Restarts the Aeron components on a new thread, because the caller's thread belongs to the incarnation being closed. */
-    void beginAnew()
+    void restart()
     {
         Daemons.create("belay-group-return", () ->
         {
             try
             {
-                begin();
+                startIncarnation();
             }
             catch (final Throwable ex)
             {
-                end(ex);
+                fail(ex);
             }
         }).start();
     }
 
-    private void end(final Throwable cause)
+    private void fail(final Throwable cause)
     {
         if (!isClosing)
         {
             errorHandler.onError(cause);
-            onEnd.run();
+            onTerminated.run();
         }
     }
 
@@ -219,7 +221,7 @@ public final class Coordinator implements AutoCloseable
     }
 
     /** Cancels a start that is waiting for other coordinators. Thread-safe. The coordinator must still be closed. */
-    public void giveUp()
+    public void cancelStart()
     {
         isClosing = true;
     }
@@ -227,10 +229,10 @@ public final class Coordinator implements AutoCloseable
     @Override
     public void close()
     {
-        giveUp();
+        cancelStart();
         synchronized (this)
         {
-            CloseHelper.closeAll(life, directory);
+            CloseHelper.closeAll(incarnation, directory);
         }
     }
 }

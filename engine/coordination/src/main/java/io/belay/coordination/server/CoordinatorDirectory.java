@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.cluster.NodeStateFile;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.support.file.DurableFiles;
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 
 /**
  * The data directory of a coordinator, which contains the Raft log, the snapshots and its vote. Only one process may use the
@@ -23,14 +23,14 @@ final class CoordinatorDirectory implements AutoCloseable
 {
     private static final String LOCK = "member.lock";
     private static final String NAME = "member";
-    private static final LifeLocks LOCKS = new LifeLocks();
+    private static final LivenessLocks LOCKS = new LivenessLocks();
     /** {@link #isInUse} takes the lock briefly, and may run in a process of the lowest priority. */
     private static final long LOCK_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Path path;
-    private final LifeLocks.Held lock;
+    private final LivenessLocks.LockedFile lock;
 
-    private CoordinatorDirectory(final Path path, final LifeLocks.Held lock)
+    private CoordinatorDirectory(final Path path, final LivenessLocks.LockedFile lock)
     {
         this.path = path;
         this.lock = lock;
@@ -38,17 +38,17 @@ final class CoordinatorDirectory implements AutoCloseable
 
     static CoordinatorDirectory open(final Path path, final GroupMembers members, final GroupMembers.Member self)
     {
-        LifeLocks.Held lock = null;
+        LivenessLocks.LockedFile lock = null;
         try
         {
             Files.createDirectories(path);
-            lock = LOCKS.tryHold(path.resolve(LOCK), LOCK_WAIT_NS);
+            lock = LOCKS.tryLock(path.resolve(LOCK), LOCK_WAIT_NS);
             if (null == lock)
             {
                 throw new CoordinatorRefusedException(path + " is in use by a running coordinator", null);
             }
 
-            requireOwn(path, self.name() + " of " + members.names());
+            requireSameMember(path, self.name() + " of " + members.names());
             final CoordinatorDirectory directory = new CoordinatorDirectory(path, lock);
             deleteUnwritten(directory.archive().resolve("archive.catalog"));
             deleteUnwritten(directory.cluster().resolve(NodeStateFile.FILENAME));
@@ -74,7 +74,7 @@ final class CoordinatorDirectory implements AutoCloseable
 
     static boolean isInUse(final Path path) throws IOException
     {
-        return LOCKS.isHeld(path.resolve(LOCK));
+        return LOCKS.isLocked(path.resolve(LOCK));
     }
 
     static String memberName(final Path path) throws IOException
@@ -82,7 +82,7 @@ final class CoordinatorDirectory implements AutoCloseable
         return Files.readString(path.resolve(NAME)).strip().split(" ", 2)[0];
     }
 
-    private static void release(final LifeLocks.Held lock)
+    private static void release(final LivenessLocks.LockedFile lock)
     {
         if (null != lock)
         {
@@ -90,7 +90,7 @@ final class CoordinatorDirectory implements AutoCloseable
         }
     }
 
-    private static void requireOwn(final Path path, final String name) throws IOException
+    private static void requireSameMember(final Path path, final String name) throws IOException
     {
         final Path file = path.resolve(NAME);
         if (!Files.exists(file) || 0 == Files.size(file)) // A power loss may have emptied a file that an earlier release wrote.
@@ -98,10 +98,10 @@ final class CoordinatorDirectory implements AutoCloseable
             DurableFiles.replace(file, ".tmp", name.getBytes(StandardCharsets.UTF_8));
         }
 
-        final String known = Files.readString(file).strip();
-        if (!known.equals(name))
+        final String storedName = Files.readString(file).strip();
+        if (!storedName.equals(name))
         {
-            throw new CoordinatorRefusedException(path + " belongs to coordinator " + known + ", not to " + name +
+            throw new CoordinatorRefusedException(path + " belongs to coordinator " + storedName + ", not to " + name +
                 ": the hosts and ports of coordinators may change, but not their names", null);
         }
     }

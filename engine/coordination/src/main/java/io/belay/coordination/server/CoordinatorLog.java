@@ -34,47 +34,47 @@ import org.agrona.concurrent.SystemNanoClock;
 public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REQUEST_GAP_NS = TimeUnit.SECONDS.toNanos(1);
     /** Short, because followers redirect clients to a failed leader until they have elected a new one. */
     private static final long OPEN_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(300);
-    private static final int LONGER_MAX = 5;
+    private static final int TIMEOUT_DOUBLINGS_MAX = 5;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     /** How long the leader must be unreachable before the listener is notified. Longer than an election. */
-    private static final long LOSS_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final long REST_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long UNREACHABLE_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long IDLE_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long IDLE_PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int TERM_BYTES = 1 << 16;
-    private static final int ANSWER_STREAM_ID = 1203;
+    private static final int RESPONSE_STREAM_ID = 1203;
     private static final String ANY_PORT = ":0";
     private static final Pattern LOOPBACK = Pattern.compile("127\\..*|\\[(0:){7}1]");
 
     private final GroupMembers members;
     private final List<HostAddress> hosts;
     private final String aeronDirectory;
-    private final String answers;
+    private final String configuredResponseEndpoint;
     private final Listener listener;
     private final NanoClock clock = SystemNanoClock.INSTANCE;
     private AeronStreams driver;
-    private AeronCluster.AsyncConnect opening;
+    private AeronCluster.AsyncConnect asyncConnect;
     private AeronCluster session;
-    private AnswerHandler handler;
+    private CoordinatorResponseHandler handler;
     private GroupMembers.Member leader;
-    private int tryCount;
+    private int attemptCount;
     private boolean isAnyPort;
-    private boolean isResting;
+    private boolean isIdle;
     private long neededNs = clock.nanoTime();
     private long retryNs = clock.nanoTime();
     private long keepAliveNs;
     /** The send time of the first command since the last response. The next field is the send time of the latest command. */
-    private long askingNs;
-    private long askedNs;
-    private boolean isAsking;
-    private boolean isSnapshotAsked;
-    private long snapshotAskedNs;
+    private long firstUnansweredNs;
+    private long lastSentNs;
+    private boolean isAwaitingResponse;
+    private boolean isSnapshotRequested;
+    private long snapshotRequestedNs;
     private boolean hasBegunSnapshot;
     private long reachedNs = clock.nanoTime();
-    private NoCoordinatorException loss;
+    private NoCoordinatorException failure;
 
     /**
      * Notified, on the polling thread, when no leader has been reachable for several seconds, and when one is reachable again.
@@ -85,13 +85,13 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         Listener NONE = new Listener()
         {
             @Override
-            public void onLost(final NoCoordinatorException loss)
+            public void onUnreachable(final NoCoordinatorException failure)
             {
                 // The caller detects the failure by its own timeout.
             }
 
             @Override
-            public void onFound(final NoCoordinatorException loss)
+            public void onReachable(final NoCoordinatorException failure)
             {
                 // No action needed.
             }
@@ -100,16 +100,16 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         /**
          * Called once when no leader has been reachable for several seconds.
          *
-         * @param loss describes the failure and its cause.
+         * @param failure describes the failure and its cause.
          */
-        void onLost(NoCoordinatorException loss);
+        void onUnreachable(NoCoordinatorException failure);
 
         /**
          * Called when a leader is reachable again.
          *
-         * @param loss the exception that was passed to {@link #onLost}.
+         * @param failure the exception that was passed to {@link #onUnreachable}.
          */
-        void onFound(NoCoordinatorException loss);
+        void onReachable(NoCoordinatorException failure);
     }
 
     /**
@@ -127,86 +127,86 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     /**
      * Creates a client that receives responses on a given port.
      *
-     * @param members        all coordinators.
-     * @param aeronDirectory the directory of the media driver to use.
-     * @param answers        the response endpoint, which other streams of the driver may share. It is {@code host:port}, or
-     *                       {@code :port} for the local address that routes to the coordinators. If no response arrives there,
-     *                       the client also tries an ephemeral port.
-     * @param listener       notified when the coordinators become unreachable.
+     * @param members                    all coordinators.
+     * @param aeronDirectory             the directory of the media driver to use.
+     * @param configuredResponseEndpoint the response endpoint, which other streams of the driver may share. It is
+     *                                   {@code host:port}, or {@code :port} for the local address that routes to the
+     *                                   coordinators. If no response arrives there, the client also tries an ephemeral port.
+     * @param listener                   notified when the coordinators become unreachable.
      */
     public CoordinatorLog(
-        final GroupMembers members, final String aeronDirectory, final String answers, final Listener listener)
+        final GroupMembers members, final String aeronDirectory, final String configuredResponseEndpoint, final Listener listener)
     {
         this.members = members;
         hosts = members.all().stream().map((member) -> new HostAddress(member.endpoint(0))).toList();
         this.aeronDirectory = aeronDirectory;
-        this.answers = answers;
+        this.configuredResponseEndpoint = configuredResponseEndpoint;
         this.listener = listener;
     }
 
     @Override
     public boolean propose(final DirectBuffer buffer, final int offset, final int length)
     {
-        need();
+        keepConnected();
         if (null == session || session.offer(buffer, offset, length) <= 0)
         {
             return false;
         }
 
         final long nowNs = clock.nanoTime();
-        if (!isAsking || nowNs - askedNs > PAUSE_NS) // Some commands have no response.
+        if (!isAwaitingResponse || nowNs - lastSentNs > REQUEST_GAP_NS) // Some commands have no response.
         {
-            isAsking = true;
-            askingNs = nowNs;
+            isAwaitingResponse = true;
+            firstUnansweredNs = nowNs;
         }
 
-        askedNs = nowNs;
+        lastSentNs = nowNs;
 
         return true;
     }
 
     /** Keeps the session open, or opens it. Callers that must be able to propose without delay call this in every duty cycle. */
-    void need()
+    void keepConnected()
     {
         neededNs = clock.nanoTime();
-        if (isResting)
+        if (isIdle)
         {
-            wake(neededNs);
+            exitIdle(neededNs);
         }
     }
 
-    private void wake(final long nowNs)
+    private void exitIdle(final long nowNs)
     {
-        isResting = false;
+        isIdle = false;
         retryNs = nowNs;
         reachedNs = nowNs;
     }
 
-    private void rest(final long nowNs)
+    private void enterIdle(final long nowNs)
     {
-        leave();
-        isResting = true;
-        retryNs = nowNs + REST_NS;
+        closeSession();
+        isIdle = true;
+        retryNs = nowNs + IDLE_PROBE_INTERVAL_NS;
     }
 
     @Override
-    public int poll(final AnswerHandler answerHandler)
+    public int poll(final CoordinatorResponseHandler responseHandler)
     {
-        handler = answerHandler;
+        handler = responseHandler;
         final long nowNs = clock.nanoTime();
         try
         {
-            return null != session ? follow(nowNs) : null != opening ? open() : begin(nowNs);
+            return null != session ? pollSession(nowNs) : null != asyncConnect ? pollConnect() : startConnect(nowNs);
         }
         catch (final RuntimeException ex) // Various exceptions signal the loss of the driver, the coordinators or the route.
         {
-            leave();
+            closeSession();
             retryNs = clock.nanoTime() + RETRY_NS;
-            if (null == loss && retryNs - reachedNs > LOSS_NS)
+            if (null == failure && retryNs - reachedNs > UNREACHABLE_AFTER_NS)
             {
                 leader = null;
-                loss = new NoCoordinatorException(members, ex);
-                listener.onLost(loss);
+                failure = new NoCoordinatorException(members, ex);
+                listener.onUnreachable(failure);
             }
 
             return 0;
@@ -228,12 +228,12 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     }
 
     /** Opens a status poller for one coordinator. It uses this object's Aeron client, which must be connected. */
-    StateQuestion ask(final GroupMembers.Member member) throws IOException
+    CoordinatorStatusPoller openStatusPoller(final GroupMembers.Member member) throws IOException
     {
         final String host = hosts.get(member.id()).endpoint();
 
-        return new StateQuestion(member, host.substring(0, host.lastIndexOf(':') + 1) + member.archivePort(),
-            members.all().size(), driver, answers);
+        return new CoordinatorStatusPoller(member, host.substring(0, host.lastIndexOf(':') + 1) + member.archivePort(),
+            members.all().size(), driver, configuredResponseEndpoint);
     }
 
     /**
@@ -242,11 +242,11 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
      */
     void requestSnapshot()
     {
-        need();
-        if (null != session && (!isSnapshotAsked || neededNs - snapshotAskedNs > TIMEOUT_NS))
+        keepConnected();
+        if (null != session && (!isSnapshotRequested || neededNs - snapshotRequestedNs > TIMEOUT_NS))
         {
-            isSnapshotAsked = session.sendAdminRequestToTakeASnapshot(1);
-            snapshotAskedNs = neededNs;
+            isSnapshotRequested = session.sendAdminRequestToTakeASnapshot(1);
+            snapshotRequestedNs = neededNs;
         }
     }
 
@@ -255,16 +255,16 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return hasBegunSnapshot;
     }
 
-    private int begin(final long nowNs)
+    private int startConnect(final long nowNs)
     {
         if (nowNs - retryNs < 0)
         {
             return null == driver ? 0 : driver.aeron().conductorAgentInvoker().invoke(); // Avoids a client timeout.
         }
 
-        if (isResting)
+        if (isIdle)
         {
-            wake(nowNs);
+            exitIdle(nowNs);
         }
 
         if (null == driver || !driver.isDriverAlive())
@@ -276,22 +276,22 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
                 (error) -> {}, (cause) -> {}, (waitedNs) -> waitedNs < RETRY_NS);
         }
 
-        final List<GroupMembers.Member> asked = some();
-        isAnyPort ^= tryCount > 0 && 0 == tryCount % (members.all().size() + 1);
-        tryCount++;
-        final List<String> endpoints = endpoints(asked);
-        opening = AeronCluster.asyncConnect(new AeronCluster.Context()
+        final List<GroupMembers.Member> contacted = membersToContact();
+        isAnyPort ^= attemptCount > 0 && 0 == attemptCount % (members.all().size() + 1);
+        attemptCount++;
+        final List<String> endpoints = endpoints(contacted);
+        asyncConnect = AeronCluster.asyncConnect(new AeronCluster.Context()
             .aeron(driver.aeron())
             .ownsAeronClient(false)
             .clientName("belay-group")
             .ingressChannel("aeron:udp?term-length=" + TERM_BYTES)
             .ingressEndpoints(String.join(",", endpoints))
-            .egressChannel(Channels.udp(answerEndpoint(endpoints)))
-            .egressStreamId(ANSWER_STREAM_ID)
+            .egressChannel(Channels.udp(responseEndpoint(endpoints)))
+            .egressStreamId(RESPONSE_STREAM_ID)
             .messageTimeoutNs(openTimeoutNs())
             .newLeaderTimeoutNs(TIMEOUT_NS)
             .errorHandler((error) -> {})
-            .egressListener(new Answers()));
+            .egressListener(new EgressAdapter()));
 
         return 1;
     }
@@ -299,7 +299,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     /** Returns the connect timeout, which doubles with each round of attempts to allow for an overloaded machine. */
     private long openTimeoutNs()
     {
-        return OPEN_TIMEOUT_NS << Math.min(tryCount / (members.all().size() + 1), LONGER_MAX);
+        return OPEN_TIMEOUT_NS << Math.min(attemptCount / (members.all().size() + 1), TIMEOUT_DOUBLINGS_MAX);
     }
 
     /**
@@ -307,24 +307,24 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
      * coordinator that is partitioned from the others accepts it and never does. After an attempt with all coordinators, each is
      * therefore omitted in turn.
      */
-    private List<GroupMembers.Member> some()
+    private List<GroupMembers.Member> membersToContact()
     {
-        final List<GroupMembers.Member> some = new ArrayList<>(members.all());
-        final int omitted = tryCount % (some.size() + 1) - 1;
-        if (omitted >= 0 && some.size() > 1)
+        final List<GroupMembers.Member> membersToContact = new ArrayList<>(members.all());
+        final int omitted = attemptCount % (membersToContact.size() + 1) - 1;
+        if (omitted >= 0 && membersToContact.size() > 1)
         {
-            some.remove(omitted);
+            membersToContact.remove(omitted);
         }
 
-        return some;
+        return membersToContact;
     }
 
     /** Returns the ingress endpoints as IP addresses, because the media driver would block all its clients on a DNS lookup. */
-    private List<String> endpoints(final List<GroupMembers.Member> some)
+    private List<String> endpoints(final List<GroupMembers.Member> membersToContact)
     {
         final List<String> endpoints = new ArrayList<>();
         TransportException unknown = null;
-        for (final GroupMembers.Member member : some)
+        for (final GroupMembers.Member member : membersToContact)
         {
             try
             {
@@ -344,23 +344,23 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return endpoints;
     }
 
-    private String answerEndpoint(final List<String> endpoints)
+    private String responseEndpoint(final List<String> endpoints)
     {
-        final String place = isAnyPort ? ANY_PORT : answers;
+        final String responseAddress = isAnyPort ? ANY_PORT : configuredResponseEndpoint;
 
-        return place.startsWith(":") ? ownHost(endpoints) + place : place;
+        return responseAddress.startsWith(":") ? localHost(endpoints) + responseAddress : responseAddress;
     }
 
     /** Returns the local address to which the coordinators can respond: the source address of the route to them. */
-    private static String ownHost(final List<String> endpoints)
+    private static String localHost(final List<String> endpoints)
     {
-        String own = "127.0.0.1";
+        String localAddress = "127.0.0.1";
         for (final String endpoint : endpoints)
         {
             try
             {
-                own = LOOPBACK.matcher(own).matches() ?
-                    HostAddress.ownTowards(endpoint.substring(endpoint.indexOf('=') + 1)) : own;
+                localAddress = LOOPBACK.matcher(localAddress).matches() ?
+                    HostAddress.localAddressFor(endpoint.substring(endpoint.indexOf('=') + 1)) : localAddress;
             }
             catch (final IOException ignore)
             {
@@ -368,46 +368,47 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             }
         }
 
-        return own.replaceFirst("%[^]]*", "");
+        return localAddress.replaceFirst("%[^]]*", "");
     }
 
-    private int open()
+    private int pollConnect()
     {
-        final int step = opening.step();
-        session = opening.poll();
+        final int step = asyncConnect.step();
+        session = asyncConnect.poll();
         if (null == session)
         {
-            return step == opening.step() ? 0 : 1; // Each step counts as work, or idling would exceed the connect timeout.
+            return step == asyncConnect.step() ? 0 : 1; // Each step counts as work, or idling would exceed the connect timeout.
         }
 
-        opening = null;
-        tryCount = 0;
-        isAsking = false;
-        isSnapshotAsked = false;
-        if (null != loss)
+        asyncConnect = null;
+        attemptCount = 0;
+        isAwaitingResponse = false;
+        isSnapshotRequested = false;
+        if (null != failure)
         {
-            listener.onFound(loss);
-            loss = null;
+            listener.onReachable(failure);
+            failure = null;
         }
 
         return 1;
     }
 
-    private int follow(final long nowNs)
+    private int pollSession(final long nowNs)
     {
         driver.aeron().conductorAgentInvoker().invoke();
         final int work = session.pollEgress();
         final int leaderId = session.leaderMemberId();
         leader = leaderId < members.all().size() ? members.all().get(leaderId) : null;
         reachedNs = session.ingressPublication().isConnected() ? nowNs : reachedNs;
-        if (session.isClosed() || nowNs - reachedNs > TIMEOUT_NS || (isAsking && askedNs - askingNs > TIMEOUT_NS))
+        if (session.isClosed() || nowNs - reachedNs > TIMEOUT_NS ||
+            (isAwaitingResponse && lastSentNs - firstUnansweredNs > TIMEOUT_NS))
         {
-            leave();
+            closeSession();
             retryNs = nowNs;
         }
-        else if (nowNs - neededNs > REST_AFTER_NS)
+        else if (nowNs - neededNs > IDLE_AFTER_NS)
         {
-            rest(nowNs);
+            enterIdle(nowNs);
         }
         else if (nowNs - keepAliveNs > 0)
         {
@@ -418,7 +419,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return work;
     }
 
-    private final class Answers implements EgressListener
+    private final class EgressAdapter implements EgressListener
     {
         @Override
         public void onMessage(
@@ -429,8 +430,8 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             final int length,
             final Header header)
         {
-            isAsking = false;
-            handler.onAnswer(buffer, offset, length);
+            isAwaitingResponse = false;
+            handler.onResponse(buffer, offset, length);
         }
 
         /** The leader rejects a snapshot request while it is taking a snapshot. */
@@ -446,21 +447,21 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             final int payloadLength)
         {
             hasBegunSnapshot |= AdminResponseCode.OK == responseCode;
-            isSnapshotAsked = false;
+            isSnapshotRequested = false;
         }
     }
 
-    private void leave()
+    private void closeSession()
     {
-        CloseHelper.quietCloseAll(session, opening);
+        CloseHelper.quietCloseAll(session, asyncConnect);
         session = null;
-        opening = null;
+        asyncConnect = null;
     }
 
     @Override
     public void close()
     {
-        leave();
+        closeSession();
         CloseHelper.quietClose(driver);
         driver = null;
         retryNs = clock.nanoTime() + TimeUnit.DAYS.toNanos(1);

@@ -13,7 +13,7 @@ import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.belay.coordination.CoordinationState;
-import io.belay.coordination.Place;
+import io.belay.coordination.RaftPosition;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -25,41 +25,41 @@ import org.agrona.concurrent.IdleStrategy;
 final class CoordinatorService implements ClusteredService
 {
     /** The cluster must not wait for a back-pressured client, which will retry its request. */
-    private static final int ANSWER_TRIES = 3;
+    private static final int RESPONSE_ATTEMPTS_MAX = 3;
     /** How long a request counts as recent. Long enough for every idle thread to notice it and start polling more often. */
-    private static final long QUESTION_NS = 100_000_000;
+    private static final long RECENT_REQUEST_NS = 100_000_000;
 
     private final int memberId;
     private final CoordinationState state;
-    private final Runnable onAwaited;
-    private final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
+    private final Runnable onReportDue;
+    private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final SessionMessageHeaderDecoder session = new SessionMessageHeaderDecoder();
     private Cluster cluster;
     private IdleStrategy idleStrategy;
-    private volatile Place awaited;
+    private volatile RaftPosition positionToReport;
     private volatile long position;
     private volatile long snapshotPosition;
-    private volatile long askedNs = System.nanoTime() - QUESTION_NS;
+    private volatile long lastRequestNs = System.nanoTime() - RECENT_REQUEST_NS;
 
     /**
      * Creates the service with an empty state.
      *
      * @param memberId    the id of the local coordinator.
      * @param memberCount the number of coordinators.
-     * @param onAwaited   called when the local coordinator should report its applied position.
+     * @param onReportDue   called when the local coordinator should report its applied position.
      */
-    CoordinatorService(final int memberId, final int memberCount, final Runnable onAwaited)
+    CoordinatorService(final int memberId, final int memberCount, final Runnable onReportDue)
     {
         this.memberId = memberId;
-        this.onAwaited = onAwaited;
+        this.onReportDue = onReportDue;
         state = new CoordinationState(memberCount);
     }
 
     /** Returns the applied position if it needs to be reported, otherwise null. Thread-safe. */
-    Place awaited()
+    RaftPosition positionToReport()
     {
-        return awaited;
+        return positionToReport;
     }
 
     /** Returns the log position of the last applied command. Thread-safe. */
@@ -75,18 +75,18 @@ final class CoordinatorService implements ClusteredService
     }
 
     /** Reads the local state, which may be stale. Thread-safe; commands are not applied while the function runs. */
-    int read(final ToIntFunction<CoordinationState> question)
+    int read(final ToIntFunction<CoordinationState> reader)
     {
         synchronized (state)
         {
-            return question.applyAsInt(state);
+            return reader.applyAsInt(state);
         }
     }
 
     /** Returns whether a command was applied recently. Thread-safe. */
-    boolean isAsked()
+    boolean hasRecentRequest()
     {
-        return System.nanoTime() - askedNs < QUESTION_NS;
+        return System.nanoTime() - lastRequestNs < RECENT_REQUEST_NS;
     }
 
     @Override
@@ -105,7 +105,7 @@ final class CoordinatorService implements ClusteredService
     /** Restores the state from a snapshot, which is split into chunks because it may exceed the maximum message length. */
     private void restore(final Image snapshot)
     {
-        final ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
+        final ExpandableArrayBuffer serialised = new ExpandableArrayBuffer();
         final int[] length = new int[1];
         while (!snapshot.isEndOfStream())
         {
@@ -116,33 +116,33 @@ final class CoordinatorService implements ClusteredService
             }
 
             idleStrategy.idle(snapshot.poll(
-                (buffer, offset, pieceLength, header) ->
+                (buffer, offset, chunkLength, header) ->
                 {
-                    whole.putBytes(length[0], buffer, offset, pieceLength);
-                    length[0] += pieceLength;
+                    serialised.putBytes(length[0], buffer, offset, chunkLength);
+                    length[0] += chunkLength;
                 },
                 Integer.MAX_VALUE));
         }
 
         synchronized (state)
         {
-            state.restore(whole, 0, length[0]);
+            state.restore(serialised, 0, length[0]);
         }
     }
 
     @Override
     public void onTakeSnapshot(final ExclusivePublication snapshot)
     {
-        final ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
-        final int length = read((known) -> known.snapshot(whole));
+        final ExpandableArrayBuffer serialised = new ExpandableArrayBuffer();
+        final int length = read((known) -> known.snapshot(serialised));
         int offset = 0;
         while (offset < length)
         {
-            final int pieceLength = Math.min(length - offset, snapshot.maxPayloadLength());
-            final long result = snapshot.offer(whole, offset, pieceLength);
+            final int chunkLength = Math.min(length - offset, snapshot.maxPayloadLength());
+            final long result = snapshot.offer(serialised, offset, chunkLength);
             if (result > 0)
             {
-                offset += pieceLength;
+                offset += chunkLength;
             }
             else if (ExclusivePublication.BACK_PRESSURED != result && ExclusivePublication.ADMIN_ACTION != result)
             {
@@ -168,34 +168,34 @@ final class CoordinatorService implements ClusteredService
         final int length,
         final Header header)
     {
-        askedNs = System.nanoTime();
+        lastRequestNs = System.nanoTime();
         final long term = session
             .wrapAndApplyHeader(buffer, offset - AeronCluster.SESSION_HEADER_LENGTH, headerDecoder)
             .leadershipTermId();
-        final int answerLength;
+        final int responseLength;
         synchronized (state)
         {
-            answerLength = state.apply(term, header.position(), timestamp, buffer, offset, length, answer);
-            awaited = state.isWaitedFor(memberId) ? new Place(term, header.position()) : null;
+            responseLength = state.apply(term, header.position(), timestamp, buffer, offset, length, reply);
+            positionToReport = state.isReportPending(memberId) ? new RaftPosition(term, header.position()) : null;
         }
 
         position = header.position();
-        if (null != awaited)
+        if (null != positionToReport)
         {
-            onAwaited.run();
+            onReportDue.run();
         }
 
-        if (answerLength > 0 && null != client)
+        if (responseLength > 0 && null != client)
         {
-            answer(client, answerLength);
+            reply(client, responseLength);
         }
     }
 
-    private void answer(final ClientSession client, final int length)
+    private void reply(final ClientSession client, final int length)
     {
         try
         {
-            for (int i = 0; i < ANSWER_TRIES && client.offer(answer, 0, length) < 0; i++)
+            for (int i = 0; i < RESPONSE_ATTEMPTS_MAX && client.offer(reply, 0, length) < 0; i++)
             {
                 idleStrategy.idle();
             }

@@ -21,7 +21,7 @@ import org.agrona.ExpandableArrayBuffer;
 public final class StatusRequest
 {
     /** The fixed response port, which is appended to the client's address. Firewall rules may depend on it. */
-    public static final String ANSWER_PORT = ":20126";
+    public static final String RESPONSE_PORT = ":20126";
 
     private static final int STATUS_BYTES_MAX = 64 << 20;
     private static final int PARTS_MAX = 64;

@@ -75,7 +75,7 @@ public final class StatusServer implements AutoCloseable
     private static final class Session extends ServerSession
     {
         private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        private boolean isOwed;
+        private boolean isResponsePending;
         /** The status that is being sent, or null. */
         private Status status;
         private int sentLength;
@@ -119,7 +119,7 @@ public final class StatusServer implements AutoCloseable
         int work = requests.poll(onRequest, REQUESTS_MAX);
         for (int i = 0; i < sessions.size(); i++)
         {
-            work += answer(sessions.get(i));
+            work += respond(sessions.get(i));
         }
 
         sessions.expire(clock.nanoTime());
@@ -128,11 +128,11 @@ public final class StatusServer implements AutoCloseable
     }
 
     /** Returns whether a request that is younger than the given age still awaits its response. */
-    public boolean owesAnswer(final long ageNs)
+    public boolean hasPendingResponse(final long ageNs)
     {
         for (int i = 0; i < sessions.size(); i++)
         {
-            if (sessions.get(i).isOwed && clock.nanoTime() - sessions.get(i).heardNs() < ageNs)
+            if (sessions.get(i).isResponsePending && clock.nanoTime() - sessions.get(i).lastReceivedNs() < ageNs)
             {
                 return true;
             }
@@ -150,18 +150,18 @@ public final class StatusServer implements AutoCloseable
             final Session session = sessions.findOrOpen(endpoint, clock.nanoTime(), opener);
             if (null != session)
             {
-                session.isOwed = true;
+                session.isResponsePending = true;
             }
         }
 
         return true;
     }
 
-    private int answer(final Session session)
+    private int respond(final Session session)
     {
-        if (session.isOwed && null == session.status && session.replies().isConnected())
+        if (session.isResponsePending && null == session.status && session.replies().isConnected())
         {
-            session.status = source.write(session.bytes, session.heardNs());
+            session.status = source.write(session.bytes, session.lastReceivedNs());
             session.sentLength = 0;
         }
 
@@ -202,8 +202,8 @@ public final class StatusServer implements AutoCloseable
         }
 
         session.sentLength += length;
-        session.isOwed = session.sentLength < status.length();
-        session.status = session.isOwed ? status : null;
+        session.isResponsePending = session.sentLength < status.length();
+        session.status = session.isResponsePending ? status : null;
 
         return true;
     }

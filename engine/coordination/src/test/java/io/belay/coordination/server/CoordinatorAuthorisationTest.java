@@ -32,7 +32,7 @@ class CoordinatorAuthorisationTest
     void shouldLetOthersReadTheArchiveButNotChangeIt()
     {
         try (Store store = new Store(directory);
-            AeronArchive other = AeronArchive.connect(store.parts().othersArchiveClient(store.aeron())
+            AeronArchive other = AeronArchive.connect(store.parts().peerArchiveClient(store.aeron())
                 .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30))
                 .controlRequestChannel(store.archive().context().controlChannel())))
         {
@@ -49,7 +49,7 @@ class CoordinatorAuthorisationTest
 
             assertEquals(0, other.getStartPosition(logId));
             store.client().purgeRecording(logId);
-            assertEquals(List.of(), Comeback.recordings(store.client()));
+            assertEquals(List.of(), CoordinatorRejoin.recordings(store.client()));
         }
     }
 

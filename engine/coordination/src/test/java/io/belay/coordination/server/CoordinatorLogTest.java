@@ -107,9 +107,10 @@ class CoordinatorLogTest
     {
         Await.until(List.of(names) + " take part", () ->
         {
-            final CoordinatorInquiry.Findings findings = group.look(2);
+            final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.look(2);
 
-            return null != findings.leader() && Stream.of(names).map(group.members()::named).allMatch(findings::takesPart);
+            return null != coordinatorQueryResult.leader() &&
+                Stream.of(names).map(group.members()::named).allMatch(coordinatorQueryResult::isParticipating);
         }, group::errors);
     }
 

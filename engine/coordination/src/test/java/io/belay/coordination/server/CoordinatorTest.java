@@ -38,7 +38,7 @@ import io.aeron.driver.MediaDriver;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.Await;
-import io.belay.transport.PropertyLoan;
+import io.belay.transport.ScopedSystemProperties;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.junit.jupiter.api.AfterEach;
@@ -98,7 +98,7 @@ class CoordinatorTest
         group = new Group(1, directory);
         final FutureTask<Group> start = new FutureTask<>(() -> group.startAll());
         final Thread starting = new Thread(start);
-        PropertyLoan.whileLent(Map.of("aeron.ipc.mtu.length", "65504"), () ->
+        ScopedSystemProperties.callWith(Map.of("aeron.ipc.mtu.length", "65504"), () ->
         {
             starting.start();
             Await.until("it waits or is done", () -> Thread.State.BLOCKED == starting.getState() || start.isDone());
@@ -113,7 +113,7 @@ class CoordinatorTest
     {
         final GroupMembers.Member member = Group.onFreePorts(1).all().get(0);
         final String message = assertThrows(
-            CoordinatorRefusedException.class, () -> Coordinator.requireRoom(member, new File("/proc"))).getMessage();
+            CoordinatorRefusedException.class, () -> Coordinator.requireSharedMemory(member, new File("/proc"))).getMessage();
         assertTrue(message.contains("needs up to 40 MB of shared memory in /proc, but only 0 MB are free"), message);
     }
 
@@ -143,13 +143,13 @@ class CoordinatorTest
             member.start(new CoordinatorLog.Listener()
             {
                 @Override
-                public void onLost(final NoCoordinatorException loss)
+                public void onUnreachable(final NoCoordinatorException loss)
                 {
                     throw new InternalError("no such page");
                 }
 
                 @Override
-                public void onFound(final NoCoordinatorException loss)
+                public void onReachable(final NoCoordinatorException loss)
                 {
                     // It is alone.
                 }
@@ -169,7 +169,7 @@ class CoordinatorTest
         final List<String> errors = new CopyOnWriteArrayList<>();
         try (Coordinator member = failing((error) -> errors.add(error.getMessage()), hasEnded::countDown))
         {
-            member.beginAnew();
+            member.restart();
             assertTrue(hasEnded.await(40, TimeUnit.SECONDS));
             assertEquals(List.of("no such page"), errors);
             assertThrows(InternalError.class, () -> member.start(CoordinatorLog.Listener.NONE));
@@ -229,7 +229,7 @@ class CoordinatorTest
             throw new IllegalStateException("that is enough");
         }))
         {
-            member.beginAnew();
+            member.restart();
             assertTrue(hasBegun.await(40, TimeUnit.SECONDS));
         }
 
@@ -263,7 +263,7 @@ class CoordinatorTest
     {
         group = new Group(1, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);
-        try (CoordinatorInquiry inquiry = new CoordinatorInquiry(group.members(), group.aeronDirectory()))
+        try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(group.members(), group.aeronDirectory()))
         {
             assertTrue(inquiry.snapshot(TimeUnit.SECONDS.toNanos(20)));
         }
@@ -271,12 +271,12 @@ class CoordinatorTest
         Await.until("a snapshot", this::isSnapshotWritten);
         group.stop("c1");
         group.start("c1");
-        final CoordinatorInquiry.Findings findings = group.look(20);
-        assertEquals(1, Group.holder(findings));
-        assertTrue(findings.state().isKnownToBoth("BTC-USD"));
-        assertFalse(findings.state().isKnownToBoth("ETH-USD"));
-        assertEquals(group.members().all().get(0), findings.leader());
-        assertEquals(Set.of("c1"), findings.reached());
+        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.look(20);
+        assertEquals(1, Group.holder(coordinatorQueryResult));
+        assertTrue(coordinatorQueryResult.state().isReportedByBoth("BTC-USD"));
+        assertFalse(coordinatorQueryResult.state().isReportedByBoth("ETH-USD"));
+        assertEquals(group.members().all().get(0), coordinatorQueryResult.leader());
+        assertEquals(Set.of("c1"), coordinatorQueryResult.reached());
     }
 
     /** As it is after the wall clock was set: who went by that would take the driver for dead. */
@@ -293,7 +293,7 @@ class CoordinatorTest
             for (int i = 1; i <= 3; i++)
             {
                 final int count = i;
-                try (CoordinatorInquiry inquiry = new CoordinatorInquiry(members, driver.aeronDirectoryName()))
+                try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(members, driver.aeronDirectoryName()))
                 {
                     assertTrue(inquiry.snapshot(TimeUnit.SECONDS.toNanos(40)));
                 }
@@ -359,13 +359,13 @@ class CoordinatorTest
         group = new Group(3, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);
         // The other two are a quorum, so the right may have been granted before c3 has heard of it.
-        group.awaitState("c3", (state) -> state.rights().containsKey("BTC-USD") && 1 == state.rights().get("BTC-USD").nodeId());
+        group.awaitState("c3", (state) -> state.permits().containsKey("BTC-USD") && 1 == state.permits().get("BTC-USD").nodeId());
         group.stop("c1");
         group.stop("c2");
 
-        final CoordinatorInquiry.Findings findings = group.look(2);
-        assertNull(findings.leader());
-        assertEquals("c3", findings.source().name());
-        assertEquals(1, Group.holder(findings));
+        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.look(2);
+        assertNull(coordinatorQueryResult.leader());
+        assertEquals("c3", coordinatorQueryResult.source().name());
+        assertEquals(1, Group.holder(coordinatorQueryResult));
     }
 }

@@ -192,11 +192,11 @@ final class Group implements AutoCloseable
         return log.leader().name();
     }
 
-    CoordinatorInquiry.Findings look(final int seconds)
+    CoordinatorAdminClient.CoordinatorQueryResult look(final int seconds)
     {
-        try (CoordinatorInquiry inquiry = new CoordinatorInquiry(members, aeronDirectory()))
+        try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(members, aeronDirectory()))
         {
-            return inquiry.look(TimeUnit.SECONDS.toNanos(seconds));
+            return inquiry.query(TimeUnit.SECONDS.toNanos(seconds));
         }
     }
 
@@ -205,14 +205,15 @@ final class Group implements AutoCloseable
     {
         final GroupMembers.Member member = members.named(name);
         try (AeronStreams streams = AeronStreams.connect(aeronDirectory(), "test", TimeUnit.SECONDS.toNanos(5), (error) -> {});
-            StateQuestion question =
-                new StateQuestion(member, member.archiveEndpoint(), members.all().size(), streams, StatusRequest.ANSWER_PORT))
+            CoordinatorStatusPoller question =
+                new CoordinatorStatusPoller(member, member.archiveEndpoint(), members.all().size(), streams,
+                StatusRequest.RESPONSE_PORT))
         {
             Await.until("the state of " + name, () ->
             {
-                question.work();
+                question.doWork();
 
-                return question.isAnswered() && condition.test(question.state());
+                return question.hasResponse() && condition.test(question.state());
             });
         }
     }
@@ -220,7 +221,7 @@ final class Group implements AutoCloseable
     /** It follows the others, as far as a leader has told. */
     boolean takesPart(final String name)
     {
-        return look(2).takesPart(members.named(name));
+        return look(2).isParticipating(members.named(name));
     }
 
     /** Commands that nobody understands take room in the log like any others. */
@@ -269,7 +270,7 @@ final class Group implements AutoCloseable
         for (final long journalId : new long[]{BETA, ALPHA})
         {
             needsNone(arbiter, journalId);
-            Await.until("the group knows", () -> arbiter.doWork() >= 0 && arbiter.isAtRest());
+            Await.until("the group knows", () -> arbiter.doWork() >= 0 && arbiter.isIdle());
         }
 
         return arbiter;
@@ -277,18 +278,18 @@ final class Group implements AutoCloseable
 
     static void needsNone(final CoordinatorArbiter arbiter, final long journalId)
     {
-        arbiter.needsNone(MARKET, journalId, chain());
+        arbiter.releasePermit(MARKET, journalId, chain());
     }
 
     /** The node that may go on alone; 0 for none. */
-    static int holder(final CoordinatorInquiry.Findings findings)
+    static int holder(final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult)
     {
-        return findings.state().rights().get("BTC-USD").nodeId();
+        return coordinatorQueryResult.state().permits().get("BTC-USD").nodeId();
     }
 
     static boolean mayGoAlone(final CoordinatorArbiter arbiter, final long journalId)
     {
-        return arbiter.mayGoAlone(MARKET, journalId, chain());
+        return arbiter.tryAcquirePermit(MARKET, journalId, chain());
     }
 
     static void take(final CoordinatorArbiter arbiter, final long journalId)

@@ -123,13 +123,13 @@ class StatusServerTest
         request.send();
         run();
         nowNs += 10;
-        assertTrue(server.owesAnswer(11));
-        assertFalse(server.owesAnswer(10));
+        assertTrue(server.hasPendingResponse(11));
+        assertFalse(server.hasPendingResponse(10));
 
         status = "current";
         run();
         assertEquals(List.of("alpha: current"), answers);
-        assertFalse(server.owesAnswer(11));
+        assertFalse(server.hasPendingResponse(11));
     }
 
     @Test
@@ -139,7 +139,7 @@ class StatusServerTest
         status = first;
         request.send();
         server.doWork();
-        assertTrue(server.owesAnswer(1));
+        assertTrue(server.hasPendingResponse(1));
 
         status = "second";
         request.send();

@@ -31,7 +31,7 @@ final class Store implements AutoCloseable
     private final GroupMembers members = Group.onFreePorts(3);
     private final GroupMembers.Member self = members.all().get(0);
     private final CoordinatorDirectory directory;
-    private final CoordinatorParts parts;
+    private final CoordinatorContexts parts;
     private final Aeron aeron;
     private final Archive archive;
     private final AeronArchive client;
@@ -40,7 +40,7 @@ final class Store implements AutoCloseable
     Store(final Path path)
     {
         directory = opened(CoordinatorDirectory.open(path, members, self));
-        parts = new CoordinatorParts(members, self, directory, CommonContext.generateRandomDirName(), CLOCK,
+        parts = new CoordinatorContexts(members, self, directory, CommonContext.generateRandomDirName(), CLOCK,
             () -> new SleepingMillisIdleStrategy(1), Thread::new, (error) -> {});
         opened(MediaDriver.launch(parts.driver()));
         aeron = opened(AeronStreams.connect(parts.client(), (error) -> {}, (cause) -> {})).aeron();
@@ -58,7 +58,7 @@ final class Store implements AutoCloseable
         return part;
     }
 
-    CoordinatorParts parts()
+    CoordinatorContexts parts()
     {
         return parts;
     }
@@ -99,26 +99,26 @@ final class Store implements AutoCloseable
     /** An empty one. */
     private long record()
     {
-        final int count = Comeback.recordings(client).size();
+        final int count = CoordinatorRejoin.recordings(client).size();
         try (ExclusivePublication source = client.addRecordedExclusivePublication("aeron:ipc?term-length=64k", 1))
         {
-            Await.until("a recording", () -> source.isConnected() && Comeback.recordings(client).size() > count);
+            Await.until("a recording", () -> source.isConnected() && CoordinatorRejoin.recordings(client).size() > count);
         }
 
-        final long id = Comeback.recordings(client).get(count);
+        final long id = CoordinatorRejoin.recordings(client).get(count);
         Await.until("its end", () -> AeronArchive.NULL_POSITION != client.getStopPosition(id));
 
         return id;
     }
 
-    LogKeeper keeper(final CoordinatorService service, final AeronArchive.Context context, final NanoClock clock)
+    RaftLogCompactor keeper(final CoordinatorService service, final AeronArchive.Context context, final NanoClock clock)
     {
-        return new LogKeeper(service, null, () -> false, directory, context, clock);
+        return new RaftLogCompactor(service, null, () -> false, directory, context, clock);
     }
 
-    Comeback comeback()
+    CoordinatorRejoin comeback()
     {
-        return new Comeback(members, self, directory, parts, aeron);
+        return new CoordinatorRejoin(members, self, directory, parts, aeron);
     }
 
     @Override

@@ -6,25 +6,25 @@ package io.belay.files.cold;
  * @param segmentPositions a segment ends at every position that is a multiple of this value. This value and {@code segmentBytes}
  *                         are part of the storage format; only tests change them.
  * @param segmentBytes     a segment also ends with the entry that brings it to this length.
- * @param restNs           the time within which the owner's writer uploads a committed entry. The standby's writer waits twice as
+ * @param intervalNs       the time within which the owner's writer uploads a committed entry. The standby's writer waits twice as
  *                         long.
  * @param snapshotsKept    how many of a market's newest snapshots are retained, with all entries after them; 0 disables deletion.
  * @param keepMs           the period within which a market can be rebuilt to any point in time, however many snapshots that
  *                         requires; 0 for none.
  */
-public record ColdConfig(int segmentPositions, long segmentBytes, long restNs, int snapshotsKept, long keepMs)
+public record ColdConfig(int segmentPositions, long segmentBytes, long intervalNs, int snapshotsKept, long keepMs)
 {
     /** The maximum number of entries in a segment, fixed by the storage format. */
     public static final int SEGMENT_POSITIONS = 65_536;
 
     /** Returns a configuration with the segment boundaries of the storage format. */
-    public static ColdConfig of(final long restNs, final int snapshotsKept, final long keepMs)
+    public static ColdConfig of(final long intervalNs, final int snapshotsKept, final long keepMs)
     {
-        return new ColdConfig(SEGMENT_POSITIONS, 64 << 20, restNs, snapshotsKept, keepMs);
+        return new ColdConfig(SEGMENT_POSITIONS, 64 << 20, intervalNs, snapshotsKept, keepMs);
     }
 
     /** Returns whether writers may delete objects. */
-    public boolean deletes()
+    public boolean mayDelete()
     {
         return snapshotsKept > 0;
     }
@@ -33,7 +33,7 @@ public record ColdConfig(int segmentPositions, long segmentBytes, long restNs, i
      * Returns the position just after the last multiple of {@code segmentPositions} that is below the given position. No object
      * that contains the given position starts earlier.
      */
-    long stretchStart(final long position)
+    long earliestSegmentStart(final long position)
     {
         return position - (position - 1) % segmentPositions;
     }

@@ -36,7 +36,7 @@ public final class ColdHistory
     /** The objects that contain entries, sorted by last position. */
     private final List<ObjectName> byLast;
     /** The largest number of entries in any object. */
-    private final long longest;
+    private final long entryCountMax;
     private final List<Run> runs = new ArrayList<>();
 
     /**
@@ -94,7 +94,7 @@ public final class ColdHistory
         this.store = store;
         this.names = names;
         byLast = ListViews.sort(ListViews.filter(names, ObjectName::hasEntries), Comparator.comparingLong(ObjectName::last));
-        longest = byLast.stream().mapToLong((name) -> name.last() - name.first() + 1).max().orElse(0);
+        entryCountMax = byLast.stream().mapToLong((name) -> name.last() - name.first() + 1).max().orElse(0);
         int end = latest(Long.MAX_VALUE, epochMax);
         while (NONE != end)
         {
@@ -140,7 +140,7 @@ public final class ColdHistory
     private Run runUpTo(final int end) throws IOException
     {
         final LongColumn newestFirst = new LongColumn();
-        for (int index = end; NONE != index; index = before(byLast.get(index)))
+        for (int index = end; NONE != index; index = predecessorOf(byLast.get(index)))
         {
             newestFirst.add(index);
         }
@@ -156,25 +156,25 @@ public final class ColdHistory
      * Returns the index of the earliest-starting object of this history that contains the entry just before {@code next}, or
      * {@link #NONE}.
      */
-    private int before(final ObjectName next) throws IOException
+    private int predecessorOf(final ObjectName next) throws IOException
     {
         final long position = next.first() - 1;
-        final List<Integer> holders = endingIn(position, position + longest)
+        final List<Integer> containers = endingIn(position, position + entryCountMax)
             .filter((index) -> byLast.get(index).first() <= position)
             .sorted(Comparator.comparingLong((index) -> byLast.get(index).first())).toList();
         final int ofSameEpoch =
-            holders.stream().filter((index) -> byLast.get(index).epoch() == next.epoch()).findFirst().orElse(NONE);
-        if (NONE != ofSameEpoch || holders.isEmpty())
+            containers.stream().filter((index) -> byLast.get(index).epoch() == next.epoch()).findFirst().orElse(NONE);
+        if (NONE != ofSameEpoch || containers.isEmpty())
         {
             return ofSameEpoch;
         }
 
         final long epoch = head(next).previousEpoch();
-        for (final int holder : holders)
+        for (final int container : containers)
         {
-            if (has(byLast.get(holder), position, epoch))
+            if (hasEpochAt(byLast.get(container), position, epoch))
             {
-                return holder;
+                return container;
             }
         }
 
@@ -185,14 +185,14 @@ public final class ColdHistory
      * Returns whether the object's entry at the given position has the given epoch. That epoch must have started at or before the
      * position in some history.
      */
-    private boolean has(final ObjectName holder, final long position, final long epoch) throws IOException
+    private boolean hasEpochAt(final ObjectName container, final long position, final long epoch) throws IOException
     {
-        if (holder.epoch() <= epoch || holder.last() == position)
+        if (container.epoch() <= epoch || container.last() == position)
         {
-            return holder.epoch() == epoch;
+            return container.epoch() == epoch;
         }
 
-        try (SegmentReader reader = new SegmentReader(store, holder))
+        try (SegmentReader reader = new SegmentReader(store, container))
         {
             DirectBuffer entry = reader.next();
             while (Entry.position(entry, 0) < position)
@@ -214,7 +214,8 @@ public final class ColdHistory
         {
             if (name.last() <= run.last())
             {
-                return name.last() >= run.first() && !has(run.from(name.last()).pieces.get(0).name, name.last(), name.epoch());
+                return name.last() >= run.first() &&
+                    !hasEpochAt(run.from(name.last()).pieces.get(0).name, name.last(), name.epoch());
             }
         }
 
@@ -243,9 +244,9 @@ public final class ColdHistory
             final long position = name.last();
             if (ObjectName.Kind.SNAPSHOT == name.kind() && position >= run.first() - 1 && position <= run.last())
             {
-                final ObjectName holder = run.from(position).pieces.get(0).name;
-                if (position < holder.first() ?
-                    head(holder).previousEpoch() == name.epoch() : has(holder, position, name.epoch()))
+                final ObjectName container = run.from(position).pieces.get(0).name;
+                if (position < container.first() ?
+                    head(container).previousEpoch() == name.epoch() : hasEpochAt(container, position, name.epoch()))
                 {
                     live.add(name);
                 }
@@ -264,14 +265,14 @@ public final class ColdHistory
      * Returns the first piece whose header satisfies the predicate, or null if none does. This is a binary search: once the
      * predicate is true for a piece, it must be true for all later ones.
      */
-    Piece firstPiece(final Run run, final Predicate<SegmentHead> isSo) throws IOException
+    Piece firstPiece(final Run run, final Predicate<SegmentHead> predicate) throws IOException
     {
         int low = 0;
         int high = run.pieces.size();
         while (low < high)
         {
             final int middle = (low + high) >>> 1;
-            if (isSo.test(head(run.pieces.get(middle).name)))
+            if (predicate.test(head(run.pieces.get(middle).name)))
             {
                 high = middle;
             }

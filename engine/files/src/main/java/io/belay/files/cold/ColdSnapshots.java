@@ -14,10 +14,10 @@ final class ColdSnapshots
     private final ColdTarget target;
     private final long marketId;
     /** The position of the newest snapshot recorded in the market's log while it is not known to be uploaded; otherwise 0. */
-    private long owedPosition;
-    private long owedSinceNs;
+    private long pendingPosition;
+    private long pendingSinceNs;
     private long storedPosition;
-    private boolean isAwaited;
+    private boolean isAwaitingFile;
 
     ColdSnapshots(final ColdTarget target, final long marketId)
     {
@@ -25,12 +25,12 @@ final class ColdSnapshots
         this.marketId = marketId;
     }
 
-    void owe(final long position, final long nowNs)
+    void schedule(final long position, final long nowNs)
     {
-        if (position > Math.max(owedPosition, storedPosition))
+        if (position > Math.max(pendingPosition, storedPosition))
         {
-            owedSinceNs = 0 == owedPosition ? nowNs : owedSinceNs;
-            owedPosition = position;
+            pendingSinceNs = 0 == pendingPosition ? nowNs : pendingSinceNs;
+            pendingPosition = position;
         }
     }
 
@@ -43,16 +43,16 @@ final class ColdSnapshots
      */
     StoredSnapshot due(final long position, final long nowNs, final long delayNs, final long retryNs) throws IOException
     {
-        if (0 == owedPosition || nowNs - owedSinceNs < Math.max(delayNs, isAwaited ? retryNs : 0))
+        if (0 == pendingPosition || nowNs - pendingSinceNs < Math.max(delayNs, isAwaitingFile ? retryNs : 0))
         {
             return null;
         }
 
         final StoredSnapshot newest = target.snapshots().newest(marketId);
-        isAwaited = null == newest || newest.position() > position || newest.position() <= storedPosition;
-        owedSinceNs = isAwaited ? nowNs : owedSinceNs;
+        isAwaitingFile = null == newest || newest.position() > position || newest.position() <= storedPosition;
+        pendingSinceNs = isAwaitingFile ? nowNs : pendingSinceNs;
 
-        return isAwaited ? null : newest;
+        return isAwaitingFile ? null : newest;
     }
 
     /**
@@ -60,9 +60,9 @@ final class ColdSnapshots
      * already be stored.
      *
      * @param epoch     the epoch of the writer's last entry.
-     * @param draftFrom the first position that the writer still needs.
+     * @param openFrom the first position that the writer still needs.
      */
-    void write(final StoredSnapshot newest, final long epoch, final long draftFrom, final long nowNs) throws IOException
+    void write(final StoredSnapshot newest, final long epoch, final long openFrom, final long nowNs) throws IOException
     {
         final List<ObjectName> names = new ArrayList<>(ObjectName.list(target.store(), marketId, 0));
         if (!names.contains(nameOf(newest)))
@@ -72,10 +72,10 @@ final class ColdSnapshots
             names.sort(ObjectName.ORDER);
         }
 
-        prune(names, epoch, draftFrom);
+        prune(names, epoch, openFrom);
         storedPosition = newest.position();
-        owedPosition = storedPosition >= owedPosition ? 0 : owedPosition;
-        owedSinceNs = nowNs;
+        pendingPosition = storedPosition >= pendingPosition ? 0 : pendingPosition;
+        pendingSinceNs = nowNs;
     }
 
     /** Uploads the node's newest snapshot if it is missing from the object store. */
@@ -96,9 +96,9 @@ final class ColdSnapshots
     /** Uploads a snapshot. An existing object is accepted, because two snapshots taken at the same frame are equivalent. */
     private void upload(final StoredSnapshot snapshot) throws IOException
     {
-        try (NodeSnapshots.Opened file = target.snapshots().open(snapshot))
+        try (NodeSnapshots.OpenSnapshot file = target.snapshots().open(snapshot))
         {
-            target.store().write(nameOf(snapshot).toString(), target.pace().of(file));
+            target.store().write(nameOf(snapshot).toString(), target.rateLimiter().throttle(file));
         }
     }
 
@@ -106,9 +106,9 @@ final class ColdSnapshots
      * Deletes expired objects. Only the writer of the history with the highest epoch deletes, and only while no other cluster is
      * writing a competing history, because the histories share a prefix.
      */
-    private void prune(final List<ObjectName> names, final long epoch, final long draftFrom) throws IOException
+    private void prune(final List<ObjectName> names, final long epoch, final long openFrom) throws IOException
     {
-        final List<Branch> branches = target.config().deletes() ? Branch.all(target.store(), names) : List.of();
+        final List<HistoryBranch> branches = target.config().mayDelete() ? HistoryBranch.all(target.store(), names) : List.of();
         if (branches.isEmpty() || branches.stream().skip(1).anyMatch((branch) -> !branch.isAbandoned()) ||
             names.stream().anyMatch((name) -> ObjectName.Kind.ORIGIN != name.kind() && name.epoch() > epoch) ||
             branches.get(0).end().epoch() != epoch)
@@ -117,10 +117,10 @@ final class ColdSnapshots
         }
 
         final ColdHistory history = branches.get(0).history();
-        final ObjectName base = oldestKept(history.snapshots(history.runs().get(history.runs().size() - 1)));
+        final ObjectName base = oldestRetained(history.snapshots(history.runs().get(history.runs().size() - 1)));
         final long oldest = null == base ? 0 : base.last();
         final List<ObjectName> expired = names.stream().filter((name) ->
-            name.hasEntries() ? name.last() < Math.min(oldest, draftFrom) : name.last() > 0 && name.last() < oldest).toList();
+            name.hasEntries() ? name.last() < Math.min(oldest, openFrom) : name.last() > 0 && name.last() < oldest).toList();
         if (expired.isEmpty())
         {
             return;
@@ -144,10 +144,10 @@ final class ColdSnapshots
      *
      * @param snapshots the snapshots of one history, oldest first.
      */
-    private ObjectName oldestKept(final List<ObjectName> snapshots) throws IOException
+    private ObjectName oldestRetained(final List<ObjectName> snapshots) throws IOException
     {
         final ColdConfig config = target.config();
-        int high = config.deletes() ? snapshots.size() - config.snapshotsKept() : -1;
+        int high = config.mayDelete() ? snapshots.size() - config.snapshotsKept() : -1;
         if (high >= 0 && config.keepMs() > 0)
         {
             final long windowStartMs = timeMs(snapshots.get(snapshots.size() - 1)) - config.keepMs();
@@ -170,7 +170,7 @@ final class ColdSnapshots
 
     private long timeMs(final ObjectName snapshot) throws IOException
     {
-        return Hlc.millis(new StoredState(target.store(), snapshot).head.numbers().lastHlc());
+        return Hlc.millis(new SnapshotObject(target.store(), snapshot).head.numbers().lastHlc());
     }
 
     /**
@@ -180,7 +180,7 @@ final class ColdSnapshots
      */
     boolean isPruned(final ObjectName segment, final List<ObjectName> later, final long epochEnd) throws IOException
     {
-        return null != oldestKept(later.stream().filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() &&
+        return null != oldestRetained(later.stream().filter((name) -> ObjectName.Kind.SNAPSHOT == name.kind() &&
             name.last() > segment.last() && name.last() <= epochEnd && name.epoch() == segment.epoch()).toList());
     }
 }

@@ -3,11 +3,11 @@ package io.belay.files.cold;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
 import io.belay.files.segment.SegmentHead;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 
 /**
@@ -17,9 +17,10 @@ import io.belay.files.store.SegmentStore;
  * @param store     the object store to write to.
  * @param spools    creates an empty spool.
  * @param snapshots the snapshots of the node.
- * @param pace      limits the rate of compression and upload.
+ * @param rateLimiter      limits the rate of compression and upload.
  */
-public record ColdTarget(ColdConfig config, SegmentStore store, Supplier<Spool> spools, NodeSnapshots snapshots, Pace pace)
+public record ColdTarget(ColdConfig config, SegmentStore store, Supplier<Spool> spools, NodeSnapshots snapshots,
+    RateLimiter rateLimiter)
 {
     /**
      * Uploads a segment. If the object already exists, from the other node or from an attempt whose response was lost, its header
@@ -28,9 +29,9 @@ public record ColdTarget(ColdConfig config, SegmentStore store, Supplier<Spool> 
     void write(final PackedSegment segment, final ObjectName.Kind kind) throws IOException
     {
         final ObjectName name = segment.head().name(kind);
-        if (!store.write(name.toString(), pace.of(segment)) && !segment.head().equals(SegmentHead.of(store, name)))
+        if (!store.write(name.toString(), rateLimiter.throttle(segment)) && !segment.head().equals(SegmentHead.of(store, name)))
         {
-            throw new DamagedObjectException(store, name, "has different entries than this node at the same positions");
+            throw new CorruptObjectException(store, name, "has different entries than this node at the same positions");
         }
     }
 }

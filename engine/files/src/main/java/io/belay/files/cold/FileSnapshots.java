@@ -14,9 +14,9 @@ public final class FileSnapshots implements NodeSnapshots
 {
     private final SnapshotFiles files;
 
-    public FileSnapshots(final Path folder)
+    public FileSnapshots(final Path directory)
     {
-        files = new SnapshotFiles(folder);
+        files = new SnapshotFiles(directory);
     }
 
     @Override
@@ -26,14 +26,14 @@ public final class FileSnapshots implements NodeSnapshots
     }
 
     @Override
-    public Opened open(final StoredSnapshot snapshot) throws IOException
+    public OpenSnapshot open(final StoredSnapshot snapshot) throws IOException
     {
         files.verify(snapshot);
 
         return new OpenFile(files.open(snapshot), snapshot.totalLength());
     }
 
-    private record OpenFile(FileChannel channel, long length) implements Opened
+    private record OpenFile(FileChannel channel, long length) implements OpenSnapshot
     {
         @Override
         public InputStream open(final long offset)

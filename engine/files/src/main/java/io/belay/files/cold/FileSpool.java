@@ -11,9 +11,9 @@ import java.io.SequenceInputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
+import io.belay.files.store.Directories;
 import io.belay.files.store.FileRange;
-import io.belay.files.store.Folders;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.IoUtil;
@@ -24,12 +24,12 @@ import org.agrona.IoUtil;
  */
 public final class FileSpool implements Spool
 {
-    private static final int HELD_LENGTH = 32 << 10;
+    private static final int BUFFER_LENGTH = 32 << 10;
 
     private final Path file;
     private final long fsyncLength;
-    private ExpandableArrayBuffer held = new ExpandableArrayBuffer();
-    private int heldLength;
+    private ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private int bufferedLength;
     private long fileLength;
 
     /**
@@ -39,34 +39,34 @@ public final class FileSpool implements Spool
      */
     public FileSpool(final Path file)
     {
-        this(file, Pace.NONE);
+        this(file, RateLimiter.NONE);
     }
 
     /**
      * Creates a spool.
      *
      * @param file the spool file, which is created only when the buffer fills up.
-     * @param pace determines how often to fsync. A spool need not be durable, but see {@link Pace#fsyncLength()}.
+     * @param rateLimiter determines how often to fsync. A spool need not be durable, but see {@link RateLimiter#fsyncLength()}.
      */
-    public FileSpool(final Path file, final Pace pace)
+    public FileSpool(final Path file, final RateLimiter rateLimiter)
     {
         this.file = file;
-        fsyncLength = pace.fsyncLength();
+        fsyncLength = rateLimiter.fsyncLength();
     }
 
     @Override
     public void append(final DirectBuffer entry) throws IOException
     {
-        held.putInt(heldLength, entry.capacity(), LITTLE_ENDIAN);
-        held.putBytes(heldLength + Integer.BYTES, entry, 0, entry.capacity());
-        final int length = heldLength + Integer.BYTES + entry.capacity();
-        if (length >= HELD_LENGTH)
+        buffer.putInt(bufferedLength, entry.capacity(), LITTLE_ENDIAN);
+        buffer.putBytes(bufferedLength + Integer.BYTES, entry, 0, entry.capacity());
+        final int length = bufferedLength + Integer.BYTES + entry.capacity();
+        if (length >= BUFFER_LENGTH)
         {
             write(length);
-            held = held.capacity() > 2 * HELD_LENGTH ? new ExpandableArrayBuffer() : held;
+            buffer = buffer.capacity() > 2 * BUFFER_LENGTH ? new ExpandableArrayBuffer() : buffer;
         }
 
-        heldLength = length >= HELD_LENGTH ? 0 : length;
+        bufferedLength = length >= BUFFER_LENGTH ? 0 : length;
     }
 
     /** Writes the buffer to the file. A failed write leaves the spool unchanged. */
@@ -74,9 +74,9 @@ public final class FileSpool implements Spool
     {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw"))
         {
-            Folders.requireRoom(file.getParent(), length);
+            Directories.requireFreeSpace(file.getParent(), length);
             out.seek(fileLength);
-            out.write(held.byteArray(), 0, length);
+            out.write(buffer.byteArray(), 0, length);
             if (fileLength / fsyncLength != (fileLength + length) / fsyncLength)
             {
                 out.getFD().sync();
@@ -94,10 +94,11 @@ public final class FileSpool implements Spool
     public InputStream open(final long offset) throws IOException
     {
         final int from = (int)Math.max(0, offset - fileLength);
-        final InputStream end = new ByteArrayInputStream(held.byteArray(), from, heldLength - from);
+        final InputStream tail = new ByteArrayInputStream(buffer.byteArray(), from, bufferedLength - from);
 
-        return offset >= fileLength ? end : new SequenceInputStream(
-            new BufferedInputStream(new FileRange(FileChannel.open(file), offset, fileLength - offset, true), HELD_LENGTH), end);
+        return offset >= fileLength ? tail : new SequenceInputStream(
+            new BufferedInputStream(new FileRange(FileChannel.open(file), offset, fileLength - offset, true), BUFFER_LENGTH),
+            tail);
     }
 
     @Override

@@ -53,7 +53,7 @@ record Fork(long epoch, long previousEpoch, long journalId, long hlc)
         {
             for (DirectBuffer entry = reader.next(); null != entry; entry = reader.next())
             {
-                if (Entry.epoch(entry, 0) > epoch && Branch.isLossAccepted(entry))
+                if (Entry.epoch(entry, 0) > epoch && HistoryBranch.isLossAccepted(entry))
                 {
                     forks.add(of(entry));
                 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
@@ -27,7 +27,7 @@ public final class GuardedStore implements SegmentStore
     private final Set<String> corrupt;
     private final Consumer<String> log;
     /** The market prefixes in which a delete has been refused since the last {@link #retryDeletes}. */
-    private final Set<String> refusing = new HashSet<>();
+    private final Set<String> refusedPrefixes = new HashSet<>();
     private boolean isRefusalLogged;
 
     /**
@@ -50,7 +50,7 @@ public final class GuardedStore implements SegmentStore
      */
     public void retryDeletes()
     {
-        refusing.clear();
+        refusedPrefixes.clear();
     }
 
     @Override
@@ -102,7 +102,7 @@ public final class GuardedStore implements SegmentStore
             object.marketId(), object.first(), object.last(), object.epoch()).toString();
         if (!object.hasEntries() || corrupt.contains(second))
         {
-            throw new DamagedObjectException(store, object, "is corrupt, and this process may not delete it");
+            throw new CorruptObjectException(store, object, "is corrupt, and this process may not delete it");
         }
 
         store.write(second, content);
@@ -113,10 +113,10 @@ public final class GuardedStore implements SegmentStore
     @Override
     public void delete(final String name) throws IOException
     {
-        final String folder = name.substring(0, name.indexOf('/'));
-        if (mayDelete && !refusing.contains(folder) && !tryDelete(name))
+        final String marketPrefix = name.substring(0, name.indexOf('/'));
+        if (mayDelete && !refusedPrefixes.contains(marketPrefix) && !tryDelete(name))
         {
-            refusing.add(folder);
+            refusedPrefixes.add(marketPrefix);
         }
     }
 

@@ -31,7 +31,7 @@ public record HistoryChoice(Kind kind, String epoch)
      * Returns whether this choice names the given epoch, either as counter and node id (text output) or as one number (JSON
      * output).
      */
-    boolean names(final long other)
+    boolean matchesEpoch(final long other)
     {
         return Epoch.toString(other).equals(epoch) || Long.toString(other).equals(epoch);
     }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 import io.belay.clock.Hlc;
 import io.belay.fanout.ReadPosition;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.SegmentStore;
@@ -17,7 +17,7 @@ import io.belay.wire.Epoch;
 
 /**
  * Determines how far a rebuild of one market would get. The check builds the same plan as a rebuild, from a listing and a few
- * object headers, so it detects corruption inside a segment only if {@link Suspects} reads that segment.
+ * object headers, so it detects corruption inside a segment only if {@link ObjectVerifier} reads that segment.
  */
 public final class MarketCheck
 {
@@ -29,17 +29,17 @@ public final class MarketCheck
     private final MarketListing listing;
     private final Map<ObjectName, String> corrupt = new TreeMap<>(ObjectName.ORDER);
     private List<ObjectName> names;
-    private List<Branch> branches;
+    private List<HistoryBranch> branches;
     private MarketPlan plan;
 
     /** Decides which objects are read and verified in full. */
     @FunctionalInterface
-    public interface Suspects
+    public interface ObjectVerifier
     {
         /** Verifies no object, so that the check relies on the listing and the headers. */
-        Suspects NONE = (name, length) -> { };
+        ObjectVerifier NONE = (name, length) -> { };
 
-        /** Throws {@link DamagedObjectException} if the object is corrupt. */
+        /** Throws {@link CorruptObjectException} if the object is corrupt. */
         void check(ObjectName name, long length) throws IOException;
     }
 
@@ -57,7 +57,8 @@ public final class MarketCheck
      * @param first a listing that the caller has already made.
      */
     public static MarketCheck of(
-        final SegmentStore store, final long marketId, final MarketListing first, final Suspects suspects) throws IOException
+        final SegmentStore store, final long marketId, final MarketListing first,
+        final ObjectVerifier verifier) throws IOException
     {
         String previous = null;
         for (int attempt = 1; true; attempt++)
@@ -65,14 +66,15 @@ public final class MarketCheck
             final MarketCheck check = new MarketCheck(store, marketId, 1 == attempt ? first : MarketListing.of(store, marketId));
             try
             {
-                check.run(suspects);
-                final String defects = check.refusal() + check.gaps();
-                if ((null == check.refusal() && check.gaps().isEmpty()) || defects.equals(previous) || ATTEMPTS_MAX == attempt)
+                check.run(verifier);
+                final String problems = check.failureReason() + check.gaps();
+                if ((null == check.failureReason() && check.gaps().isEmpty()) || problems.equals(previous) ||
+                    ATTEMPTS_MAX == attempt)
                 {
                     return check;
                 }
 
-                previous = defects;
+                previous = problems;
             }
             catch (final NoSuchFileException ex)
             {
@@ -84,7 +86,7 @@ public final class MarketCheck
         }
     }
 
-    private void run(final Suspects suspects) throws IOException
+    private void run(final ObjectVerifier verifier) throws IOException
     {
         for (final ObjectName name : listing.names())
         {
@@ -92,9 +94,9 @@ public final class MarketCheck
             {
                 final long length = listing.length(name);
                 ObjectCheck.requireMinimumLength(store, name, length);
-                suspects.check(name, length);
+                verifier.check(name, length);
             }
-            catch (final DamagedObjectException ex)
+            catch (final CorruptObjectException ex)
             {
                 corrupt.put(name, ex.getMessage());
             }
@@ -111,7 +113,7 @@ public final class MarketCheck
                 makePlan();
                 return;
             }
-            catch (final DamagedObjectException ex)
+            catch (final CorruptObjectException ex)
             {
                 if (null != corrupt.put(ex.name(), ex.getMessage()))
                 {
@@ -124,7 +126,7 @@ public final class MarketCheck
     private void makePlan() throws IOException
     {
         names = ListViews.filter(listing.names(), (name) -> !corrupt.containsKey(name));
-        branches = Branch.all(store, names);
+        branches = HistoryBranch.all(store, names);
         plan = new MarketPlan(store, marketId, branches.isEmpty() ? new ColdHistory(store, names) : leading(), ALL);
         final List<ObjectName> snapshots = runs().isEmpty() ? List.of() :
             leading().snapshots(runs().get(runs().size() - 1));
@@ -140,7 +142,7 @@ public final class MarketCheck
     }
 
     /** Returns the reason why a rebuild would fail, other than a conflict, or null if it would succeed. */
-    private String refusal()
+    private String failureReason()
     {
         if (branches.isEmpty())
         {
@@ -152,7 +154,7 @@ public final class MarketCheck
             return "the object with the market's name is missing or corrupt";
         }
 
-        return null == plan.refusal() ? null :
+        return null == plan.failureReason() ? null :
             "the cold tier lacks the entries before position " + runs().get(runs().size() - 1).first() +
             ", and has no snapshot that covers them. If a node still has the entries, 'belay files run' uploads them; " +
             "otherwise store a snapshot of this market";
@@ -169,7 +171,7 @@ public final class MarketCheck
                 String.join(" and ", epochs) + ". 'belay rebuild --dry-run' lists their histories");
         }
 
-        return null != refusal() ? new RecoveryPoint(RecoveryPoint.State.BROKEN, 0, 0, 0, refusal()) :
+        return null != failureReason() ? new RecoveryPoint(RecoveryPoint.State.BROKEN, 0, 0, 0, failureReason()) :
             new RecoveryPoint(RecoveryPoint.State.OK, plan.end().lastTxid(), Hlc.millis(plan.end().lastHlc()), 0, "");
     }
 
@@ -215,7 +217,7 @@ public final class MarketCheck
     /**
      * Returns the corrupt objects that are redundant, because intact objects contain the same entries or a later snapshot exists.
      */
-    public List<ObjectName> replaced()
+    public List<ObjectName> redundantCorruptObjects()
     {
         if (RecoveryPoint.State.OK != recoveryPoint().state())
         {
@@ -250,15 +252,15 @@ public final class MarketCheck
      *
      * @param storedPosition the position up to which the writer had uploaded the market before the listing.
      */
-    public List<Hole> holes(final long storedPosition) throws IOException
+    public List<MissingRange> missingRanges(final long storedPosition) throws IOException
     {
-        final List<Hole> holes = new ArrayList<>();
+        final List<MissingRange> missingRanges = new ArrayList<>();
         ReadPosition after = ReadPosition.BEGINNING;
         for (final ColdHistory.Run run : runs())
         {
             if (run.first() > 1 && (after.position() > 0 || leading().snapshots(run).isEmpty()))
             {
-                holes.add(new Hole(after, run.first() - 1));
+                missingRanges.add(new MissingRange(after, run.first() - 1));
             }
 
             final SegmentHead end = SegmentHead.of(store, run.pieces().get(run.pieces().size() - 1).name());
@@ -267,10 +269,10 @@ public final class MarketCheck
 
         if (after.position() < storedPosition)
         {
-            holes.add(new Hole(after, storedPosition));
+            missingRanges.add(new MissingRange(after, storedPosition));
         }
 
-        return holes;
+        return missingRanges;
     }
 
     /**
@@ -279,7 +281,7 @@ public final class MarketCheck
      * @param after the entry before the range.
      * @param last  the position of the last missing entry.
      */
-    public record Hole(ReadPosition after, long last)
+    public record MissingRange(ReadPosition after, long last)
     {
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 import io.belay.fanout.Archive;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.SegmentStore;
@@ -39,10 +39,10 @@ public final class MarketPlan
     private final List<String> gaps = new ArrayList<>();
     private ColdHistory.Run run;
     private List<ObjectName> snapshots = List.of();
-    private StoredState base;
+    private SnapshotObject base;
     private SegmentHead start;
     private SegmentHead end;
-    private String refusal;
+    private String failureReason;
     private Point last;
 
     /**
@@ -84,10 +84,10 @@ public final class MarketPlan
             final SegmentHead newest = history.head(each.pieces().get(each.pieces().size() - 1).name());
             if (null != before)
             {
-                gaps.add(inWords(before.lastPosition(), before.lastTxid(), first));
+                gaps.add(describeGap(before.lastPosition(), before.lastTxid(), first));
             }
 
-            if (null == run || !goal.liesBefore(first))
+            if (null == run || !goal.endsBefore(first))
             {
                 choose(each, first, newest);
             }
@@ -95,15 +95,15 @@ public final class MarketPlan
             before = newest;
         }
 
-        refusal = null == run ? "the cold tier has no entries of this market" : check(before);
-        if (null == refusal && goal.fromNewestSnapshot())
+        failureReason = null == run ? "the cold tier has no entries of this market" : check(before);
+        if (null == failureReason && goal.fromNewestSnapshot())
         {
             final List<ObjectName> usable = snapshotsUpTo(last().position());
-            base = usable.isEmpty() ? base : new StoredState(store, usable.get(0));
+            base = usable.isEmpty() ? base : new SnapshotObject(store, usable.get(0));
         }
     }
 
-    private static String inWords(final long position, final long txid, final SegmentHead next)
+    private static String describeGap(final long position, final long txid, final SegmentHead next)
     {
         return "positions " + (position + 1) + " to " + (next.firstPosition() - 1) + " are missing" +
             (txid == next.txidBefore() ? "" : ", with txids " + (txid + 1) + " to " + next.txidBefore());
@@ -115,7 +115,7 @@ public final class MarketPlan
         start = first;
         end = newest;
         snapshots = history.snapshots(chosen);
-        base = 1 == chosen.first() || snapshots.isEmpty() ? null : new StoredState(store, snapshots.get(0));
+        base = 1 == chosen.first() || snapshots.isEmpty() ? null : new SnapshotObject(store, snapshots.get(0));
     }
 
     /**
@@ -137,7 +137,7 @@ public final class MarketPlan
                 " to stop before the gap";
         }
 
-        if (null != base && goal.liesBefore(base.head.numbers()))
+        if (null != base && goal.endsBefore(base.head.numbers()))
         {
             if (!goal.mayLackStart())
             {
@@ -148,7 +148,7 @@ public final class MarketPlan
             base = null;
         }
 
-        if (null == base && goal.liesBefore(start))
+        if (null == base && goal.endsBefore(start))
         {
             return "the target is before the market's first entry in the cold tier, at " + HlcText.instant(start.firstHlc());
         }
@@ -160,20 +160,20 @@ public final class MarketPlan
 
         final int index = history.runs().indexOf(run);
 
-        return (0 == index ? inWords(0, 0, start) : gaps.get(index - 1)) + ", and no snapshot covers them. " +
+        return (0 == index ? describeGap(0, 0, start) : gaps.get(index - 1)) + ", and no snapshot covers them. " +
             "'belay rebuild --after-gap' starts after them" + (0 == index ? "" : ", and --to can stop before them");
     }
 
     /**
      * Returns the reason why the market cannot be rebuilt, worded to follow "cannot be rebuilt: ", or null if it can be rebuilt.
      */
-    public String refusal()
+    public String failureReason()
     {
-        return refusal;
+        return failureReason;
     }
 
     /** Returns whether the market was created after the requested point in time. */
-    public boolean isBegunLater()
+    public boolean isCreatedAfterGoal()
     {
         return null != run && 1 == run.first() && start.firstHlc() > goal.hlc();
     }
@@ -210,7 +210,7 @@ public final class MarketPlan
      */
     public boolean beginsWithPlaceholder()
     {
-        return null != base && PlaceholderSnapshot.is(base.head.sha256());
+        return null != base && PlaceholderSnapshot.isPlaceholder(base.head.sha256());
     }
 
     /** Returns the last entry that a rebuild writes. If the goal falls inside an object, the first call reads that object. */
@@ -227,7 +227,7 @@ public final class MarketPlan
     private Point findLast() throws IOException
     {
         final ColdHistory.Run needed = run.from(from());
-        final ColdHistory.Piece unwanted = history.firstPiece(needed, goal::liesBefore);
+        final ColdHistory.Piece unwanted = history.firstPiece(needed, goal::endsBefore);
         for (int i = (null == unwanted ? needed.pieces().size() : needed.pieces().indexOf(unwanted)) - 1; i >= 0; i--)
         {
             Point found = null;
@@ -302,10 +302,10 @@ public final class MarketPlan
     }
 
     /** Returns whether this plan can continue from the entries of the market that a journal already contains. */
-    boolean continues(final MarketHistory present) throws IOException
+    boolean continues(final MarketHistory existing) throws IOException
     {
-        final long position = present.lastPosition();
-        if (position > last().position() || present.chain().basePosition() >= from())
+        final long position = existing.lastPosition();
+        if (position > last().position() || existing.chain().basePosition() >= from())
         {
             return false;
         }
@@ -313,16 +313,16 @@ public final class MarketPlan
         if (position < from())
         {
             return null == base ?
-                position == from() - 1 && present.lastEpoch() == start.previousEpoch() && present.lastTxid() == txidBefore() :
-                position == CommonPoint.position(present.chain(), position, base.head.chain(), from() - 1);
+                position == from() - 1 && existing.lastEpoch() == start.previousEpoch() && existing.lastTxid() == txidBefore() :
+                position == CommonPoint.position(existing.chain(), position, base.head.chain(), from() - 1);
         }
 
         try (RunReader reader = history.read(run, position))
         {
             final DirectBuffer entry = reader.next(); // Two clusters can use the same epochs, but their timestamps differ.
 
-            return present.lastEpoch() == Entry.epoch(entry, 0) && present.lastTxid() == Entry.lastTxid(entry, 0) &&
-                present.lastHlc() == Entry.hlc(entry, 0);
+            return existing.lastEpoch() == Entry.epoch(entry, 0) && existing.lastTxid() == Entry.lastTxid(entry, 0) &&
+                existing.lastHlc() == Entry.hlc(entry, 0);
         }
     }
 
@@ -333,7 +333,7 @@ public final class MarketPlan
             new ObjectName(ObjectName.Kind.SNAPSHOT, marketId, snapshot.position(), snapshot.position(), snapshot.epoch());
 
         return snapshotsUpTo(last().position()).contains(name) &&
-            new StoredState(store, name).headSha256().equals(snapshot.headSha256());
+            new SnapshotObject(store, name).headSha256().equals(snapshot.headSha256());
     }
 
     /**
@@ -350,10 +350,11 @@ public final class MarketPlan
     /**
      * Appends the entries that the journal lacks. This plan must {@link #continues continue} from those that it already contains.
      */
-    void appendTo(final Journal journal, final Runnable onEntry, final UnaryOperator<Archive.Entries> way) throws IOException
+    void appendTo(final Journal journal, final Runnable onEntry,
+        final UnaryOperator<Archive.Entries> decorator) throws IOException
     {
-        final MarketHistory present = journal.markets().get(marketId);
-        final long position = null == present ? 0 : present.lastPosition();
+        final MarketHistory existing = journal.markets().get(marketId);
+        final long position = null == existing ? 0 : existing.lastPosition();
         if (null != base && position < from() - 1)
         {
             final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
@@ -369,7 +370,7 @@ public final class MarketPlan
 
         final List<ColdHistory.Piece> pieces =
             run.from(first).pieces().stream().filter((piece) -> piece.name().first() <= lastPosition).toList();
-        try (Archive.Entries reader = way.apply(new RunReader(store, pieces, first)))
+        try (Archive.Entries reader = decorator.apply(new RunReader(store, pieces, first)))
         {
             for (long next = first; next <= lastPosition; next++)
             {
@@ -396,7 +397,7 @@ public final class MarketPlan
      * Copies snapshots, but passes a corrupt one to {@code onCorrupt} and copies an older one instead. Skips those that the
      * target already has.
      */
-    long copySnapshots(final SnapshotStore target, final long lastPosition, final Consumer<DamagedObjectException> onCorrupt)
+    long copySnapshots(final SnapshotStore target, final long lastPosition, final Consumer<CorruptObjectException> onCorrupt)
         throws IOException
     {
         final List<ObjectName> usable = snapshotsUpTo(lastPosition);
@@ -406,7 +407,7 @@ public final class MarketPlan
         {
             try
             {
-                final StoredState snapshot = new StoredState(store, usable.get(i));
+                final SnapshotObject snapshot = new SnapshotObject(store, usable.get(i));
                 if (target.list(marketId).stream().noneMatch((stored) -> stored.headSha256().equals(snapshot.headSha256())))
                 {
                     snapshot.copyInto(target);
@@ -415,7 +416,7 @@ public final class MarketPlan
                 txid = Math.max(txid, snapshot.head.numbers().txid());
                 count++;
             }
-            catch (final DamagedObjectException ex)
+            catch (final CorruptObjectException ex)
             {
                 onCorrupt.accept(ex);
             }

@@ -9,7 +9,7 @@ import io.belay.journal.StoredSnapshot;
 public interface NodeSnapshots
 {
     /** An open snapshot file. */
-    interface Opened extends Content, AutoCloseable
+    interface OpenSnapshot extends Content, AutoCloseable
     {
         @Override
         void close() throws IOException;
@@ -19,5 +19,5 @@ public interface NodeSnapshots
     StoredSnapshot newest(long marketId) throws IOException;
 
     /** Verifies a snapshot against its digest, and opens its file. */
-    Opened open(StoredSnapshot snapshot) throws IOException;
+    OpenSnapshot open(StoredSnapshot snapshot) throws IOException;
 }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.segment.SegmentReader;
@@ -15,7 +15,7 @@ import io.belay.journal.Sha256;
 import io.belay.journal.SnapshotHeadCodec;
 import io.belay.wire.MarketId;
 
-/** Verifies individual objects in a cold tier. The checks throw {@link DamagedObjectException} if an object is corrupt. */
+/** Verifies individual objects in a cold tier. The checks throw {@link CorruptObjectException} if an object is corrupt. */
 public final class ObjectCheck
 {
     private static final int CHUNK_LENGTH = 256 << 10;
@@ -26,7 +26,7 @@ public final class ObjectCheck
 
     /** Checks that an object is long enough for its kind, without accessing the object store. */
     static void requireMinimumLength(final SegmentStore store, final ObjectName name, final long length)
-        throws DamagedObjectException
+        throws CorruptObjectException
     {
         final int headLength = switch (name.kind())
         {
@@ -36,17 +36,17 @@ public final class ObjectCheck
         };
         if (length < headLength)
         {
-            throw new DamagedObjectException(store, name, "is truncated to " + length + " bytes");
+            throw new CorruptObjectException(store, name, "is truncated to " + length + " bytes");
         }
     }
 
     /** Reads a snapshot's header, and checks that the object is at least as long as the header states. */
     static void requireSnapshotLength(final SegmentStore store, final ObjectName name, final long length) throws IOException
     {
-        final long expected = new StoredState(store, name).length();
+        final long expected = new SnapshotObject(store, name).length();
         if (length < expected)
         {
-            throw new DamagedObjectException(store, name, "is truncated to " + length + " of " + expected + " bytes");
+            throw new CorruptObjectException(store, name, "is truncated to " + length + " of " + expected + " bytes");
         }
     }
 
@@ -74,11 +74,11 @@ public final class ObjectCheck
 
     private static void readSnapshot(final SegmentStore store, final ObjectName name) throws IOException
     {
-        final StoredState snapshot = new StoredState(store, name);
+        final SnapshotObject snapshot = new SnapshotObject(store, name);
         final long stateLength = snapshot.head.bytesLength();
         if (!snapshot.head.sha256().equals(digest(store, name.toString(), snapshot.length() - stateLength, stateLength)))
         {
-            throw new DamagedObjectException(store, name, "does not match its SHA-256");
+            throw new CorruptObjectException(store, name, "does not match its SHA-256");
         }
     }
 
@@ -115,6 +115,6 @@ public final class ObjectCheck
             // The content is not a valid market name.
         }
 
-        throw new DamagedObjectException(store, origin, "does not contain the name of its market");
+        throw new CorruptObjectException(store, origin, "does not contain the name of its market");
     }
 }

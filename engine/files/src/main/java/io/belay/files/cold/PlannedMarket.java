@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.SegmentStore;
@@ -29,21 +29,21 @@ public final class PlannedMarket
     private final String name;
     private final RebuildGoal goal;
     private final HistoryChoice choice;
-    private final Map<ObjectName, DamagedObjectException> corrupt = new LinkedHashMap<>();
+    private final Map<ObjectName, CorruptObjectException> corrupt = new LinkedHashMap<>();
     private List<ObjectName> objects = List.of();
-    private List<Branch> branches = List.of();
+    private List<HistoryBranch> branches = List.of();
     private List<History> histories = List.of();
     private List<Fork> rejectedForks = List.of();
-    private Branch chosen;
-    private Fork cut;
+    private HistoryBranch chosen;
+    private Fork stopFork;
     private MarketPlan plan;
-    private String refusal;
+    private String failureReason;
 
     /**
      * The description of a history for the operator.
      *
      * @param end         the header of the history's last object.
-     * @param isAbandoned see {@link Branch}.
+     * @param isAbandoned see {@link HistoryBranch}.
      * @param isChosen    whether the rebuild uses this history.
      */
     public record History(SegmentHead end, boolean isAbandoned, boolean isChosen)
@@ -68,7 +68,7 @@ public final class PlannedMarket
      * Creates a new plan from a listing.
      *
      * @param listed the names of all objects of the market.
-     * @throws DamagedObjectException if the rebuild needs an object that is corrupt.
+     * @throws CorruptObjectException if the rebuild needs an object that is corrupt.
      */
     void update(final List<ObjectName> listed) throws IOException
     {
@@ -82,9 +82,9 @@ public final class PlannedMarket
 
                 return;
             }
-            catch (final DamagedObjectException ex)
+            catch (final CorruptObjectException ex)
             {
-                if (!noteCorrupt(ex))
+                if (!markCorrupt(ex))
                 {
                     throw ex;
                 }
@@ -102,16 +102,16 @@ public final class PlannedMarket
     }
 
     /** Excludes a corrupt object from future plans. Returns false if the object was already known to be corrupt. */
-    boolean noteCorrupt(final DamagedObjectException damage)
+    boolean markCorrupt(final CorruptObjectException corruption)
     {
-        return null == corrupt.putIfAbsent(damage.name(), damage);
+        return null == corrupt.putIfAbsent(corruption.name(), corruption);
     }
 
     /** Returns the forks at which the competing histories diverge from the chosen one. */
     List<Fork> competingForks() throws IOException
     {
         final List<Fork> forks = new ArrayList<>();
-        for (final Branch other : active())
+        for (final HistoryBranch other : active())
         {
             if (null != chosen && other.end().epoch() > chosen.end().epoch())
             {
@@ -138,12 +138,12 @@ public final class PlannedMarket
 
     private void makePlan() throws IOException
     {
-        branches = Branch.all(store, objects.stream().filter(Predicate.not(corrupt::containsKey)).toList());
+        branches = HistoryBranch.all(store, objects.stream().filter(Predicate.not(corrupt::containsKey)).toList());
         plan = null;
-        cut = null;
+        stopFork = null;
         chosen = choose();
         histories = new ArrayList<>();
-        for (final Branch branch : branches.size() > 1 ? branches : List.<Branch>of())
+        for (final HistoryBranch branch : branches.size() > 1 ? branches : List.<HistoryBranch>of())
         {
             histories.add(new History(SegmentHead.of(store, branch.end()), branch.isAbandoned(), branch.equals(chosen)));
         }
@@ -151,33 +151,33 @@ public final class PlannedMarket
         if (null != chosen)
         {
             plan = new MarketPlan(
-                store, MarketId.of(name), chosen.history(), null == cut ? goal : goal.upToEpoch(cut.epoch() - 1));
+                store, MarketId.of(name), chosen.history(), null == stopFork ? goal : goal.upToEpoch(stopFork.epoch() - 1));
         }
 
-        refusal = null == plan ? whyNoHistory() : plan.refusal();
-        if (null == refusal)
+        failureReason = null == plan ? noHistoryReason() : plan.failureReason();
+        if (null == failureReason)
         {
             plan.last();
         }
 
-        for (final DamagedObjectException damage : corrupt.values())
+        for (final CorruptObjectException corruption : corrupt.values())
         {
-            if (objects.contains(damage.name()) && isNeeded(damage.name()))
+            if (objects.contains(corruption.name()) && isNeeded(corruption.name()))
             {
-                throw damage;
+                throw corruption;
             }
         }
     }
 
-    private List<Branch> active()
+    private List<HistoryBranch> active()
     {
-        return branches.stream().filter(Predicate.not(Branch::isAbandoned)).toList();
+        return branches.stream().filter(Predicate.not(HistoryBranch::isAbandoned)).toList();
     }
 
     /** Returns the chosen history, or null if the choice does not identify exactly one. */
-    private Branch choose() throws IOException
+    private HistoryBranch choose() throws IOException
     {
-        final List<Branch> active = active();
+        final List<HistoryBranch> active = active();
         if (active.isEmpty())
         {
             return null;
@@ -188,17 +188,18 @@ public final class PlannedMarket
             case NONE -> 1 == active.size() ? active.get(0) : null;
             case HIGHEST -> active.get(0);
             case OUTRANKED -> 1 == active.size() ? beforeRejectedFork(active.get(0)) : 2 == active.size() ? active.get(1) : null;
-            case EPOCH -> branches.stream().filter((branch) -> choice.names(branch.end().epoch())).findFirst().orElse(null);
+            case EPOCH -> branches.stream().filter((branch) -> choice.matchesEpoch(branch.end().epoch())).findFirst()
+                .orElse(null);
         };
     }
 
-    private Branch beforeRejectedFork(final Branch highest) throws IOException
+    private HistoryBranch beforeRejectedFork(final HistoryBranch highest) throws IOException
     {
         for (final Fork fork : rejectedForks.isEmpty() ? List.<Fork>of() : Fork.above(Epoch.NONE, highest.history()))
         {
             if (rejectedForks.stream().anyMatch(fork::isOfSameOperation))
             {
-                cut = fork;
+                stopFork = fork;
 
                 return branches.stream()
                     .filter((branch) -> branch.end().epoch() >= fork.previousEpoch() && branch.end().epoch() < fork.epoch())
@@ -209,7 +210,7 @@ public final class PlannedMarket
         return highest;
     }
 
-    private String whyNoHistory()
+    private String noHistoryReason()
     {
         if (branches.isEmpty())
         {
@@ -230,9 +231,9 @@ public final class PlannedMarket
     /** Returns whether the current plan may lose data because it was created without the given object. */
     private boolean isNeeded(final ObjectName object) throws IOException
     {
-        if (null != refusal)
+        if (null != failureReason)
         {
-            return branches.isEmpty() || (null != plan && !plan.isBegunLater());
+            return branches.isEmpty() || (null != plan && !plan.isCreatedAfterGoal());
         }
 
         final long lastPosition = plan.last().position();
@@ -252,7 +253,7 @@ public final class PlannedMarket
             return false;
         }
 
-        for (final Branch branch : branches)
+        for (final HistoryBranch branch : branches)
         {
             if (!branch.history().excludes(object))
             {
@@ -271,9 +272,9 @@ public final class PlannedMarket
     /**
      * Returns the reason why the market cannot be rebuilt, worded to follow "cannot be rebuilt: ", or null if it can be rebuilt.
      */
-    public String refusal()
+    public String failureReason()
     {
-        return refusal;
+        return failureReason;
     }
 
     /** Returns the plan, or null if no history was chosen. */
@@ -297,11 +298,11 @@ public final class PlannedMarket
     /** Returns whether the plan stops before a fork created by a cluster whose history was rejected in other markets. */
     public boolean endsBeforeFork()
     {
-        return null != cut;
+        return null != stopFork;
     }
 
     /** Returns the errors for the objects that were found corrupt and are not used. */
-    public Collection<DamagedObjectException> corruptObjects()
+    public Collection<CorruptObjectException> corruptObjects()
     {
         return corrupt.values();
     }

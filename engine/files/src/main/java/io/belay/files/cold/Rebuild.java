@@ -17,7 +17,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.SegmentHead;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.CorruptJournalException;
@@ -25,8 +25,8 @@ import io.belay.journal.EpochChain;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.Journal;
 import io.belay.journal.JournalConfig;
-import io.belay.journal.KeptNames;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotFiles;
@@ -54,7 +54,7 @@ public final class Rebuild
 
     /** The length of an entry with the largest frame that any node accepts. */
     private static final int ENTRY_BYTES_MAX = (1 << 20) + (64 << 10);
-    private static final int SYNCED_AT_ONCE = 1 << 16;
+    private static final int ENTRIES_PER_FSYNC = 1 << 16;
     private static final int ATTEMPTS_WITHOUT_PROGRESS_MAX = 3;
     private static final long HOUSEKEEPING_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -132,7 +132,7 @@ public final class Rebuild
             rebuilt = write(false);
         }
 
-        KeptNames.keep(directory.work(), rebuilt.keySet());
+        MarketNamesFile.save(directory.work(), rebuilt.keySet());
         directory.publish();
 
         return rebuilt;
@@ -159,7 +159,7 @@ public final class Rebuild
         final JournalConfig config = JournalConfig.of(directory.work().resolve(JOURNAL)).withEntryBytesMax(ENTRY_BYTES_MAX);
         try (ChronicleJournal opened = ChronicleJournal.openWithId(
             config, SystemEpochClock.INSTANCE, isRehearsal() ? Rehearsal::journalId : LongUnaryOperator.identity());
-            AgentRunner housekeeping = keepHouse(opened))
+            AgentRunner housekeeping = startHousekeeping(opened))
         {
             journal = opened;
             snapshots = FileSnapshotStore.open(new SnapshotConfig(snapshotsDirectory(), SnapshotConfig.KEPT_COUNT_DEFAULT, 0),
@@ -178,7 +178,7 @@ public final class Rebuild
 
             for (final PlannedMarket market : plan.markets().values())
             {
-                replanning(market, () -> writeMarket(market));
+                runWithReplanning(market, () -> writeMarket(market));
             }
 
             final Map<String, Rebuilt> rebuilt = new TreeMap<>();
@@ -203,7 +203,7 @@ public final class Rebuild
      * Starts the journal's housekeeping thread. Its errors are ignored here because they also fail the journal, so the next
      * append reports them.
      */
-    private static AgentRunner keepHouse(final ChronicleJournal journal)
+    private static AgentRunner startHousekeeping(final ChronicleJournal journal)
     {
         final AgentRunner runner =
             new AgentRunner(new SleepingIdleStrategy(HOUSEKEEPING_IDLE_NS), (error) -> {}, null, journal.housekeeping());
@@ -216,17 +216,17 @@ public final class Rebuild
     {
         final Set<String> ids =
             plan.markets().keySet().stream().map((name) -> MarketId.toHex(MarketId.of(name))).collect(Collectors.toSet());
-        final List<String> present = new ArrayList<>();
-        journal.markets().all().forEach((history) -> present.add(MarketId.toHex(history.marketId())));
-        try (Stream<Path> folders = Files.list(snapshotsDirectory()))
+        final List<String> existing = new ArrayList<>();
+        journal.markets().all().forEach((history) -> existing.add(MarketId.toHex(history.marketId())));
+        try (Stream<Path> marketDirectories = Files.list(snapshotsDirectory()))
         {
-            folders.forEach((folder) -> present.add(folder.getFileName().toString()));
+            marketDirectories.forEach((marketDirectory) -> existing.add(marketDirectory.getFileName().toString()));
         }
 
-        boolean isPrefix = isRehearsal() == Rehearsal.isMarked(journal.journalId()) && ids.containsAll(present);
+        boolean isPrefix = isRehearsal() == Rehearsal.isMarked(journal.journalId()) && ids.containsAll(existing);
         for (final PlannedMarket market : plan.markets().values())
         {
-            isPrefix = isPrefix && replanning(market, () -> isPrefixOf(market.plan()));
+            isPrefix = isPrefix && runWithReplanning(market, () -> isPrefixOf(market.plan()));
         }
 
         return isPrefix;
@@ -234,25 +234,25 @@ public final class Rebuild
 
     private boolean isPrefixOf(final MarketPlan market) throws IOException
     {
-        final MarketHistory present = journal.markets().get(market.marketId());
+        final MarketHistory existing = journal.markets().get(market.marketId());
         for (final StoredSnapshot snapshot : snapshots.list(market.marketId()))
         {
             final boolean isObsolete = market.beginsWithSnapshot() && snapshot.position() < market.from() - 1;
-            if (!isObsolete && (null == present || snapshot.position() > present.lastPosition()) && !market.includes(snapshot))
+            if (!isObsolete && (null == existing || snapshot.position() > existing.lastPosition()) && !market.includes(snapshot))
             {
                 return false;
             }
         }
 
-        if (null == present)
+        if (null == existing)
         {
             return true;
         }
 
-        final boolean hasBeginning = !present.chain().isEmpty() && 1 == present.chain().position(0);
+        final boolean hasBeginning = !existing.chain().isEmpty() && 1 == existing.chain().position(0);
         final boolean needsBeginning = null != takeover || !market.lacksBeginning();
         if ((hasBeginning || (!needsBeginning && journal.firstPosition(market.marketId()) <= market.from())) &&
-            market.continues(present))
+            market.continues(existing))
         {
             verified.add(market);
         }
@@ -264,7 +264,7 @@ public final class Rebuild
      * Runs a step, and repeats it with a new plan whenever an object turns out to be corrupt or has been deleted by a running
      * writer. The new plan must reach as far as the original one.
      */
-    private boolean replanning(final PlannedMarket market, final Step step) throws IOException
+    private boolean runWithReplanning(final PlannedMarket market, final Step step) throws IOException
     {
         final long lastPosition = market.plan().last().position();
         final long firstPosition = market.plan().from();
@@ -278,9 +278,9 @@ public final class Rebuild
             {
                 return step.run();
             }
-            catch (final DamagedObjectException ex)
+            catch (final CorruptObjectException ex)
             {
-                attempts = market.noteCorrupt(ex) ? 0 : attempts + 1;
+                attempts = market.markCorrupt(ex) ? 0 : attempts + 1;
                 failure = ex;
             }
             catch (final NoSuchFileException ex)
@@ -290,7 +290,7 @@ public final class Rebuild
             }
 
             market.update();
-            if (attempts > ATTEMPTS_WITHOUT_PROGRESS_MAX || null != market.refusal() ||
+            if (attempts > ATTEMPTS_WITHOUT_PROGRESS_MAX || null != market.failureReason() ||
                 market.plan().last().position() < lastPosition ||
                 (market.plan().lacksBeginning() && (!lackedBeginning || market.plan().from() > firstPosition)))
             {
@@ -306,27 +306,27 @@ public final class Rebuild
     private boolean writeMarket(final PlannedMarket market) throws IOException
     {
         final MarketPlan current = market.plan();
-        final MarketHistory present = journal.markets().get(current.marketId());
+        final MarketHistory existing = journal.markets().get(current.marketId());
         if (!verified.contains(current) && !isPrefixOf(current))
         {
             throw new IOException("the history of market '" + market.name() + "' in " + plan + " changed during the rebuild");
         }
 
-        final List<DamagedObjectException> corrupt = new ArrayList<>();
+        final List<CorruptObjectException> corrupt = new ArrayList<>();
         final long snapshotTxid = current.copySnapshots(snapshots, current.last().position(), corrupt::add);
         final boolean lacksSnapshot = 0 == snapshotTxid && current.beginsWithSnapshot() && !corrupt.isEmpty();
-        corrupt.forEach(market::noteCorrupt);
+        corrupt.forEach(market::markCorrupt);
         if (lacksSnapshot)
         {
             throw corrupt.get(0);
         }
 
-        if (null != takeover && current.lacksBeginning() && (null == present || present.lastPosition() < current.from()))
+        if (null != takeover && current.lacksBeginning() && (null == existing || existing.lastPosition() < current.from()))
         {
-            writePlaceholder(market, null == present);
+            writePlaceholder(market, null == existing);
         }
 
-        current.appendTo(journal, this::onEntry, ReadAhead::new);
+        current.appendTo(journal, this::onEntry, PrefetchingEntries::new);
 
         return true;
     }
@@ -364,7 +364,7 @@ public final class Rebuild
 
     private void onEntry()
     {
-        if (0 == journal.appendedSequence() % SYNCED_AT_ONCE)
+        if (0 == journal.appendedSequence() % ENTRIES_PER_FSYNC)
         {
             journal.sync();
             progress.accept(journal.appendedSequence());
@@ -389,7 +389,8 @@ public final class Rebuild
         final StoredSnapshot newest = snapshots.newest(marketId, 0);
         final EpochChain chain = history.chain();
 
-        return new Rebuilt(lastTxid, lastHlc, null == newest || PlaceholderSnapshot.is(newest.sha256()) ? 0 : newest.txid(),
+        return new Rebuilt(lastTxid, lastHlc, null == newest ||
+            PlaceholderSnapshot.isPlaceholder(newest.sha256()) ? 0 : newest.txid(),
             !chain.isEmpty() && 0 != chain.standbyNodeId(chain.size() - 1));
     }
 }

@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.belay.files.store.Folders;
+import io.belay.files.store.Directories;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.KeptNames;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.SnapshotFiles;
 import io.belay.support.file.DurableFiles;
 import org.agrona.IoUtil;
@@ -23,7 +23,7 @@ public final class RebuildDirectory
 {
     private static final String WORK = ".rebuilding";
     /** The files that a rebuild moves into place before the journal. */
-    private static final List<String> MOVED_FIRST = List.of(SnapshotFiles.FOLDER, KeptNames.FILE);
+    private static final List<String> MOVED_FIRST = List.of(SnapshotFiles.FOLDER, MarketNamesFile.FILE);
 
     private final Path directory;
     private final Path work;
@@ -88,7 +88,7 @@ public final class RebuildDirectory
     void prepare() throws IOException
     {
         requireEmpty();
-        Folders.make(work);
+        Directories.create(work);
         for (final String name : MOVED_FIRST)
         {
             if (Files.exists(directory.resolve(name)))
@@ -103,7 +103,7 @@ public final class RebuildDirectory
     {
         requireEmpty();
         IoUtil.delete(work.toFile(), false);
-        Folders.make(work);
+        Directories.create(work);
     }
 
     void publish() throws IOException
@@ -113,7 +113,7 @@ public final class RebuildDirectory
             for (final Path file : files.sorted(Comparator.comparing((each) -> each.endsWith(Rebuild.JOURNAL))).toList())
             {
                 Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-                DurableFiles.force(directory);
+                DurableFiles.fsync(directory);
             }
         }
 

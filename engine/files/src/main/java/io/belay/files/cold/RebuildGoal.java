@@ -43,13 +43,13 @@ public record RebuildGoal(long txid, long hlc, long epoch, boolean mayLackStart,
     }
 
     /** Returns whether the goal ends before the first entry of a segment. */
-    boolean liesBefore(final SegmentHead head)
+    boolean endsBefore(final SegmentHead head)
     {
         return head.txidBefore() >= txid || head.firstHlc() > hlc || head.previousEpoch() > epoch;
     }
 
     /** Returns whether a snapshot covers entries beyond the goal. */
-    boolean liesBefore(final SnapshotHead.Numbers snapshot)
+    boolean endsBefore(final SnapshotHead.Numbers snapshot)
     {
         return snapshot.txid() > txid || snapshot.lastHlc() > hlc || snapshot.epoch() > epoch;
     }

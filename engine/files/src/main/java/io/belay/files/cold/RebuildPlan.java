@@ -30,7 +30,7 @@ public final class RebuildPlan
     private final Map<Long, List<ObjectName>> listing = new HashMap<>();
     private final SortedMap<String, PlannedMarket> markets = new TreeMap<>();
     private final SortedMap<String, IOException> failures = new TreeMap<>();
-    private final SortedSet<String> begunLater = new TreeSet<>();
+    private final SortedSet<String> createdLater = new TreeSet<>();
     private final SortedSet<String> leftOut = new TreeSet<>();
     private boolean isListed;
     private IOException listingFailure;
@@ -89,12 +89,12 @@ public final class RebuildPlan
         rejectCompetingClusters();
         for (final PlannedMarket market : List.copyOf(markets.values()))
         {
-            if (request.only.isEmpty() && null != market.plan() && market.plan().isBegunLater())
+            if (request.only.isEmpty() && null != market.plan() && market.plan().isCreatedAfterGoal())
             {
                 markets.remove(market.name());
-                begunLater.add(market.name());
+                createdLater.add(market.name());
             }
-            else if (null == market.refusal())
+            else if (null == market.failureReason())
             {
                 lastWriteMs = Math.max(lastWriteMs, market.newestMs());
             }
@@ -216,7 +216,7 @@ public final class RebuildPlan
 
     /**
      * Returns the markets that could be read, by name. Some of them may still be impossible to rebuild; see
-     * {@link PlannedMarket#refusal}.
+     * {@link PlannedMarket#failureReason}.
      */
     public SortedMap<String, PlannedMarket> markets()
     {
@@ -233,15 +233,16 @@ public final class RebuildPlan
     public SortedSet<String> refused()
     {
         final SortedSet<String> refused = new TreeSet<>(failures.keySet());
-        markets.values().stream().filter((market) -> null != market.refusal()).forEach((market) -> refused.add(market.name()));
+        markets.values().stream().filter((market) -> null != market.failureReason())
+            .forEach((market) -> refused.add(market.name()));
 
         return refused;
     }
 
     /** Returns the markets that did not exist yet at the requested time. */
-    public SortedSet<String> begunLater()
+    public SortedSet<String> createdLater()
     {
-        return begunLater;
+        return createdLater;
     }
 
     /** Returns the stored or configured markets that the request leaves out. */

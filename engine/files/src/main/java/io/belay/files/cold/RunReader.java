@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 
 import io.belay.fanout.Archive;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.SegmentReader;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.Entry;
@@ -21,7 +21,7 @@ final class RunReader implements Archive.Entries
     private final long from;
     private ColdHistory.Piece piece;
     private SegmentReader reader;
-    private boolean isBegun;
+    private boolean isStarted;
     private long epoch;
     private long txid;
     private long hlc;
@@ -42,7 +42,7 @@ final class RunReader implements Archive.Entries
             {
                 piece = pieces.next();
                 reader = new SegmentReader(store, piece.name());
-                require(!isBegun || epoch == reader.head().previousEpoch());
+                require(!isStarted || epoch == reader.head().previousEpoch());
             }
 
             final DirectBuffer entry = reader.next();
@@ -59,11 +59,11 @@ final class RunReader implements Archive.Entries
         return null;
     }
 
-    private DirectBuffer follow(final DirectBuffer entry) throws DamagedObjectException
+    private DirectBuffer follow(final DirectBuffer entry) throws CorruptObjectException
     {
-        require(!isBegun || (txid == Entry.txidBefore(entry, 0) && hlc <= Entry.hlc(entry, 0) &&
+        require(!isStarted || (txid == Entry.txidBefore(entry, 0) && hlc <= Entry.hlc(entry, 0) &&
             (Entry.EPOCH_START == Entry.templateId(entry, 0) ? epoch < Entry.epoch(entry, 0) : epoch == Entry.epoch(entry, 0))));
-        isBegun = true;
+        isStarted = true;
         epoch = Entry.epoch(entry, 0);
         txid = Entry.lastTxid(entry, 0);
         hlc = Entry.hlc(entry, 0);
@@ -71,11 +71,11 @@ final class RunReader implements Archive.Entries
         return entry;
     }
 
-    private void require(final boolean isNext) throws DamagedObjectException
+    private void require(final boolean isContiguous) throws CorruptObjectException
     {
-        if (!isNext)
+        if (!isContiguous)
         {
-            throw new DamagedObjectException(store, piece.name(), "does not continue after txid " + txid + " of epoch " +
+            throw new CorruptObjectException(store, piece.name(), "does not continue after txid " + txid + " of epoch " +
                 Epoch.toString(epoch) + ": this object or the previous one belongs to another cluster");
         }
     }

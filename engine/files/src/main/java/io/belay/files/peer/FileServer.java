@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.MessageHeaderEncoder;
 import io.belay.sbe.files.PullCode;
 import io.belay.sbe.files.PullResponseEncoder;
@@ -29,18 +29,18 @@ public final class FileServer extends FileSender<PullRequest>
 {
     /** Allows for sixteen machines with four concurrent downloads each. */
     private static final SenderConfig CONFIG = new SenderConfig(64 << 10, 4 << 20, 64, 8, TimeUnit.SECONDS.toNanos(30));
-    private static final int REQUESTS_AT_ONCE = 16;
+    private static final int REQUEST_POLL_LIMIT = 16;
     private static final int HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + PullResponseEncoder.BLOCK_LENGTH + PullResponseEncoder.bytesHeaderLength();
 
     private final InboundStream requests;
     private final Function<String, ServerSession> opener;
     private final Source source;
-    private final Pace pace;
-    private final Consumer<String> troubles;
+    private final RateLimiter rateLimiter;
+    private final Consumer<String> errorLog;
     /** Sessions expire later than transfers, so that a session outlives the transfers that use its stream. */
     private final SessionTable<ServerSession> sessions =
-        new SessionTable<>(CONFIG.transfersMax(), CONFIG.silenceNs() + 1, this::onBadEndpoint);
+        new SessionTable<>(CONFIG.transfersMax(), CONFIG.timeoutNs() + 1, this::onBadEndpoint);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[HEADER_LENGTH + CONFIG.chunkLengthMax()]);
     private final PullResponseEncoder response = new PullResponseEncoder();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -54,7 +54,7 @@ public final class FileServer extends FileSender<PullRequest>
          *
          * @throws NoSuchFileException if this machine does not have it.
          */
-        Served open(Wanted wanted) throws IOException;
+        ServedContent open(RequestedContent requestedContent) throws IOException;
     }
 
     /**
@@ -63,21 +63,21 @@ public final class FileServer extends FileSender<PullRequest>
      * @param requests the stream on which requests from all peers arrive.
      * @param streams  opens a response stream to a client's endpoint, without blocking.
      * @param source   provides the requested content.
-     * @param pace     limits the send rate.
-     * @param troubles receives messages about unreadable content and unusable client endpoints.
+     * @param rateLimiter     limits the send rate.
+     * @param errorLog receives messages about unreadable content and unusable client endpoints.
      */
     public FileServer(
         final InboundStream requests,
         final Function<String, OutboundStream> streams,
         final Source source,
-        final Pace pace,
-        final Consumer<String> troubles)
+        final RateLimiter rateLimiter,
+        final Consumer<String> errorLog)
     {
         super(CONFIG);
         this.requests = requests;
         this.source = source;
-        this.pace = pace;
-        this.troubles = troubles;
+        this.rateLimiter = rateLimiter;
+        this.errorLog = errorLog;
         opener = streams.andThen(ServerSession::new);
     }
 
@@ -86,17 +86,17 @@ public final class FileServer extends FileSender<PullRequest>
     {
         final int count = requests.poll((buffer, offset, length, sourceId) ->
         {
-            take(PullRequest.decode(buffer, offset, length), nowNs);
+            handleRequest(PullRequest.decode(buffer, offset, length), nowNs);
 
             return true;
-        }, REQUESTS_AT_ONCE);
+        }, REQUEST_POLL_LIMIT);
         final int sent = doWork(nowNs);
         sessions.expire(nowNs);
 
         return count + sent;
     }
 
-    private void take(final PullRequest request, final long nowNs)
+    private void handleRequest(final PullRequest request, final long nowNs)
     {
         if (null != request && null != sessions.findOrOpen(request.endpoint(), nowNs, opener))
         {
@@ -108,7 +108,7 @@ public final class FileServer extends FileSender<PullRequest>
     {
         if (null != cause)
         {
-            troubles.accept("a peer " + reason);
+            errorLog.accept("a peer " + reason);
         }
     }
 
@@ -119,7 +119,7 @@ public final class FileServer extends FileSender<PullRequest>
     }
 
     /** Closes all transfers and the response streams to clients. */
-    public void end()
+    public void shutdown()
     {
         close();
         sessions.close();
@@ -127,8 +127,8 @@ public final class FileServer extends FileSender<PullRequest>
 
     private final class Transfer extends FileTransfer<PullRequest>
     {
-        private Served served;
-        private long servedFetch;
+        private ServedContent content;
+        private long servedDownloadId;
         private PullCode code = PullCode.OK;
 
         /**
@@ -140,37 +140,37 @@ public final class FileServer extends FileSender<PullRequest>
         {
             try
             {
-                if (null == served || servedFetch != request.fetch())
+                if (null == content || servedDownloadId != request.downloadId())
                 {
                     close();
-                    served = source.open(request.wanted());
-                    servedFetch = request.fetch();
+                    content = source.open(request.requestedContent());
+                    servedDownloadId = request.downloadId();
                 }
             }
             catch (final NoSuchFileException ex)
             {
-                return answer(PullCode.NOT_HERE);
+                return replyWithError(PullCode.NOT_HERE);
             }
             catch (final IOException ex)
             {
                 throw new UncheckedIOException(ex);
             }
 
-            if (request.offset() > served.length())
+            if (request.offset() > content.length())
             {
-                return answer(PullCode.BAD_OFFSET);
+                return replyWithError(PullCode.BAD_OFFSET);
             }
 
             code = PullCode.OK;
-            reply(request.offset(), served.length());
+            reply(request.offset(), content.length());
 
-            return request.offset() < served.length() || 0 == served.length();
+            return request.offset() < content.length() || 0 == content.length();
         }
 
-        private boolean answer(final PullCode refusal)
+        private boolean replyWithError(final PullCode errorCode)
         {
             close();
-            code = refusal;
+            code = errorCode;
             reply(0, 0);
 
             return true;
@@ -181,11 +181,11 @@ public final class FileServer extends FileSender<PullRequest>
         {
             if (null != cause)
             {
-                troubles.accept("'" + request.wanted().name() + "' was requested by a peer but cannot be read: " +
+                errorLog.accept("'" + request.requestedContent().name() + "' was requested by a peer but cannot be read: " +
                     cause.getMessage());
             }
 
-            answer(null == cause ? PullCode.BAD_OFFSET : PullCode.FAILED);
+            replyWithError(null == cause ? PullCode.BAD_OFFSET : PullCode.FAILED);
         }
 
         @Override
@@ -193,7 +193,7 @@ public final class FileServer extends FileSender<PullRequest>
         {
             try
             {
-                served.read(offset, ByteBuffer.wrap(target.byteArray(), 0, length));
+                content.read(offset, ByteBuffer.wrap(target.byteArray(), 0, length));
             }
             catch (final IOException ex)
             {
@@ -206,10 +206,10 @@ public final class FileServer extends FileSender<PullRequest>
         {
             final OutboundStream stream = sessions.find(request.endpoint()).replies();
             response.wrapAndApplyHeader(message, 0, header)
-                .code(code).asker(request.asker()).session(request.session()).chunkOffset(offset)
-                .totalLength(null == served ? 0 : served.length()).putBytes(chunk, 0, length);
+                .code(code).asker(request.clientId()).session(request.session()).chunkOffset(offset)
+                .totalLength(null == content ? 0 : content.length()).putBytes(chunk, 0, length);
             final boolean isSent = stream.offer(message, 0, response.limit());
-            pace.take(isSent ? length : 0);
+            rateLimiter.acquire(isSent ? length : 0);
 
             return isSent;
         }
@@ -225,8 +225,8 @@ public final class FileServer extends FileSender<PullRequest>
         @Override
         public void close()
         {
-            CloseHelper.close(served);
-            served = null;
+            CloseHelper.close(content);
+            content = null;
         }
     }
 }

@@ -33,17 +33,17 @@ public final class Peer implements AutoCloseable
     }
 
     /** Returns whether the peer's server is listening, or was until a few seconds ago. */
-    public boolean isThere()
+    public boolean isConnected()
     {
         return connection.requests().isConnected();
     }
 
-    String answerEndpoint()
+    String replyEndpoint()
     {
         return connection.replyEndpoint();
     }
 
-    boolean ask(final PullRequest request)
+    boolean send(final PullRequest request)
     {
         return connection.requests().offer(message, 0, request.encode(message));
     }
@@ -51,7 +51,7 @@ public final class Peer implements AutoCloseable
     /**
      * Polls up to {@code limit} responses and passes them to the downloads that are waiting for them. Returns the number polled.
      */
-    public int poll(final List<Fetch> fetches, final int limit, final long nowNs)
+    public int poll(final List<PeerDownload> peerDownloads, final int limit, final long nowNs)
     {
         return connection.replies().poll((buffer, offset, length, sourceId) ->
         {
@@ -59,7 +59,7 @@ public final class Peer implements AutoCloseable
                 PullResponseDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
             {
                 response.wrapAndApplyHeader(buffer, offset, header).wrapBytes(chunk);
-                fetches.forEach((fetch) -> fetch.onResponse(response, chunk, nowNs));
+                peerDownloads.forEach((peerDownload) -> peerDownload.onResponse(response, chunk, nowNs));
             }
 
             return true;

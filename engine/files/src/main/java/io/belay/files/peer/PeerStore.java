@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.files.store.Content;
-import io.belay.files.store.FolderStore;
+import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.sbe.files.PullKind;
@@ -23,7 +23,7 @@ public final class PeerStore implements SegmentStore
 {
     private final Peer peer;
     private final Runnable idle;
-    private final Fetch fetch = new Fetch(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
+    private final PeerDownload peerDownload = new PeerDownload(ReceiverConfig.DEFAULT, new SecureRandom().nextLong());
     private boolean isClosed;
 
     /**
@@ -39,21 +39,22 @@ public final class PeerStore implements SegmentStore
     }
 
     /** Implements the server side: opens the object range or the listing that a client has requested. */
-    public static Served serve(final FolderStore store, final Wanted wanted) throws IOException
+    public static ServedContent serve(final DirectoryObjectStore store,
+        final RequestedContent requestedContent) throws IOException
     {
-        if (PullKind.OBJECT == wanted.kind())
+        if (PullKind.OBJECT == requestedContent.kind())
         {
-            return Served.of(store.channel(wanted.name()), wanted.offset(), wanted.length());
+            return ServedContent.of(store.channel(requestedContent.name()), requestedContent.offset(), requestedContent.length());
         }
 
-        final String[] bounds = (wanted.name() + ' ').split(" ", -1);
+        final String[] bounds = (requestedContent.name() + ' ').split(" ", -1);
         final StringBuilder lines = new StringBuilder();
         for (final StoredObject each : store.list(bounds[0], bounds[1]))
         {
             lines.append(each.name()).append(' ').append(each.length()).append('\n');
         }
 
-        return Served.of(lines.toString().getBytes(US_ASCII));
+        return ServedContent.of(lines.toString().getBytes(US_ASCII));
     }
 
     @Override
@@ -66,12 +67,12 @@ public final class PeerStore implements SegmentStore
     public void init() throws IOException
     {
         final long startNs = System.nanoTime();
-        while (!peer.isThere() && System.nanoTime() - startNs < Connector.TIMEOUT_NS)
+        while (!peer.isConnected() && System.nanoTime() - startNs < Connector.TIMEOUT_NS)
         {
             idle.run();
         }
 
-        if (!peer.isThere())
+        if (!peer.isConnected())
         {
             throw new ConnectException("no response from " + peer + ". Run 'belay files run' on that machine, set its port in " +
                 "belay.node.NAME.files, and allow UDP in both directions. If links are encrypted, specify the secret");
@@ -83,7 +84,7 @@ public final class PeerStore implements SegmentStore
     @Override
     public List<StoredObject> list(final String prefix, final String after) throws IOException
     {
-        try (InputStream in = stream(Wanted.of(PullKind.LISTING, prefix + ' ' + after, 0, Long.MAX_VALUE)))
+        try (InputStream in = stream(RequestedContent.of(PullKind.LISTING, prefix + ' ' + after, 0, Long.MAX_VALUE)))
         {
             final List<StoredObject> objects = new ArrayList<>();
             for (final String line : new String(in.readAllBytes(), US_ASCII).lines().toList())
@@ -93,8 +94,8 @@ public final class PeerStore implements SegmentStore
                     throw new IOException(this + " sent a malformed listing: check that both processes run the same version");
                 }
 
-                final int blank = line.indexOf(' ');
-                objects.add(new StoredObject(line.substring(0, blank), Long.parseLong(line.substring(blank + 1))));
+                final int space = line.indexOf(' ');
+                objects.add(new StoredObject(line.substring(0, space), Long.parseLong(line.substring(space + 1))));
             }
 
             return objects;
@@ -108,17 +109,17 @@ public final class PeerStore implements SegmentStore
     @Override
     public InputStream open(final String name, final long offset, final long length) throws IOException
     {
-        return stream(Wanted.of(PullKind.OBJECT, name, offset, length));
+        return stream(RequestedContent.of(PullKind.OBJECT, name, offset, length));
     }
 
-    private InputStream stream(final Wanted wanted) throws IOException
+    private InputStream stream(final RequestedContent requestedContent) throws IOException
     {
         if (isClosed)
         {
             throw new IOException(this + " is closed");
         }
 
-        return new PeerStream(peer, fetch, wanted, idle);
+        return new PeerInputStream(peer, peerDownload, requestedContent, idle);
     }
 
     @Override

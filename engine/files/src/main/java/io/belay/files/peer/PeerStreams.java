@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.CachingNameResolver;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
-import io.belay.transport.PatientNames;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
@@ -23,11 +23,11 @@ import org.agrona.ErrorHandler;
 /** The Aeron streams and the idle strategy of one thread that downloads or serves files through the local media driver. */
 public final class PeerStreams implements AutoCloseable
 {
-    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long RESPONSE_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int REQUEST_STREAM_ID = 1201;
-    private static final int ANSWER_STREAM_ID = 1202;
+    private static final int RESPONSE_STREAM_ID = 1202;
     /** The term length of a response stream. At most half of it is in flight to one machine. */
-    private static final int ANSWER_TERM_BYTES = 2 << 20;
+    private static final int RESPONSE_TERM_BYTES = 2 << 20;
 
     private final AeronStreams aeron;
     private final Sleeper sleeper;
@@ -60,7 +60,7 @@ public final class PeerStreams implements AutoCloseable
      */
     public Peer connect(final String name, final String endpoint) throws IOException
     {
-        return new Peer(name, Connector.connect(streams, endpoint, ANSWER_STREAM_ID, SourceListener.NONE,
+        return new Peer(name, Connector.connect(streams, endpoint, RESPONSE_STREAM_ID, SourceListener.NONE,
             () -> streams.outboundSoon(Connector.requestChannel(endpoint), REQUEST_STREAM_ID, errors)));
     }
 
@@ -74,17 +74,18 @@ public final class PeerStreams implements AutoCloseable
         final String endpoint,
         final int mtuBytes,
         final FileServer.Source source,
-        final Pace pace,
-        final Consumer<String> troubles)
+        final RateLimiter rateLimiter,
+        final Consumer<String> errorLog)
     {
         final InboundStream requests =
-            PatientNames.open(() -> streams.inbound(Channels.udp(endpoint), REQUEST_STREAM_ID, SourceListener.NONE));
+            CachingNameResolver.openWithRetries(
+            () -> streams.inbound(Channels.udp(endpoint), REQUEST_STREAM_ID, SourceListener.NONE));
 
         return new FileServer(
             requests,
-            (asker) -> streams.outboundSoon(
-                requests.replyChannel(Channels.udp(asker, mtuBytes, ANSWER_TERM_BYTES)), ANSWER_STREAM_ID, errors),
-            source, pace, troubles);
+            (clientEndpoint) -> streams.outboundSoon(
+                requests.replyChannel(Channels.udp(clientEndpoint, mtuBytes, RESPONSE_TERM_BYTES)), RESPONSE_STREAM_ID, errors),
+            source, rateLimiter, errorLog);
     }
 
     /**
@@ -112,9 +113,9 @@ public final class PeerStreams implements AutoCloseable
     }
 
     /** Idles briefly. For callers that have nothing to do but wait for a response. */
-    public void awaitAnswer()
+    public void awaitResponse()
     {
-        idle(0, MOMENT_NS);
+        idle(0, RESPONSE_WAIT_NS);
     }
 
     @Override

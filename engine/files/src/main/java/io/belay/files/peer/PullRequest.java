@@ -14,7 +14,8 @@ import org.agrona.MutableDirectBuffer;
 
 /** The decoded form of the {@code PullRequest} wire message. */
 record PullRequest(
-    long asker, long fetch, long session, long offset, long chunkLengthMax, long windowLength, String endpoint, Wanted wanted)
+    long clientId, long downloadId, long session, long offset, long chunkLengthMax, long windowLength, String endpoint,
+    RequestedContent requestedContent)
     implements FileRequest
 {
     /** Decodes a request. Returns null if the bytes are not a valid {@code PullRequest} message. */
@@ -31,27 +32,30 @@ record PullRequest(
         in.getSha256(sha256, 0, Sha256.LENGTH);
 
         return new PullRequest(in.asker(), in.fetch(), in.session(), in.chunkOffset(), in.chunkLengthMax(), in.windowLength(),
-            in.endpoint(), new Wanted(in.kind(), in.name(), in.rangeOffset(), in.length(), Sha256.of(sha256)));
+            in.endpoint(), new RequestedContent(in.kind(), in.name(), in.rangeOffset(), in.length(), Sha256.of(sha256)));
     }
 
     /** Encodes this request at offset 0, and returns the encoded length. */
     int encode(final MutableDirectBuffer buffer)
     {
         return new PullRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-            .asker(asker).fetch(fetch).session(session).chunkOffset(offset).rangeOffset(wanted.offset()).length(wanted.length())
-            .chunkLengthMax(chunkLengthMax).windowLength(windowLength).kind(wanted.kind())
-            .putSha256(wanted.sha256().bytes(), 0, Sha256.LENGTH).endpoint(endpoint).name(wanted.name()).limit();
+            .asker(clientId).fetch(downloadId).session(session).chunkOffset(offset).rangeOffset(requestedContent.offset())
+            .length(requestedContent.length())
+            .chunkLengthMax(chunkLengthMax).windowLength(windowLength).kind(requestedContent.kind())
+            .putSha256(requestedContent.sha256().bytes(), 0, Sha256.LENGTH).endpoint(endpoint).name(requestedContent.name())
+            .limit();
     }
 
     @Override
-    public boolean isLike(final FileRequest other)
+    public boolean isSameTransfer(final FileRequest other)
     {
-        return other instanceof PullRequest that && asker == that.asker && endpoint.equals(that.endpoint);
+        return other instanceof PullRequest that && clientId == that.clientId && endpoint.equals(that.endpoint);
     }
 
     @Override
-    public boolean makesSense()
+    public boolean isValid()
     {
-        return offset >= 0 && wanted.offset() >= 0 && wanted.length() >= 0 && chunkLengthMax > 0 && windowLength > 0;
+        return offset >= 0 && requestedContent.offset() >= 0 && requestedContent.length() >= 0 && chunkLengthMax > 0 &&
+            windowLength > 0;
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.belay.files.peer.Wanted;
+import io.belay.files.peer.RequestedContent;
 import io.belay.journal.HlcText;
 import io.belay.journal.Sha256;
 import io.belay.sbe.files.BooleanType;
@@ -37,10 +37,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 public record Announcement(String name, long length, Sha256 sha256, String origin, boolean isRemoved, long timeMs, int mode)
 {
     /** The subdirectory of the files directory that is reserved for Belay's own state. */
-    public static final String OWN_FOLDER = ".belay";
+    public static final String STATE_DIRECTORY = ".belay";
 
     private static final int NAME_BYTES_MAX = 1_024;
-    private static final int PART_BYTES_MAX = 255;
+    private static final int COMPONENT_BYTES_MAX = 255;
     /**
      * Earlier versions reject a message with an unknown field, so the mode is encoded as a suffix of the origin, which is only a
      * hint.
@@ -66,7 +66,7 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
     }
 
     /** Returns the reason why a file name is invalid, worded to follow the name in a sentence, or null if the name is valid. */
-    public static String refusalOf(final String name)
+    public static String validateName(final String name)
     {
         final List<String> parts = List.of(name.split("/", -1));
         if (parts.stream().anyMatch((part) -> part.isEmpty() || ".".equals(part) || "..".equals(part)))
@@ -81,13 +81,14 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         }
 
         if (name.getBytes(UTF_8).length > NAME_BYTES_MAX ||
-            parts.stream().anyMatch((part) -> part.getBytes(UTF_8).length > PART_BYTES_MAX))
+            parts.stream().anyMatch((part) -> part.getBytes(UTF_8).length > COMPONENT_BYTES_MAX))
         {
-            return "is longer than " + NAME_BYTES_MAX + " bytes, or has a path component longer than " + PART_BYTES_MAX +
+            return "is longer than " + NAME_BYTES_MAX + " bytes, or has a path component longer than " + COMPONENT_BYTES_MAX +
                 " bytes: shorten it";
         }
 
-        return OWN_FOLDER.equalsIgnoreCase(parts.get(0)) ? "is inside " + OWN_FOLDER + ", which is reserved for Belay" : null;
+        return STATE_DIRECTORY.equalsIgnoreCase(parts.get(0)) ? "is inside " + STATE_DIRECTORY + ", which is reserved for Belay" :
+            null;
     }
 
     /**
@@ -116,7 +117,7 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
         return in.length() < 0 ? null : new Announcement(name, in.length(), Sha256.of(sha256),
             (hasMode ? parts.group(1) : origin).intern(), BooleanType.T == in.removed(),
             Entry.hlc(entry, 0) >>> HlcText.LOGICAL_BITS,
-            hasMode ? FileMode.announced(Integer.parseInt(parts.group(2), 8)) : FileMode.DEFAULT);
+            hasMode ? FileMode.published(Integer.parseInt(parts.group(2), 8)) : FileMode.DEFAULT);
     }
 
     /** Encodes this announcement as the payload of a frame. */
@@ -131,8 +132,8 @@ public record Announcement(String name, long length, Sha256 sha256, String origi
     }
 
     /** Returns the identification with which this file is requested from a peer. */
-    public Wanted wanted()
+    public RequestedContent requestedContent()
     {
-        return new Wanted(PullKind.FILE, name, 0, length, sha256);
+        return new RequestedContent(PullKind.FILE, name, 0, length, sha256);
     }
 }

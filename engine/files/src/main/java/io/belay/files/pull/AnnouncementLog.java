@@ -41,12 +41,13 @@ public final class AnnouncementLog implements AutoCloseable
     /**
      * Opens the log for writing. The caller must hold the lock on the files directory.
      *
-     * @param folder  the files directory.
+     * @param directory  the files directory.
      * @param entries receives each frame that is already in the log.
      */
-    public AnnouncementLog(final Path folder, final Consumer<DirectBuffer> entries) throws IOException
+    public AnnouncementLog(final Path directory, final Consumer<DirectBuffer> entries) throws IOException
     {
-        channel = FileChannel.open(fileIn(folder), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        channel = FileChannel.open(fileIn(directory), StandardOpenOption.CREATE, StandardOpenOption.READ,
+            StandardOpenOption.WRITE);
         read(new FileRange(channel, 0, Long.MAX_VALUE, false), (entry) ->
         {
             entries.accept(entry);
@@ -56,18 +57,18 @@ public final class AnnouncementLog implements AutoCloseable
     }
 
     /** Returns the path of the log in a files directory. */
-    public static Path fileIn(final Path folder)
+    public static Path fileIn(final Path directory)
     {
-        return folder.resolve(Announcement.OWN_FOLDER).resolve("announcements");
+        return directory.resolve(Announcement.STATE_DIRECTORY).resolve("announcements");
     }
 
     /**
      * Replays the log in a files directory and returns the resulting manifest. Processes that do not hold the lock may call this.
      */
-    public static Manifest manifestIn(final Path folder) throws IOException
+    public static Manifest manifestIn(final Path directory) throws IOException
     {
         final Manifest manifest = new Manifest();
-        try (InputStream in = Files.newInputStream(fileIn(folder)))
+        try (InputStream in = Files.newInputStream(fileIn(directory)))
         {
             read(in, (entry) -> Optional.ofNullable(Announcement.of(entry)).ifPresent(manifest::apply));
         }
@@ -85,9 +86,9 @@ public final class AnnouncementLog implements AutoCloseable
      *
      * @return the txid of the last complete frame in the copy, or 0 if there is none.
      */
-    public static long copy(final Path folder, final Path target) throws IOException
+    public static long copy(final Path directory, final Path target) throws IOException
     {
-        Files.copy(fileIn(folder), target, StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(fileIn(directory), target, StandardCopyOption.REPLACE_EXISTING);
         final MutableLong txid = new MutableLong();
         try (InputStream in = Files.newInputStream(target))
         {

@@ -14,7 +14,7 @@ public final class FileMode
 
     private static final int OWNER_READ = 0b100_000_000;
     /** The permission bits that are preserved. Only the owner may write to a published file. */
-    private static final int KEPT = 0b111_101_101;
+    private static final int PRESERVED_BITS = 0b111_101_101;
     private static final int ORDINARY = 0b110_100_100;
 
     private FileMode()
@@ -25,9 +25,9 @@ public final class FileMode
      * Returns the mode to publish for a file with the given permission bits. The owner always gets read permission, which is
      * needed to serve the file.
      */
-    static int announced(final int bits)
+    static int published(final int bits)
     {
-        final int mode = (bits & KEPT) | OWNER_READ;
+        final int mode = (bits & PRESERVED_BITS) | OWNER_READ;
 
         return ORDINARY == mode ? DEFAULT : mode;
     }

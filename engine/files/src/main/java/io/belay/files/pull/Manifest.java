@@ -17,13 +17,13 @@ public final class Manifest
     /**
      * Returns the reason why an announcement is rejected, worded to follow the file name in a sentence, or null if it is valid.
      */
-    public String refusalOf(final Announcement next)
+    public String rejectionReason(final Announcement next)
     {
         final String name = next.name();
-        final String refusal = Announcement.refusalOf(name);
-        if (null != refusal)
+        final String reason = Announcement.validateName(name);
+        if (null != reason)
         {
-            return refusal;
+            return reason;
         }
 
         if (next.isRemoved())
@@ -31,13 +31,13 @@ public final class Manifest
             return null == get(name) ? "is not a published file" : null;
         }
 
-        final String other = files.containsKey(name) ? files.get(name).name() : inTheWayOf(name);
+        final String other = files.containsKey(name) ? files.get(name).name() : conflictingName(name);
 
         return null == other || other.equals(name) ? null : "conflicts with the published file '" + other + "': remove that " +
             "file, or use another name";
     }
 
-    private String inTheWayOf(final String name)
+    private String conflictingName(final String name)
     {
         for (int slash = name.indexOf('/'); slash > 0; slash = name.indexOf('/', slash + 1))
         {
@@ -55,17 +55,17 @@ public final class Manifest
     /** Applies the next announcement unless it is rejected. Returns whether it was applied. */
     public boolean apply(final Announcement next)
     {
-        final boolean isTaken = null == refusalOf(next);
-        if (isTaken && next.isRemoved())
+        final boolean isAccepted = null == rejectionReason(next);
+        if (isAccepted && next.isRemoved())
         {
             files.remove(next.name());
         }
-        else if (isTaken)
+        else if (isAccepted)
         {
             files.put(next.name(), next);
         }
 
-        return isTaken;
+        return isAccepted;
     }
 
     /** Returns the file with exactly this name, or null if there is none. */

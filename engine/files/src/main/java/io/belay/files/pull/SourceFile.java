@@ -32,7 +32,7 @@ final class SourceFile
 
     int mode()
     {
-        return FileMode.announced((Integer)before.get("mode"));
+        return FileMode.published((Integer)before.get("mode"));
     }
 
     /**

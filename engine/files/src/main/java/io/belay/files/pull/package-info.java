@@ -3,6 +3,6 @@
  * files market, so all machines see the announcements in the same order.
  * <p>
  * Start reading at {@link io.belay.files.pull.Puller}, which decides what to download; its workers decide from which source.
- * Callers pass in the time, so both also run in the simulator. {@link io.belay.files.pull.FolderShelf} stores the files.
+ * Callers pass in the time, so both also run in the simulator. {@link io.belay.files.pull.DirectoryFileStore} stores the files.
  */
 package io.belay.files.pull;

@@ -184,11 +184,11 @@ final class AwsEnvironment
         return "";
     }
 
-    static void require(final boolean condition, final String otherwise)
+    static void require(final boolean condition, final String message)
     {
         if (!condition)
         {
-            throw new IllegalArgumentException(otherwise);
+            throw new IllegalArgumentException(message);
         }
     }
 }

@@ -116,28 +116,28 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
     /** Returns the credentials provider for a profile, or null if the profile has no credentials. */
     private AwsCredentialsProvider profile(final String name, final Set<String> visited)
     {
-        final String what = "the AWS profile " + name;
+        final String subject = "the AWS profile " + name;
         final Map<String, String> values = environment.profiles().profile(name).map(Profile::properties).orElseThrow(() ->
-            new IllegalArgumentException(what + " is not in ~/.aws/config or ~/.aws/credentials (or AWS_CONFIG_FILE, " +
+            new IllegalArgumentException(subject + " is not in ~/.aws/config or ~/.aws/credentials (or AWS_CONFIG_FILE, " +
                 "AWS_SHARED_CREDENTIALS_FILE): add it, or correct " + AwsEnvironment.PROFILE + " or AWS_PROFILE"));
         final boolean hasKeys = values.containsKey("aws_access_key_id");
         final boolean isSourceProfile = !visited.isEmpty();
         if (values.containsKey("role_arn") && !(isSourceProfile && hasKeys))
         {
-            require(visited.add(name), what + " is its own source_profile, directly or through others: remove the cycle");
+            require(visited.add(name), subject + " is its own source_profile, directly or through others: remove the cycle");
 
             return values.containsKey("web_identity_token_file") ?
                 webIdentity(values.get("role_arn"), values.get("web_identity_token_file"), values.get("role_session_name")) :
-                assumedRole(what, values, visited);
+                assumedRole(subject, values, visited);
         }
 
         if (hasKeys)
         {
             require(!first(values.get("aws_access_key_id")).isEmpty() && !first(values.get("aws_secret_access_key")).isEmpty(),
-                what + " lacks a key: set both aws_access_key_id and aws_secret_access_key");
+                subject + " lacks a key: set both aws_access_key_id and aws_secret_access_key");
 
             return StaticCredentialsProvider.create(KeysFile.keys(values.get("aws_access_key_id"),
-                values.get("aws_secret_access_key"), first(values.get("aws_session_token")), what));
+                values.get("aws_secret_access_key"), first(values.get("aws_session_token")), subject));
         }
 
         if (values.containsKey("credential_process"))
@@ -145,22 +145,22 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
             return ProcessCredentialsProvider.builder().command(List.of("sh", "-c", values.get("credential_process"))).build();
         }
 
-        require(values.keySet().stream().noneMatch((key) -> key.startsWith("sso_")), what + " uses single sign-on, which is " +
+        require(values.keySet().stream().noneMatch((key) -> key.startsWith("sso_")), subject + " uses single sign-on, which is " +
             "not supported: use a profile with 'credential_process = aws configure export-credentials --profile " + name + "'");
 
         return null;
     }
 
-    private AwsCredentialsProvider assumedRole(final String what, final Map<String, String> values, final Set<String> visited)
+    private AwsCredentialsProvider assumedRole(final String subject, final Map<String, String> values, final Set<String> visited)
     {
-        require(!values.containsKey("mfa_serial"), what + " needs an MFA code, which cannot be entered: use another profile");
+        require(!values.containsKey("mfa_serial"), subject + " needs an MFA code, which cannot be entered: use another profile");
         require(values.containsKey("source_profile") != values.containsKey("credential_source"),
-            what + " has role_arn, and needs either source_profile or credential_source");
+            subject + " has role_arn, and needs either source_profile or credential_source");
         final AwsCredentialsProvider source = values.containsKey("source_profile") ?
-            profile(values.get("source_profile"), visited) : credentialSource(what, values.get("credential_source"));
-        require(null != source, "the source_profile of " + what + " has no credentials: add them");
+            profile(values.get("source_profile"), visited) : credentialSource(subject, values.get("credential_source"));
+        require(null != source, "the source_profile of " + subject + " has no credentials: add them");
         final String seconds = values.get("duration_seconds");
-        require(null == seconds || seconds.matches("\\d{1,9}"), what + " has an invalid duration_seconds: write a number");
+        require(null == seconds || seconds.matches("\\d{1,9}"), subject + " has an invalid duration_seconds: write a number");
 
         return StsAssumeRoleCredentialsProvider.builder().stsClient(clients.sts(source))
             .refreshRequest(AssumeRoleRequest.builder()
@@ -172,7 +172,7 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
             .build();
     }
 
-    private AwsCredentialsProvider credentialSource(final String what, final String source)
+    private AwsCredentialsProvider credentialSource(final String subject, final String source)
     {
         if ("Environment".equalsIgnoreCase(source))
         {
@@ -180,9 +180,9 @@ record CredentialChain(AwsEnvironment environment, SdkClients clients)
         }
 
         require(source.matches("(?i)Ec2InstanceMetadata|EcsContainer"),
-            what + " has an invalid credential_source: write Environment, Ec2InstanceMetadata or EcsContainer");
+            subject + " has an invalid credential_source: write Environment, Ec2InstanceMetadata or EcsContainer");
         final String needed = "EcsContainer".equalsIgnoreCase(source) ? "container" : "instance";
-        require(needed.equals(role()), what + " takes its credentials from a metadata service: set " + ROLE + '=' + needed +
+        require(needed.equals(role()), subject + " takes its credentials from a metadata service: set " + ROLE + '=' + needed +
             " to allow that");
 
         return machineRole();

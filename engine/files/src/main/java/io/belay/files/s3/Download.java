@@ -28,7 +28,7 @@ final class Download extends InputStream
     private boolean isEndKnown;
     private String etag;
     private ResponseInputStream<GetObjectResponse> body;
-    private long unwantedBytes;
+    private long bytesToSkip;
     private boolean isClosed;
 
     Download(final Requests requests, final String key, final long offset, final long length) throws IOException
@@ -58,7 +58,7 @@ final class Download extends InputStream
     private void connect() throws IOException
     {
         final Requests.Result<ResponseInputStream<GetObjectResponse>> result = requests.get(key, range());
-        if (result.isRefused(Refusal::isMissing))
+        if (result.isError(S3ErrorResponse::isMissing))
         {
             throw new NoSuchFileException(requests.config().url(key));
         }
@@ -92,16 +92,16 @@ final class Download extends InputStream
         final boolean isWhole = 200 == body.response().sdkHttpResponse().statusCode() && header("content-range").isEmpty();
         if (range.matches() && Long.parseLong(range.group(1)) <= position)
         {
-            unwantedBytes = position - Long.parseLong(range.group(1));
+            bytesToSkip = position - Long.parseLong(range.group(1));
             endAt(Long.parseLong(range.group(2)));
         }
         else if (isWhole && "chunked".equalsIgnoreCase(header("transfer-encoding")))
         {
-            unwantedBytes = position;
+            bytesToSkip = position;
         }
         else if (isWhole && header("content-length").matches("\\d{1,18}"))
         {
-            unwantedBytes = position;
+            bytesToSkip = position;
             endAt(Long.parseLong(header("content-length")));
         }
         else
@@ -135,7 +135,7 @@ final class Download extends InputStream
 
         while (length > 0 && position < end)
         {
-            Retries.refuseIfInterrupted();
+            Retries.throwIfInterrupted();
             try
             {
                 final int count = step(bytes, offset, length);
@@ -164,7 +164,7 @@ final class Download extends InputStream
             return 0;
         }
 
-        final int count = readBody(bytes, offset, (int)Math.min(length, unwantedBytes > 0 ? unwantedBytes : end - position));
+        final int count = readBody(bytes, offset, (int)Math.min(length, bytesToSkip > 0 ? bytesToSkip : end - position));
         if (count <= 0 && isEndKnown)
         {
             throw new RetryableException("the response ended at byte " + position + " of " + end);
@@ -177,9 +177,9 @@ final class Download extends InputStream
             return 0;
         }
 
-        if (unwantedBytes > 0)
+        if (bytesToSkip > 0)
         {
-            unwantedBytes -= count;
+            bytesToSkip -= count;
 
             return 0;
         }
@@ -198,16 +198,16 @@ final class Download extends InputStream
         }
         catch (final IOException | SdkException ex)
         {
-            Retries.refuseIfInterrupted();
+            Retries.throwIfInterrupted();
             throw RetryableException.of(ex);
         }
     }
 
-    private IOException failure(final String why)
+    private IOException failure(final String reason)
     {
         close();
 
-        return new IOException(requests.failed(Action.READ, key) + ": " + why);
+        return new IOException(requests.errorPrefix(Action.READ, key) + ": " + reason);
     }
 
     private void disconnect()

@@ -24,7 +24,7 @@ final class HttpProxy extends Authenticator
      * The threads that have already supplied the password for their current request. Java would otherwise retry a rejected
      * password 20 times per request, which can lock the account.
      */
-    private final Set<Thread> answered = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Set<Thread> passwordSent = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /**
      * Parses the value of a proxy variable.
@@ -68,7 +68,7 @@ final class HttpProxy extends Authenticator
             .openConnection(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(uri.getHost(), port)));
         if (null != uri.getUserInfo() && "https".equals(server.getScheme()))
         {
-            answered.remove(Thread.currentThread());
+            passwordSent.remove(Thread.currentThread());
             connection.setAuthenticator(this); // A header would be sent through the tunnel to the server.
         }
         else if (null != uri.getUserInfo())
@@ -85,7 +85,7 @@ final class HttpProxy extends Authenticator
     {
         final String[] parts = uri.getUserInfo().split(":", 2);
 
-        return RequestorType.PROXY == getRequestorType() && answered.add(Thread.currentThread()) ?
+        return RequestorType.PROXY == getRequestorType() && passwordSent.add(Thread.currentThread()) ?
             new PasswordAuthentication(parts[0], (parts.length > 1 ? parts[1] : "").toCharArray()) : null;
     }
 }

@@ -44,7 +44,7 @@ final class KeysFile
         {
             if (values.getOrDefault(name, "").isEmpty())
             {
-                throw refusal(file, "lacks a key: add the line '" + name + " = ...'");
+                throw invalidFile(file, "lacks a key: add the line '" + name + " = ...'");
             }
         }
 
@@ -72,7 +72,7 @@ final class KeysFile
         {
             if (!sections.containsKey(profile))
             {
-                throw refusal(file, "has no section [" + profile + "]: add it, or correct " + AwsEnvironment.PROFILE +
+                throw invalidFile(file, "has no section [" + profile + "]: add it, or correct " + AwsEnvironment.PROFILE +
                     " or AWS_PROFILE");
             }
 
@@ -81,7 +81,7 @@ final class KeysFile
 
         if (sections.size() > 1 && !sections.containsKey("default"))
         {
-            throw refusal(file, "has several sections, and none is [default]: name one in " + AwsEnvironment.PROFILE);
+            throw invalidFile(file, "has several sections, and none is [default]: name one in " + AwsEnvironment.PROFILE);
         }
 
         return sections.getOrDefault("default", sections.values().stream().findAny().orElse(Map.of()));
@@ -114,7 +114,7 @@ final class KeysFile
             }
             else
             {
-                throw refusal(file, "has a syntax error in line " + (i + 1) + ": write lines like '" + ID + " = ...'");
+                throw invalidFile(file, "has a syntax error in line " + (i + 1) + ": write lines like '" + ID + " = ...'");
             }
         }
 
@@ -128,34 +128,34 @@ final class KeysFile
             final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
             if (!attributes.isRegularFile() || attributes.size() > LENGTH_MAX)
             {
-                throw refusal(file, "is not a regular file or is too large: specify a file that contains " + ID + " and " +
+                throw invalidFile(file, "is not a regular file or is too large: specify a file that contains " + ID + " and " +
                     SECRET);
             }
 
             if (attributes.permissions().contains(PosixFilePermission.OTHERS_READ) ||
                 attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE))
             {
-                throw refusal(file, "is accessible to all users of this machine: run 'chmod o= " + file + "'");
+                throw invalidFile(file, "is accessible to all users of this machine: run 'chmod o= " + file + "'");
             }
 
             return new String(Files.readAllBytes(file), UTF_8);
         }
         catch (final NoSuchFileException ex)
         {
-            throw refusal(file, "does not exist: create it with the lines '" + ID + " = ...' and '" + SECRET + " = ...'");
+            throw invalidFile(file, "does not exist: create it with the lines '" + ID + " = ...' and '" + SECRET + " = ...'");
         }
         catch (final AccessDeniedException ex)
         {
-            throw refusal(file, "is not readable by this user: make the user that runs Belay its owner");
+            throw invalidFile(file, "is not readable by this user: make the user that runs Belay its owner");
         }
         catch (final IOException ex)
         {
-            throw refusal(file, "cannot be read: " + ex.getMessage());
+            throw invalidFile(file, "cannot be read: " + ex.getMessage());
         }
     }
 
-    private static IllegalArgumentException refusal(final Path file, final String words)
+    private static IllegalArgumentException invalidFile(final Path file, final String problem)
     {
-        return new IllegalArgumentException(AwsEnvironment.KEYS_FILE + ": " + file + ' ' + words);
+        return new IllegalArgumentException(AwsEnvironment.KEYS_FILE + ": " + file + ' ' + problem);
     }
 }

@@ -10,5 +10,5 @@ package io.belay.files.s3;
  */
 record Limits(long backOffMs, long stallMs, long partBytes, int pageKeys)
 {
-    static final Limits USUAL = new Limits(400, 30_000, 64L << 20, 1000);
+    static final Limits DEFAULT = new Limits(400, 30_000, 64L << 20, 1000);
 }

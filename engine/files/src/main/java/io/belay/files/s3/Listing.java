@@ -93,8 +93,8 @@ record Listing(Requests requests, String prefix, int pageKeys)
         }
     }
 
-    private IOException failure(final String why)
+    private IOException failure(final String reason)
     {
-        return new IOException(requests.failed(Action.LIST, "") + ": " + why);
+        return new IOException(requests.errorPrefix(Action.LIST, "") + ": " + reason);
     }
 }

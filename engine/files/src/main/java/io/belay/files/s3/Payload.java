@@ -107,7 +107,7 @@ final class Payload implements AutoCloseable
         {
             try
             {
-                Retries.refuseIfInterrupted();
+                Retries.throwIfInterrupted();
                 if (!isOpen)
                 {
                     Payload.this.close();

@@ -35,13 +35,13 @@ final class Requests
      * The result of one attempt.
      *
      * @param response the response, or null if the server returned an error.
-     * @param refusal  an error that the caller expects, or null on success.
+     * @param errorResponse  an error that the caller expects, or null on success.
      */
-    record Result<T>(T response, Refusal refusal)
+    record Result<T>(T response, S3ErrorResponse errorResponse)
     {
-        boolean isRefused(final Predicate<Refusal> reason)
+        boolean isError(final Predicate<S3ErrorResponse> reason)
         {
-            return null != refusal && reason.test(refusal);
+            return null != errorResponse && reason.test(errorResponse);
         }
     }
 
@@ -66,19 +66,20 @@ final class Requests
 
     Retries retries(final Action action, final String key)
     {
-        return new Retries(() -> failed(action, key) + route, config.limits().backOffMs());
+        return new Retries(() -> errorPrefix(action, key) + route, config.limits().backOffMs());
     }
 
     /** Sends a request, and retries it until it succeeds, fails permanently, or has exhausted its retries. */
     <T> T call(final Action action, final String key, final Function<S3Client, T> request) throws IOException
     {
-        return retries(action, key).run(() -> attempt(action, key, (refusal) -> false, request).response());
+        return retries(action, key).run(() -> attempt(action, key, (errorResponse) -> false, request).response());
     }
 
     /** Makes one attempt to read a range. The result is an error response if the object is missing or ends before the range. */
     Result<ResponseInputStream<GetObjectResponse>> get(final String key, final String range) throws IOException
     {
-        return attempt(Action.READ, key, (refusal) -> refusal.isMissing() || refusal.isBeyondTheEnd(), (client) ->
+        return attempt(Action.READ, key, (errorResponse) -> errorResponse.isMissing() ||
+            errorResponse.isRangeNotSatisfiable(), (client) ->
             client.getObject((request) -> request.bucket(config.bucket()).key(key).range(range),
                 ResponseTransformer.toInputStream(Duration.ZERO)));
     }
@@ -90,12 +91,12 @@ final class Requests
      * @throws RetryableException if another attempt may succeed.
      */
     <T> Result<T> attempt(
-        final Action action, final String key, final Predicate<Refusal> isExpected, final Function<S3Client, T> request)
+        final Action action, final String key, final Predicate<S3ErrorResponse> isExpected, final Function<S3Client, T> request)
         throws IOException
     {
-        final String failed = failed(action, key);
-        open(failed);
-        credentials = resolveCredentials(failed);
+        final String errorPrefix = errorPrefix(action, key);
+        open(errorPrefix);
+        credentials = resolveCredentials(errorPrefix);
         for (boolean isReloaded = false; ; isReloaded = true)
         {
             try
@@ -104,38 +105,39 @@ final class Requests
             }
             catch (final AwsServiceException ex)
             {
-                final Refusal refusal = new Refusal(ex, credentials);
-                if (isExpected.test(refusal))
+                final S3ErrorResponse errorResponse = new S3ErrorResponse(ex, credentials);
+                if (isExpected.test(errorResponse))
                 {
-                    return new Result<>(null, refusal);
+                    return new Result<>(null, errorResponse);
                 }
 
-                if (refusal.isTransient())
+                if (errorResponse.isTransient())
                 {
-                    throw new RetryableException("the server returned " + refusal.reason());
+                    throw new RetryableException("the server returned " + errorResponse.reason());
                 }
 
-                final String message = failed + ": the server returned " + refusal.reason() + refusal.advice(config, action);
-                if (isReloaded || !reloadCredentials(refusal, failed, message))
+                final String message = errorPrefix + ": the server returned " + errorResponse.reason() +
+                    errorResponse.advice(config, action);
+                if (isReloaded || !reloadCredentials(errorResponse, errorPrefix, message))
                 {
                     throw new AccessRefusedException(message);
                 }
             }
             catch (final SdkException | UncheckedIOException ex)
             {
-                throw connectionFailure(failed + route, ex);
+                throw connectionFailure(errorPrefix + route, ex);
             }
             catch (final IllegalArgumentException ex)
             {
-                throw new IOException(failed + ": " + ex.getMessage()); // The proxy variable is invalid.
+                throw new IOException(errorPrefix + ": " + ex.getMessage()); // The proxy variable is invalid.
             }
         }
     }
 
-    private void open(final String failed) throws IOException
+    private void open(final String errorPrefix) throws IOException
     {
-        refuseIfClosed();
-        Retries.refuseIfInterrupted();
+        throwIfClosed();
+        Retries.throwIfInterrupted();
         try
         {
             if (null == s3)
@@ -145,42 +147,44 @@ final class Requests
         }
         catch (final SdkException | IllegalArgumentException | IllegalStateException ex)
         {
-            throw new IOException(failed + ": " + ex.getMessage());
+            throw new IOException(errorPrefix + ": " + ex.getMessage());
         }
     }
 
-    private AwsCredentials resolveCredentials(final String failed) throws IOException
+    private AwsCredentials resolveCredentials(final String errorPrefix) throws IOException
     {
-        final String what = "cannot obtain " + config.credentials();
+        final String problem = "cannot obtain " + config.credentials();
         try
         {
             return config.credentials().resolve();
         }
         catch (final AwsServiceException ex)
         {
-            final Refusal refusal = new Refusal(ex, null);
-            final String why = what + ": STS returned " + refusal.reason();
+            final S3ErrorResponse errorResponse = new S3ErrorResponse(ex, null);
+            final String reason = problem + ": STS returned " + errorResponse.reason();
 
-            throw refusal.isTransient() ? new RetryableException(why) : new AccessRefusedException(failed + ": " + why);
+            throw errorResponse.isTransient() ? new RetryableException(reason) :
+                new AccessRefusedException(errorPrefix + ": " + reason);
         }
         catch (final SdkException | UncheckedIOException | IllegalArgumentException | IllegalStateException ex)
         {
-            Retries.refuseIfInterrupted();
+            Retries.throwIfInterrupted();
             if (null == cause(ex, IOException.class))
             {
-                throw new AccessRefusedException(failed + ": " + what + ": " + RetryableException.rootMessage(ex));
+                throw new AccessRefusedException(errorPrefix + ": " + problem + ": " + RetryableException.rootMessage(ex));
             }
 
-            final IOException failure = connectionFailure(failed + ": " + what, ex);
+            final IOException failure = connectionFailure(errorPrefix + ": " + problem, ex);
 
-            throw failure instanceof RetryableException ? new RetryableException(what + ": " + failure.getMessage()) : failure;
+            throw failure instanceof RetryableException ? new RetryableException(problem + ": " + failure.getMessage()) : failure;
         }
     }
 
     /** Reloads the credentials if the error suggests it. Returns whether they now differ from the rejected ones. */
-    private boolean reloadCredentials(final Refusal refusal, final String failed, final String message) throws IOException
+    private boolean reloadCredentials(final S3ErrorResponse errorResponse, final String errorPrefix,
+        final String message) throws IOException
     {
-        if (!refusal.isOfCredentials() && !(refusal.isForbidden() && config.credentials().areStatic()))
+        if (!errorResponse.isCredentialError() && !(errorResponse.isForbidden() && config.credentials().areStatic()))
         {
             return false;
         }
@@ -195,12 +199,12 @@ final class Requests
         }
 
         final AwsCredentials refused = credentials;
-        credentials = resolveCredentials(failed);
+        credentials = resolveCredentials(errorPrefix);
 
         return !credentials.equals(refused);
     }
 
-    private static IOException connectionFailure(final String failed, final RuntimeException failure)
+    private static IOException connectionFailure(final String errorPrefix, final RuntimeException failure)
     {
         if (Thread.currentThread().isInterrupted())
         {
@@ -209,7 +213,7 @@ final class Requests
 
         if (null != cause(failure, CertificateException.class) || null != cause(failure, SSLPeerUnverifiedException.class))
         {
-            return new AccessRefusedException(failed + ": the server's certificate is not trusted (" +
+            return new AccessRefusedException(errorPrefix + ": the server's certificate is not trusted (" +
                 RetryableException.rootMessage(failure) + "): check its host name and dates, and name the PEM file of a " +
                 "private CA in " + TlsSockets.CA_SOURCES);
         }
@@ -217,7 +221,8 @@ final class Requests
         // HttpURLConnection reports a proxy's response to CONNECT only in this message text.
         if (RetryableException.rootMessage(failure).matches("Unable to tunnel.* 407\\b.*"))
         {
-            return new AccessRefusedException(failed + ": the proxy returned 407: check the user and password in HTTPS_PROXY");
+            return new AccessRefusedException(
+                errorPrefix + ": the proxy returned 407: check the user and password in HTTPS_PROXY");
         }
 
         return null == cause(failure, IOException.class) ?
@@ -245,12 +250,12 @@ final class Requests
     }
 
     /** Returns the prefix of an error message for an action on a key. */
-    String failed(final Action action, final String key)
+    String errorPrefix(final Action action, final String key)
     {
         return "could not " + action.verb + ' ' + config.url(key);
     }
 
-    void refuseIfClosed() throws IOException
+    void throwIfClosed() throws IOException
     {
         if (isClosed)
         {

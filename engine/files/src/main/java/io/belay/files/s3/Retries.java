@@ -12,7 +12,7 @@ final class Retries
 {
     private static final int COUNT_MAX = 3;
 
-    private final Supplier<String> what;
+    private final Supplier<String> errorPrefix;
     private final long backOffMs;
     private int count;
 
@@ -25,11 +25,11 @@ final class Retries
     /**
      * Creates the retry state for one operation.
      *
-     * @param what supplies the prefix of the error message that is used if all attempts fail.
+     * @param errorPrefix supplies the prefix of the error message that is used if all attempts fail.
      */
-    Retries(final Supplier<String> what, final long backOffMs)
+    Retries(final Supplier<String> errorPrefix, final long backOffMs)
     {
-        this.what = what;
+        this.errorPrefix = errorPrefix;
         this.backOffMs = backOffMs;
     }
 
@@ -53,7 +53,8 @@ final class Retries
     {
         if (COUNT_MAX == count)
         {
-            throw new StoreUnavailableException(what.get() + " in " + (COUNT_MAX + 1) + " attempts: " + failure.getMessage() +
+            throw new StoreUnavailableException(errorPrefix.get() + " in " + (COUNT_MAX + 1) + " attempts: " +
+                failure.getMessage() +
                 "; check the server, the network and " + AwsEnvironment.ENDPOINT);
         }
 
@@ -89,7 +90,7 @@ final class Retries
         return new InterruptedIOException("interrupted in a call to S3");
     }
 
-    static void refuseIfInterrupted() throws InterruptedIOException
+    static void throwIfInterrupted() throws InterruptedIOException
     {
         if (Thread.currentThread().isInterrupted())
         {

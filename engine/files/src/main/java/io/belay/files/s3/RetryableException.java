@@ -25,7 +25,7 @@ final class RetryableException extends IOException
     }
 
     /** Returns whether the connection failed, so that no response was received. */
-    boolean isOfConnection()
+    boolean isConnectionFailure()
     {
         return null != getCause();
     }

@@ -44,7 +44,7 @@ public final class S3Store implements SegmentStore
     public static Supplier<SegmentStore> factory(
         final String url, final Map<String, String> settings, final Map<String, String> environment)
     {
-        final S3Config config = S3Config.of(url, settings, environment, Limits.USUAL);
+        final S3Config config = S3Config.of(url, settings, environment, Limits.DEFAULT);
 
         return () -> new S3Store(config);
     }
@@ -95,13 +95,13 @@ public final class S3Store implements SegmentStore
     public void delete(final String name) throws IOException
     {
         final String key = key(name);
-        requests.retries(Action.DELETE, key).run(() -> requests.attempt(Action.DELETE, key, Refusal::isMissing,
+        requests.retries(Action.DELETE, key).run(() -> requests.attempt(Action.DELETE, key, S3ErrorResponse::isMissing,
             (s3) -> s3.deleteObject((request) -> request.bucket(config.bucket()).key(key))));
     }
 
     private String key(final String name) throws IOException
     {
-        requests.refuseIfClosed();
+        requests.throwIfClosed();
         if (!SegmentStore.isName(name))
         {
             throw new NoSuchFileException(name, null, "is not a valid object name");

@@ -29,7 +29,7 @@ record Upload(Requests requests, String key, Content content)
         final long partBytes = requests.config().limits().partBytes();
         if (length > partBytes)
         {
-            return retries().run(() -> !exists() && inParts(Math.max(partBytes, (length - 1) / PART_COUNT_MAX + 1)));
+            return retries().run(() -> !exists() && uploadInParts(Math.max(partBytes, (length - 1) / PART_COUNT_MAX + 1)));
         }
 
         try (Payload payload = new Payload(content, 0, length))
@@ -58,14 +58,15 @@ record Upload(Requests requests, String key, Content content)
             Requests.discard(result.response());
         }
 
-        return !result.isRefused(Refusal::isMissing);
+        return !result.isError(S3ErrorResponse::isMissing);
     }
 
     private boolean put(final Payload payload, final String md5) throws IOException
     {
         final S3Config config = requests.config();
 
-        return null != payload.sentBy(() -> requests.attempt(Action.WRITE, key, Refusal::isTaken, (s3) -> s3.putObject(
+        return null != payload.sentBy(
+            () -> requests.attempt(Action.WRITE, key, S3ErrorResponse::isAlreadyPresent, (s3) -> s3.putObject(
             (request) -> request.bucket(bucket()).key(key).ifNoneMatch("*").contentMD5(md5)
                 .serverSideEncryption(config.encryption()).ssekmsKeyId(config.kmsKey()),
             payload.body()))).response();
@@ -79,7 +80,7 @@ record Upload(Requests requests, String key, Content content)
         }
         catch (final RetryableException ex)
         {
-            if (ex.isOfConnection())
+            if (ex.isConnectionFailure())
             {
                 throwIfForbidden();
             }
@@ -96,7 +97,7 @@ record Upload(Requests requests, String key, Content content)
     {
         try
         {
-            final var result = requests.attempt(Action.WRITE, key, (refusal) -> !refusal.isForbidden(), this::create);
+            final var result = requests.attempt(Action.WRITE, key, (errorResponse) -> !errorResponse.isForbidden(), this::create);
             if (null != result.response())
             {
                 abort(result.response().uploadId());
@@ -116,7 +117,7 @@ record Upload(Requests requests, String key, Content content)
             .serverSideEncryption(config.encryption()).ssekmsKeyId(config.kmsKey()));
     }
 
-    private boolean inParts(final long partBytes) throws IOException
+    private boolean uploadInParts(final long partBytes) throws IOException
     {
         final String id = AwsEnvironment.first(requests.call(Action.WRITE, key, this::create).uploadId());
         if (id.isEmpty())
@@ -152,7 +153,7 @@ record Upload(Requests requests, String key, Content content)
         {
             final String md5 = payload.md5();
             final var result = retries().run(() -> payload.sentBy(() ->
-                requests.attempt(Action.WRITE, key, (refusal) -> false, (s3) -> s3.uploadPart(
+                requests.attempt(Action.WRITE, key, (errorResponse) -> false, (s3) -> s3.uploadPart(
                     (request) -> request.bucket(bucket()).key(key).uploadId(id).partNumber(number).contentMD5(md5),
                     payload.body()))));
 
@@ -165,7 +166,7 @@ record Upload(Requests requests, String key, Content content)
         final Requests.Result<CompleteMultipartUploadResponse> result = retries().run(() ->
         {
             final Requests.Result<CompleteMultipartUploadResponse> attempt = requests.attempt(
-                Action.WRITE, key, (refusal) -> refusal.isTaken() || refusal.isUploadGone(),
+                Action.WRITE, key, (errorResponse) -> errorResponse.isAlreadyPresent() || errorResponse.isUploadGone(),
                 (s3) -> s3.completeMultipartUpload((request) -> request.bucket(bucket()).key(key).uploadId(id).ifNoneMatch("*")
                     .multipartUpload((upload) -> upload.parts(parts))));
             if (null != attempt.response() && null == attempt.response().eTag() && null == attempt.response().key())
@@ -178,9 +179,9 @@ record Upload(Requests requests, String key, Content content)
 
         // After a conflict, S3 requires all parts to be uploaded again. The upload id is also unknown if the upload was completed
         // but the response was lost.
-        if (result.isRefused(Refusal::isUploadGone) && !exists())
+        if (result.isError(S3ErrorResponse::isUploadGone) && !exists())
         {
-            throw new RetryableException("the server returned " + result.refusal().reason());
+            throw new RetryableException("the server returned " + result.errorResponse().reason());
         }
 
         return null != result.response();
@@ -200,7 +201,7 @@ record Upload(Requests requests, String key, Content content)
         final boolean isInterrupted = Thread.interrupted();
         try
         {
-            requests.attempt(Action.WRITE, key, (refusal) -> true, (s3) -> s3.abortMultipartUpload((request) ->
+            requests.attempt(Action.WRITE, key, (errorResponse) -> true, (s3) -> s3.abortMultipartUpload((request) ->
                 request.bucket(bucket()).key(key).uploadId(id).overrideConfiguration(
                     (override) -> override.apiCallTimeout(isInterrupted ? ABORT_TIMEOUT_AFTER_INTERRUPT : null))));
         }

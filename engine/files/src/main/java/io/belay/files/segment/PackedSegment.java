@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.zip.Deflater;
 
 import io.belay.files.store.Content;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.Sha256;
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.wire.Entry;
@@ -46,7 +46,7 @@ public final class PackedSegment implements Content
     /** Builds a segment from consecutive entries of one market. */
     public static final class Builder
     {
-        private final Pace pace;
+        private final RateLimiter rateLimiter;
         private final List<byte[]> parts = new ArrayList<>();
         private final ExpandableArrayBuffer block = new ExpandableArrayBuffer();
         private final Sha256.Running digest = new Sha256.Running();
@@ -59,11 +59,11 @@ public final class PackedSegment implements Content
         /**
          * Creates an empty builder.
          *
-         * @param pace is charged with the uncompressed length of each block.
+         * @param rateLimiter is charged with the uncompressed length of each block.
          */
-        public Builder(final Pace pace)
+        public Builder(final RateLimiter rateLimiter)
         {
-            this.pace = pace;
+            this.rateLimiter = rateLimiter;
         }
 
         /** Adds an entry, which spans the whole buffer. */
@@ -109,7 +109,7 @@ public final class PackedSegment implements Content
             }
 
             parts.add(Arrays.copyOf(packed.array(), packed.position()));
-            pace.take(blockLength);
+            rateLimiter.acquire(blockLength);
             blockLength = 0;
         }
 

@@ -70,7 +70,7 @@ public record SegmentHead(
         if (Defect.NONE != defect || SegmentHeadDecoder.TEMPLATE_ID != Entry.templateId(buffer, 0) ||
             !new Crc32c().matches(buffer, 0, LENGTH))
         {
-            throw new DamagedObjectException(store, name, "has an invalid segment header");
+            throw new CorruptObjectException(store, name, "has an invalid segment header");
         }
 
         final SegmentHeadDecoder decoder = new SegmentHeadDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
@@ -82,7 +82,7 @@ public record SegmentHead(
             Sha256.of(sha256));
         if (!name.equals(head.name(name.kind())))
         {
-            throw new DamagedObjectException(store, name, "does not match its name: its header is that of " +
+            throw new CorruptObjectException(store, name, "does not match its name: its header is that of " +
                 head.name(name.kind()));
         }
 

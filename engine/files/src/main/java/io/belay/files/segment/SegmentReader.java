@@ -37,14 +37,14 @@ public final class SegmentReader implements AutoCloseable
     private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
     private int blockLength;
     private int offset;
-    private long leftLength;
+    private long remainingLength;
     private long nextPosition;
 
     /**
      * Opens an object and reads its header.
      *
      * @throws NoSuchFileException if the object does not exist.
-     * @throws DamagedObjectException if the header is corrupt or does not match the name.
+     * @throws CorruptObjectException if the header is corrupt or does not match the name.
      */
     public SegmentReader(final SegmentStore store, final ObjectName name) throws IOException
     {
@@ -61,7 +61,7 @@ public final class SegmentReader implements AutoCloseable
             throw ex;
         }
 
-        leftLength = head.entriesLength();
+        remainingLength = head.entriesLength();
         nextPosition = name.first();
     }
 
@@ -74,13 +74,13 @@ public final class SegmentReader implements AutoCloseable
      * Reads the next entry.
      *
      * @return the entry, which spans the whole buffer and is valid until the next call; null at the end.
-     * @throws DamagedObjectException if the object is corrupt.
+     * @throws CorruptObjectException if the object is corrupt.
      */
     public DirectBuffer next() throws IOException
     {
         if (nextPosition > name.last())
         {
-            require(offset == blockLength && 0 == leftLength, "has more entries than its name specifies");
+            require(offset == blockLength && 0 == remainingLength, "has more entries than its name specifies");
 
             return null;
         }
@@ -96,7 +96,7 @@ public final class SegmentReader implements AutoCloseable
             !crc.matches(block, start, length) || name.marketId() != Entry.marketId(block, start) ||
             nextPosition != Entry.position(block, start) || !Entry.takesPosition(Entry.templateId(block, start)))
         {
-            throw new DamagedObjectException(store, name, "is corrupt at position " + nextPosition);
+            throw new CorruptObjectException(store, name, "is corrupt at position " + nextPosition);
         }
 
         offset = start + length;
@@ -112,7 +112,7 @@ public final class SegmentReader implements AutoCloseable
         final int packedLength = packed.getInt(0, LITTLE_ENDIAN);
         blockLength = packed.getInt(Integer.BYTES, LITTLE_ENDIAN);
         offset = 0;
-        final long lengthMax = Math.min(leftLength, PackedSegment.BLOCK_LENGTH + PackedSegment.ENTRY_LENGTH_MAX);
+        final long lengthMax = Math.min(remainingLength, PackedSegment.BLOCK_LENGTH + PackedSegment.ENTRY_LENGTH_MAX);
         require(blockLength > 0 && blockLength <= lengthMax && packedLength > 0 &&
             packedLength <= PackedSegment.packedLengthMax(blockLength), "has a corrupt block");
         read(packedLength);
@@ -125,12 +125,12 @@ public final class SegmentReader implements AutoCloseable
         }
         catch (final DataFormatException ex)
         {
-            throw new DamagedObjectException(store, name, "has a corrupt block: " + ex.getMessage());
+            throw new CorruptObjectException(store, name, "has a corrupt block: " + ex.getMessage());
         }
 
         digest.update(ByteBuffer.wrap(block.byteArray(), 0, blockLength));
-        leftLength -= blockLength;
-        require(0 != leftLength || (head.sha256().equals(digest.end(ByteBuffer.allocate(0))) && in.read() < 0),
+        remainingLength -= blockLength;
+        require(0 != remainingLength || (head.sha256().equals(digest.end(ByteBuffer.allocate(0))) && in.read() < 0),
             "does not match its SHA-256");
     }
 
@@ -140,11 +140,11 @@ public final class SegmentReader implements AutoCloseable
         require(length == in.readNBytes(packed.byteArray(), 0, length), "is truncated");
     }
 
-    private void require(final boolean isSo, final String otherwise) throws DamagedObjectException
+    private void require(final boolean condition, final String problem) throws CorruptObjectException
     {
-        if (!isSo)
+        if (!condition)
         {
-            throw new DamagedObjectException(store, name, otherwise + ", after position " + (nextPosition - 1));
+            throw new CorruptObjectException(store, name, problem + ", after position " + (nextPosition - 1));
         }
     }
 

@@ -9,9 +9,9 @@ import java.nio.channels.FileChannel;
 public final class FileRange extends InputStream
 {
     private final FileChannel channel;
-    private final boolean isOwner;
+    private final boolean ownsChannel;
     private long position;
-    private long left;
+    private long remaining;
 
     /**
      * Creates a stream.
@@ -19,14 +19,14 @@ public final class FileRange extends InputStream
      * @param channel the open file.
      * @param offset  the offset of the first byte.
      * @param length  the maximum number of bytes to read.
-     * @param isOwner whether closing this stream also closes the channel.
+     * @param ownsChannel whether closing this stream also closes the channel.
      */
-    public FileRange(final FileChannel channel, final long offset, final long length, final boolean isOwner)
+    public FileRange(final FileChannel channel, final long offset, final long length, final boolean ownsChannel)
     {
         this.channel = channel;
-        this.isOwner = isOwner;
+        this.ownsChannel = ownsChannel;
         position = offset;
-        left = length;
+        remaining = length;
     }
 
     @Override
@@ -40,9 +40,10 @@ public final class FileRange extends InputStream
     @Override
     public int read(final byte[] bytes, final int offset, final int length) throws IOException
     {
-        final int count = 0 == left ? -1 : channel.read(ByteBuffer.wrap(bytes, offset, (int)Math.min(length, left)), position);
+        final int count = 0 == remaining ? -1 :
+            channel.read(ByteBuffer.wrap(bytes, offset, (int)Math.min(length, remaining)), position);
         position += Math.max(0, count);
-        left -= Math.max(0, count);
+        remaining -= Math.max(0, count);
 
         return 0 == length ? 0 : count;
     }
@@ -50,7 +51,7 @@ public final class FileRange extends InputStream
     @Override
     public void close() throws IOException
     {
-        if (isOwner)
+        if (ownsChannel)
         {
             channel.close();
         }

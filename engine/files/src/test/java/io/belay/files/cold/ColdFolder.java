@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
 import io.belay.files.store.Content;
-import io.belay.files.store.FolderStore;
+import io.belay.files.store.DirectoryObjectStore;
 import io.belay.journal.StoredSnapshot;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
@@ -17,11 +17,11 @@ import io.belay.wire.MarketId;
 /** A cold tier in a directory, which a test fills object by object. Each method returns the file that it wrote. */
 public final class ColdFolder
 {
-    private final Path folder;
+    private final Path directory;
 
-    public ColdFolder(final Path folder) throws IOException
+    public ColdFolder(final Path directory) throws IOException
     {
-        this.folder = Files.createDirectories(folder);
+        this.directory = Files.createDirectories(directory);
     }
 
     public Path origin(final String market) throws IOException
@@ -50,7 +50,7 @@ public final class ColdFolder
     public Path snapshot(final Story story, final long position) throws IOException
     {
         final StoredSnapshot stored = story.store(position).snapshots.newest(story.history.marketId());
-        try (NodeSnapshots.Opened file = story.snapshots.open(stored))
+        try (NodeSnapshots.OpenSnapshot file = story.snapshots.open(stored))
         {
             return put(new ObjectName(ObjectName.Kind.SNAPSHOT, stored.marketId(), position, position, stored.epoch()), file);
         }
@@ -58,9 +58,9 @@ public final class ColdFolder
 
     private Path put(final ObjectName name, final Content content) throws IOException
     {
-        new FolderStore(folder).write(name.toString(), content);
+        new DirectoryObjectStore(directory).write(name.toString(), content);
 
-        return folder.resolve(name.toString());
+        return directory.resolve(name.toString());
     }
 
     /** Alters a byte near the end, so that the head stays readable. Returns the former content. */
@@ -77,6 +77,6 @@ public final class ColdFolder
     @Override
     public String toString()
     {
-        return folder.toString();
+        return directory.toString();
     }
 }

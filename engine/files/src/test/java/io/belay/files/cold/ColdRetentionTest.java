@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.belay.clock.Hlc;
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.Entry;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class ColdRetentionTest extends ColdRig
     @Override
     SegmentStore writersStore()
     {
-        return new GuardedStore(store, config.deletes(), corrupt, log::add);
+        return new GuardedStore(store, config.mayDelete(), corrupt, log::add);
     }
 
     @Test
@@ -49,7 +49,7 @@ class ColdRetentionTest extends ColdRig
     {
         store.refuseDeletes();
         final Story node = Story.of(4);
-        final ColdMarket writer = resume(node);
+        final ColdMarketWriter writer = resume(node);
         for (final int position : new int[]{4, 8, 20, 40, 60})
         {
             flush(writer, node.to(position).snapshot());
@@ -65,13 +65,13 @@ class ColdRetentionTest extends ColdRig
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 2, 30_000);
         final Story node = Story.of(10);
-        final ColdMarket writer = resume(node);
+        final ColdMarketWriter writer = resume(node);
         for (int position = 10; position <= 100; position += 5)
         {
             flush(writer, node.to(position).snapshot());
             final long windowStart = Hlc.of(Hlc.millis(Entry.hlc(node.entry(position), 0)) - 30_000, 0);
             final RebuildGoal goal = new RebuildGoal(RebuildGoal.ALL, windowStart, false);
-            assertTrue(position < 45 || null == plan(goal).refusal(), this::stored);
+            assertTrue(position < 45 || null == plan(goal).failureReason(), this::stored);
         }
 
         assertTrue(stored().startsWith("49-64.segment 60-60.snapshot"), this::stored);
@@ -85,7 +85,7 @@ class ColdRetentionTest extends ColdRig
         write(node.snapshot());
         store.objects.compute(object("20-20.snapshot"), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1));
 
-        assertThrows(DamagedObjectException.class, () -> write(node.to(40).snapshot()));
+        assertThrows(CorruptObjectException.class, () -> write(node.to(40).snapshot()));
         assertTrue(stored().startsWith("1-16.segment"), this::stored);
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.files.segment.ObjectName;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
@@ -40,27 +40,27 @@ abstract class ColdRig
             .orElseThrow();
     }
 
-    ColdMarket writer(final Story node)
+    ColdMarketWriter writer(final Story node)
     {
-        return new ColdMarket(
-            new ColdTarget(config, writersStore(), MemorySpool::new, node.snapshots, Pace.NONE), Story.MARKET);
+        return new ColdMarketWriter(
+            new ColdTarget(config, writersStore(), MemorySpool::new, node.snapshots, RateLimiter.NONE), Story.MARKET);
     }
 
-    ColdMarket resume(final Story node) throws IOException
+    ColdMarketWriter resume(final Story node) throws IOException
     {
-        final ColdMarket writer = writer(node);
+        final ColdMarketWriter writer = writer(node);
         writer.resume(node.history, false, nowNs);
 
         return writer;
     }
 
     /** Gives it what it has not had. */
-    ColdMarket feed(final ColdMarket writer, final Story node) throws IOException
+    ColdMarketWriter feed(final ColdMarketWriter writer, final Story node) throws IOException
     {
         return feed(writer, node.entries(writer.position().position() + 1, node.last()));
     }
 
-    ColdMarket feed(final ColdMarket writer, final List<DirectBuffer> entries) throws IOException
+    ColdMarketWriter feed(final ColdMarketWriter writer, final List<DirectBuffer> entries) throws IOException
     {
         for (final DirectBuffer entry : entries)
         {
@@ -70,7 +70,7 @@ abstract class ColdRig
         return writer;
     }
 
-    ColdMarket flush(final ColdMarket writer, final Story node) throws IOException
+    ColdMarketWriter flush(final ColdMarketWriter writer, final Story node) throws IOException
     {
         feed(writer, node).flush(nowNs);
 
@@ -84,12 +84,12 @@ abstract class ColdRig
     }
 
     /** With a duty cycle each second. */
-    void pass(final int seconds, final ColdMarket owner, final ColdMarket... standbys) throws IOException
+    void pass(final int seconds, final ColdMarketWriter owner, final ColdMarketWriter... standbys) throws IOException
     {
         for (int i = 0; i < seconds; i++)
         {
             nowNs += TimeUnit.SECONDS.toNanos(1);
-            for (final ColdMarket standby : standbys)
+            for (final ColdMarketWriter standby : standbys)
             {
                 standby.doWork(nowNs, false);
             }
@@ -124,7 +124,7 @@ abstract class ColdRig
     List<DirectBuffer> rebuilt(final RebuildGoal goal) throws IOException
     {
         final MarketPlan plan = plan(goal);
-        assertNull(plan.refusal(), this::stored);
+        assertNull(plan.failureReason(), this::stored);
         final MemoryJournal journal = new MemoryJournal(7);
         plan.appendTo(journal, () -> { });
         journal.sync();

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 class FileSpoolTest
 {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shouldTakeNothingThatItCannotWriteAndGoOnLater() throws IOException
     {
-        final Path file = folder.resolve("missing").resolve("spool");
+        final Path file = directory.resolve("missing").resolve("spool");
         final FileSpool spool = new FileSpool(file);
         spool.append(new UnsafeBuffer(new byte[10]));
 
@@ -38,7 +38,7 @@ class FileSpoolTest
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random dice = new Random(seed);
-        final Path file = Files.write(folder.resolve("spool"), new byte[1 << 20]); // Of a process that was killed.
+        final Path file = Files.write(directory.resolve("spool"), new byte[1 << 20]); // Of a process that was killed.
         final Spool twin = new MemorySpool();
         try (FileSpool spool = new FileSpool(file))
         {

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 
 class MarketCheckTest extends ColdRig
 {
-    private MarketCheck check(final MarketCheck.Suspects suspects) throws IOException
+    private MarketCheck check(final MarketCheck.ObjectVerifier objectVerifier) throws IOException
     {
-        return MarketCheck.of(store, Story.MARKET_ID, MarketListing.of(store, Story.MARKET_ID), suspects);
+        return MarketCheck.of(store, Story.MARKET_ID, MarketListing.of(store, Story.MARKET_ID), objectVerifier);
     }
 
     private MarketCheck check() throws IOException
     {
-        return check(MarketCheck.Suspects.NONE);
+        return check(MarketCheck.ObjectVerifier.NONE);
     }
 
     private MarketCheck deepCheck() throws IOException
@@ -40,7 +40,7 @@ class MarketCheckTest extends ColdRig
         assertTrue(point.reason().contains(reason), point::toString);
     }
 
-    private CheckResult checkOf(final ColdMarket writer) throws IOException
+    private CheckResult checkOf(final ColdMarketWriter writer) throws IOException
     {
         return CheckResult.of(check(), writer.progress(), () -> 0);
     }
@@ -49,22 +49,22 @@ class MarketCheckTest extends ColdRig
     void shouldCallAMarketBrokenThatLacksItsBeginningUntilASnapshotCoversIt() throws IOException
     {
         final Story node = Story.of(40);
-        final ColdMarket late = writer(node);
+        final ColdMarketWriter late = writer(node);
         late.resume(node.history, true, nowNs);
         feed(late, node.entries(20, 40)).flush(nowNs);
         assertState(RecoveryPoint.State.BROKEN, "before position 20", check().recoveryPoint());
-        assertEquals(List.of(new MarketCheck.Hole(ReadPosition.BEGINNING, 19)), check().holes(40));
+        assertEquals(List.of(new MarketCheck.MissingRange(ReadPosition.BEGINNING, 19)), check().missingRanges(40));
 
         flush(late, node.snapshot());
         assertEquals(38, check().recoveryPoint().txid());
-        assertEquals(List.of(), check().holes(41));
+        assertEquals(List.of(), check().missingRanges(41));
     }
 
     @Test
     void shouldNoticeTheLossOfAnyOneObject() throws IOException
     {
         final Story node = Story.of(40);
-        final ColdMarket writer = flush(resume(node), node);
+        final ColdMarketWriter writer = flush(resume(node), node);
         final Map<String, byte[]> whole = Map.copyOf(store.objects);
         assertEquals(4, whole.size());
         for (final String name : whole.keySet())
@@ -124,11 +124,11 @@ class MarketCheckTest extends ColdRig
     void shouldNotBeMisledByAListingFromBeforeAMerge() throws IOException
     {
         final Story node = Story.of(20);
-        final ColdMarket writer = flush(resume(node), node);
+        final ColdMarketWriter writer = flush(resume(node), node);
         final MarketListing stale = MarketListing.of(store, Story.MARKET_ID);
         flush(writer, node.to(40));
 
-        assertEquals(38, MarketCheck.of(store, Story.MARKET_ID, stale, MarketCheck.Suspects.NONE).recoveryPoint().txid());
+        assertEquals(38, MarketCheck.of(store, Story.MARKET_ID, stale, MarketCheck.ObjectVerifier.NONE).recoveryPoint().txid());
     }
 
     @Test
@@ -138,16 +138,16 @@ class MarketCheckTest extends ColdRig
         final MarketListing listing = MarketListing.of(store, Story.MARKET_ID);
         store.failWhen(() -> true);
 
-        assertThrows(IOException.class, () -> MarketCheck.of(store, Story.MARKET_ID, listing, MarketCheck.Suspects.NONE));
+        assertThrows(IOException.class, () -> MarketCheck.of(store, Story.MARKET_ID, listing, MarketCheck.ObjectVerifier.NONE));
     }
 
     @Test
     void shouldTellAQuietWriterThatItIsOutrankedAndBothOnceItWritesAgain() throws IOException
     {
         final Story production = Story.of(20);
-        final ColdMarket writer = flush(resume(production), production);
+        final ColdMarketWriter writer = flush(resume(production), production);
         final Story other = production.upTo(20).force().to(24);
-        final ColdMarket otherWriter = flush(resume(other), other);
+        final ColdMarketWriter otherWriter = flush(resume(other), other);
         assertState(RecoveryPoint.State.CONFLICT, "outranks", checkOf(writer).point());
         assertState(RecoveryPoint.State.OK, "", checkOf(otherWriter).point());
 
@@ -159,7 +159,7 @@ class MarketCheckTest extends ColdRig
     void shouldNotCallAHandOverThatAStandbyHasNotSeenAConflict() throws IOException
     {
         final Story standby = Story.of(20);
-        final ColdMarket writer = flush(resume(standby), standby);
+        final ColdMarketWriter writer = flush(resume(standby), standby);
         write(standby.upTo(20).handOver(2).to(40));
 
         assertEquals(36, checkOf(writer).with(writer.progress()).txid());
@@ -169,7 +169,7 @@ class MarketCheckTest extends ColdRig
     void shouldAdvanceTheRecoveryPointOnlyWithWhatIsStored() throws IOException
     {
         final Story node = Story.of(20);
-        final ColdMarket writer = flush(resume(node), node);
+        final ColdMarketWriter writer = flush(resume(node), node);
         final CheckResult checked = checkOf(writer);
         feed(writer, node.to(25));
         assertEquals(18, checked.with(writer.progress()).txid());

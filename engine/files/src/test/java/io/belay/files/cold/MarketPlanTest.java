@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.files.segment.DamagedObjectException;
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.MemoryJournal;
@@ -39,7 +39,7 @@ class MarketPlanTest extends ColdRig
 
     private void assertRefused(final RebuildGoal goal, final String words) throws IOException
     {
-        final String refusal = plan(goal).refusal();
+        final String refusal = plan(goal).failureReason();
 
         assertTrue(null != refusal && refusal.contains(words), refusal);
     }
@@ -56,8 +56,8 @@ class MarketPlanTest extends ColdRig
         write(node);
 
         assertRefused(toTimeOf(1, -1), "before the market's first entry");
-        assertTrue(plan(toTimeOf(1, -1)).isBegunLater());
-        assertFalse(plan(toTimeOf(1, 0)).isBegunLater());
+        assertTrue(plan(toTimeOf(1, -1)).isCreatedAfterGoal());
+        assertFalse(plan(toTimeOf(1, 0)).isCreatedAfterGoal());
         assertRefused(toTxid(57), "txid 57 is after the last txid in the cold tier, 56");
         assertEquals(node.entries(1, 60), rebuilt(toTxid(56)));
         assertEquals(node.entries(1, 60), rebuilt(toTimeOf(60, 1L << 40)));
@@ -90,7 +90,7 @@ class MarketPlanTest extends ColdRig
         node.put(store, 1, 16);
         Story.of(5).mark().to(20).put(store, 17, 20);
 
-        assertTrue(assertThrows(DamagedObjectException.class, () -> rebuilt(ALL)).getMessage().contains("another cluster"));
+        assertTrue(assertThrows(CorruptObjectException.class, () -> rebuilt(ALL)).getMessage().contains("another cluster"));
     }
 
     @Test
@@ -140,18 +140,18 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldBeginWithTheOldestSnapshotAndCopyThoseUpToTheGoal(@TempDir final Path folder) throws IOException
+    void shouldBeginWithTheOldestSnapshotAndCopyThoseUpToTheGoal(@TempDir final Path directory) throws IOException
     {
         write(node.store(40));
         write(node.store(50));
-        final SnapshotStore target = snapshotsIn(folder);
+        final SnapshotStore target = snapshotsIn(directory);
 
         assertRefused(toTxid(35), "before the market's oldest snapshot, of txid 36");
         assertEquals(List.of(), rebuilt(toTxid(36)));
         assertRebuilt(node, 41);
         assertEquals(36, plan(ALL).txidBefore());
         assertEquals(36, plan(ALL).copySnapshots(target, 49));
-        assertEquals(46, plan(ALL).copySnapshots(snapshotsIn(Files.createDirectory(folder.resolve("all"))), 60));
+        assertEquals(46, plan(ALL).copySnapshots(snapshotsIn(Files.createDirectory(directory.resolve("all"))), 60));
 
         final MemoryJournal journal = new MemoryJournal(7);
         plan(ALL).appendTo(journal, () -> { });
@@ -161,11 +161,11 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldRefuseASnapshotWithAnyByteAlteredOrCutOff(@TempDir final Path folder) throws IOException
+    void shouldRefuseASnapshotWithAnyByteAlteredOrCutOff(@TempDir final Path directory) throws IOException
     {
         write(node.store(60));
         final Map.Entry<String, byte[]> file = store.objects.lastEntry();
-        final SnapshotStore target = snapshotsIn(folder);
+        final SnapshotStore target = snapshotsIn(directory);
 
         for (int i = 0; i < file.getValue().length; i++)
         {
@@ -174,7 +174,7 @@ class MarketPlanTest extends ColdRig
             for (final byte[] bytes : List.of(altered, Arrays.copyOf(file.getValue(), i)))
             {
                 store.objects.put(file.getKey(), bytes);
-                assertThrows(DamagedObjectException.class, () -> plan(ALL).copySnapshots(target, 60), "byte " + i);
+                assertThrows(CorruptObjectException.class, () -> plan(ALL).copySnapshots(target, 60), "byte " + i);
             }
         }
 
@@ -182,16 +182,16 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldPassByTheSnapshotOfAGivenUpHistory(@TempDir final Path folder) throws IOException
+    void shouldPassByTheSnapshotOfAGivenUpHistory(@TempDir final Path directory) throws IOException
     {
         write(node.store(30));
         write(node.upTo(25).force().to(40));
 
-        assertEquals(0, plan(ALL).copySnapshots(snapshotsIn(folder), 40));
+        assertEquals(0, plan(ALL).copySnapshots(snapshotsIn(directory), 40));
     }
 
-    private static SnapshotStore snapshotsIn(final Path folder)
+    private static SnapshotStore snapshotsIn(final Path directory)
     {
-        return FileSnapshotStore.open(new SnapshotConfig(folder, 2, 0), (error) -> assertNull(error));
+        return FileSnapshotStore.open(new SnapshotConfig(directory, 2, 0), (error) -> assertNull(error));
     }
 }

@@ -31,9 +31,9 @@ public final class MemorySnapshots implements NodeSnapshots
     }
 
     @Override
-    public Opened open(final StoredSnapshot snapshot)
+    public OpenSnapshot open(final StoredSnapshot snapshot)
     {
-        return new Opened()
+        return new OpenSnapshot()
         {
             @Override
             public long length()

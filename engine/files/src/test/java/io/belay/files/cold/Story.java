@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.tools.WalEntries;
@@ -166,7 +166,7 @@ public final class Story
 
     public PackedSegment pack(final long first, final long last)
     {
-        final PackedSegment.Builder segment = new PackedSegment.Builder(Pace.NONE);
+        final PackedSegment.Builder segment = new PackedSegment.Builder(RateLimiter.NONE);
         entries(first, last).forEach(segment::add);
 
         return segment.build();

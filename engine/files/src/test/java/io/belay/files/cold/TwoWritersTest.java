@@ -19,7 +19,7 @@ class TwoWritersTest extends ColdRig
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
     private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 20);
 
-    private final ColdMarket[] writers = new ColdMarket[2];
+    private final ColdMarketWriter[] writers = new ColdMarketWriter[2];
     private long storedTo;
 
     static LongStream seeds()

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.MessageHeaderDecoder;
 import io.belay.sbe.files.PullResponseDecoder;
 import io.belay.transport.ServerConnection;
@@ -22,7 +22,7 @@ public final class FakePeer
     public final Map<String, byte[]> files = new HashMap<>();
     /** The names that its server has looked for. */
     public final List<String> opened = new ArrayList<>();
-    public final List<String> troubles = new ArrayList<>();
+    public final List<String> errorLog = new ArrayList<>();
     public final Peer peer;
     public FileServer.Source source = this::find;
     /** So many more answers arrive; the others are lost. */
@@ -38,24 +38,24 @@ public final class FakePeer
     public FakePeer(final String name)
     {
         peer = new Peer(name, new ServerConnection(requests, answers, ENDPOINT));
-        server = new FileServer(requests, (endpoint) -> sent, this::open, Pace.NONE, troubles::add);
+        server = new FileServer(requests, (endpoint) -> sent, this::open, RateLimiter.NONE, errorLog::add);
     }
 
-    private Served open(final Wanted wanted) throws IOException
+    private ServedContent open(final RequestedContent requestedContent) throws IOException
     {
-        opened.add(wanted.name());
+        opened.add(requestedContent.name());
 
-        return source.open(wanted);
+        return source.open(requestedContent);
     }
 
-    private Served find(final Wanted wanted) throws IOException
+    private ServedContent find(final RequestedContent requestedContent) throws IOException
     {
-        if (!files.containsKey(wanted.name()))
+        if (!files.containsKey(requestedContent.name()))
         {
-            throw new NoSuchFileException(wanted.name());
+            throw new NoSuchFileException(requestedContent.name());
         }
 
-        return Served.of(files.get(wanted.name()));
+        return ServedContent.of(files.get(requestedContent.name()));
     }
 
     public void listens(final boolean value)
@@ -66,7 +66,7 @@ public final class FakePeer
     /** Its server can open nothing from now on. */
     public void loseDisk()
     {
-        source = (wanted) ->
+        source = (requestedContent) ->
         {
             throw new IOException("Input/output error");
         };

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.PullKind;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -27,23 +27,24 @@ class FileServerTest
 
     private final Wire requests = new Wire();
     private final Map<String, Wire> askers = new HashMap<>();
-    private final List<String> troubles = new ArrayList<>();
+    private final List<String> errorLog = new ArrayList<>();
     private final FileServer server = new FileServer(
-        requests, (endpoint) -> askers.computeIfAbsent(endpoint, (any) -> new Wire()), this::open, Pace.NONE, troubles::add);
+        requests, (endpoint) -> askers.computeIfAbsent(endpoint, (any) -> new Wire()), this::open, RateLimiter.NONE,
+        errorLog::add);
     private int openCount;
     private long session;
     private long nowNs;
 
-    private Served open(final Wanted wanted) throws IOException
+    private ServedContent open(final RequestedContent requestedContent) throws IOException
     {
-        if (wanted.name().startsWith("absent"))
+        if (requestedContent.name().startsWith("absent"))
         {
-            throw new NoSuchFileException(wanted.name());
+            throw new NoSuchFileException(requestedContent.name());
         }
 
         openCount++;
 
-        return new Served()
+        return new ServedContent()
         {
             @Override
             public long length()
@@ -54,7 +55,7 @@ class FileServerTest
             @Override
             public void read(final long offset, final ByteBuffer target) throws IOException
             {
-                if ("rotten".equals(wanted.name()))
+                if ("rotten".equals(requestedContent.name()))
                 {
                     throw new IOException("Input/output error");
                 }
@@ -74,9 +75,10 @@ class FileServerTest
     private byte[] request(final String endpoint, final String name, final long offset)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final Wanted wanted = Wanted.of(PullKind.FILE, name, 0, LENGTH);
+        final RequestedContent requestedContent = RequestedContent.of(PullKind.FILE, name, 0, LENGTH);
 
-        return Noise.copy(buffer, new PullRequest(1, name.length(), session, offset, 10, 30, endpoint, wanted).encode(buffer));
+        return Noise.copy(buffer, new PullRequest(1, name.length(), session, offset, 10, 30, endpoint, requestedContent)
+            .encode(buffer));
     }
 
     private void send(final byte[] request)
@@ -109,7 +111,7 @@ class FileServerTest
         assertEquals(List.of("NOT_HERE 0"), ask("absent", 0));
         assertEquals(List.of("BAD_OFFSET 0"), ask("a", -1));
         assertEquals(List.of("BAD_OFFSET 0"), ask("a", LENGTH + 1));
-        assertEquals(List.of(), troubles);
+        assertEquals(List.of(), errorLog);
         assertEquals(0, openCount);
     }
 
@@ -118,7 +120,7 @@ class FileServerTest
     {
         assertEquals(List.of("FAILED 0"), ask("rotten", 0));
         assertEquals(List.of("'rotten' was requested by a peer but cannot be read: java.io.IOException: Input/output error"),
-            troubles);
+            errorLog);
         assertEquals(0, openCount);
     }
 
@@ -161,8 +163,8 @@ class FileServerTest
         }
 
         assertTrue(answers().contains("BAD_OFFSET 0"));
-        assertEquals(List.of(), troubles);
-        server.end();
+        assertEquals(List.of(), errorLog);
+        server.shutdown();
         assertEquals(0, openCount);
         assertEquals(List.of("OK 90"), ask("a", 90));
     }

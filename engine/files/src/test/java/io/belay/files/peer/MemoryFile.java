@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import org.agrona.DirectBuffer;
 
 /** Where one file goes, on a disk that is a buffer. */
-public final class MemoryFile implements Fetch.Target, Fetch.Copy
+public final class MemoryFile implements PeerDownload.Target, PeerDownload.ReceivedFile
 {
     /** What has come so far. */
     public final ByteArrayOutputStream part = new ByteArrayOutputStream();
@@ -17,21 +17,21 @@ public final class MemoryFile implements Fetch.Target, Fetch.Copy
     /** Whether its disk refuses to read and to write. */
     public boolean isBroken;
 
-    private final Wanted wanted;
+    private final RequestedContent requestedContent;
 
-    public MemoryFile(final Wanted wanted)
+    public MemoryFile(final RequestedContent requestedContent)
     {
-        this.wanted = wanted;
+        this.requestedContent = requestedContent;
     }
 
     @Override
-    public Fetch.Copy resume()
+    public PeerDownload.ReceivedFile resume()
     {
         return 0 == part.size() ? null : this;
     }
 
     @Override
-    public Fetch.Copy create(final long totalLength)
+    public PeerDownload.ReceivedFile create(final long totalLength)
     {
         part.reset();
 
@@ -41,7 +41,7 @@ public final class MemoryFile implements Fetch.Target, Fetch.Copy
     @Override
     public long totalLength()
     {
-        return wanted.length();
+        return requestedContent.length();
     }
 
     @Override
@@ -78,7 +78,7 @@ public final class MemoryFile implements Fetch.Target, Fetch.Copy
     @Override
     public boolean commit()
     {
-        shown = wanted.sha256().equals(Noise.digest(part.toByteArray())) ? part.toByteArray() : null;
+        shown = requestedContent.sha256().equals(Noise.digest(part.toByteArray())) ? part.toByteArray() : null;
 
         return null != shown;
     }

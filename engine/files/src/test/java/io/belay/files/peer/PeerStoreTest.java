@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.files.store.Content;
-import io.belay.files.store.FolderStore;
+import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,20 +28,20 @@ class PeerStoreTest
     private static final byte[] LONG = Noise.bytes(1_500_000);
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private final FakePeer alpha = new FakePeer("alpha");
     private final PeerStore store = new PeerStore(alpha.peer, () -> alpha.serve(0));
-    private FolderStore cold;
+    private DirectoryObjectStore cold;
 
     @BeforeEach
     void fill() throws IOException
     {
-        cold = new FolderStore(Files.createDirectory(folder.resolve("cold")));
+        cold = new DirectoryObjectStore(Files.createDirectory(directory.resolve("cold")));
         alpha.source = (wanted) -> PeerStore.serve(cold, wanted);
-        Files.createDirectory(folder.resolve("cold/a"));
-        Files.write(folder.resolve("cold/a/1"), LONG);
-        Files.writeString(folder.resolve("cold/a/2"), "0123456789");
-        Files.writeString(folder.resolve("cold/empty"), "");
+        Files.createDirectory(directory.resolve("cold/a"));
+        Files.write(directory.resolve("cold/a/1"), LONG);
+        Files.writeString(directory.resolve("cold/a/2"), "0123456789");
+        Files.writeString(directory.resolve("cold/empty"), "");
     }
 
     private String read(final String name, final long offset, final long length) throws IOException
@@ -52,9 +52,9 @@ class PeerStoreTest
     @Test
     void shouldGetNothingFromOutsideThePeersFolder() throws IOException
     {
-        final Path secret = Files.writeString(folder.resolve("secret"), "mine");
-        Files.createSymbolicLink(folder.resolve("cold/link"), secret);
-        Files.createSymbolicLink(folder.resolve("cold/up"), folder);
+        final Path secret = Files.writeString(directory.resolve("secret"), "mine");
+        Files.createSymbolicLink(directory.resolve("cold/link"), secret);
+        Files.createSymbolicLink(directory.resolve("cold/up"), directory);
 
         for (final String name : List.of("a/3", "../secret", "a/../../secret", secret.toString(), "a\0", ""))
         {
@@ -83,7 +83,7 @@ class PeerStoreTest
     @Test
     void shouldSayThatAPeerHasNoColdTierOrAnotherVersion()
     {
-        alpha.source = (wanted) -> Served.of("a/1 many\n".getBytes(UTF_8));
+        alpha.source = (wanted) -> ServedContent.of("a/1 many\n".getBytes(UTF_8));
         assertTrue(assertThrows(IOException.class, store::init).getMessage().contains("the same version"));
 
         alpha.source = (wanted) ->
@@ -97,11 +97,11 @@ class PeerStoreTest
     void shouldFailRatherThanEndEarlyWhenAnObjectIsCut() throws IOException
     {
         final InputStream in = store.open("a/1", 0, SegmentStore.TO_THE_END);
-        Files.write(folder.resolve("cold/a/1"), new byte[1]);
+        Files.write(directory.resolve("cold/a/1"), new byte[1]);
 
         assertThrows(IOException.class, in::readAllBytes);
         assertEquals(List.of("'a/1' was requested by a peer but cannot be read: java.io.EOFException: the file was truncated " +
-            "while it was being served"), alpha.troubles);
+            "while it was being served"), alpha.errorLog);
     }
 
     @Test

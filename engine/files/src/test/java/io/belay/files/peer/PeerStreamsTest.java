@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
-import io.belay.files.store.FolderStore;
-import io.belay.files.store.Pace;
+import io.belay.files.store.DirectoryObjectStore;
+import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.transport.UdpPorts;
@@ -31,37 +31,38 @@ class PeerStreamsTest
 {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final List<Object> troubles = new CopyOnWriteArrayList<>();
+    private final List<Object> errorLog = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isOver = new AtomicBoolean();
 
-    private void serve(final String directory, final String endpoint, final FolderStore cold)
+    private void serve(final String directory, final String endpoint, final DirectoryObjectStore cold)
     {
-        try (PeerStreams streams = new PeerStreams(directory, troubles::add))
+        try (PeerStreams streams = new PeerStreams(directory, errorLog::add))
         {
             final FileServer server =
-                streams.listen(endpoint, 1408, (wanted) -> PeerStore.serve(cold, wanted), Pace.NONE, troubles::add);
+                streams.listen(endpoint, 1408, (wanted) -> PeerStore.serve(cold, wanted), RateLimiter.NONE, errorLog::add);
             while (!isOver.get())
             {
                 streams.idle(server.serve(System.nanoTime()), IDLE_NS);
             }
 
-            server.end();
+            server.shutdown();
         }
     }
 
     @Test
-    void shouldCarryAnObjectThatIsLongerThanAllBuffers(@TempDir final Path folder) throws IOException
+    void shouldCarryAnObjectThatIsLongerThanAllBuffers(@TempDir final Path directory) throws IOException
     {
         final byte[] bytes = Noise.bytes(7_000_001);
-        Files.write(Files.createDirectory(folder.resolve("cold")).resolve("long"), bytes);
+        Files.write(Files.createDirectory(directory.resolve("cold")).resolve("long"), bytes);
         final String endpoint = "127.0.0.1:" + UdpPorts.free();
-        try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withDirectory(folder.resolve("driver").toString()));
-            PeerStreams streams = new PeerStreams(driver.aeronDirectoryName(), troubles::add);
+        try (BelayDriver driver =
+            BelayDriver.launch(DriverConfig.embedded().withDirectory(directory.resolve("driver").toString()));
+            PeerStreams streams = new PeerStreams(driver.aeronDirectoryName(), errorLog::add);
             Peer peer = streams.connect("alpha", endpoint);
             PeerStore store = new PeerStore(peer, () -> streams.idle(0, IDLE_NS)))
         {
             final CompletableFuture<Void> server = CompletableFuture.runAsync(
-                () -> serve(driver.aeronDirectoryName(), endpoint, new FolderStore(folder.resolve("cold"))));
+                () -> serve(driver.aeronDirectoryName(), endpoint, new DirectoryObjectStore(directory.resolve("cold"))));
             try
             {
                 store.init();
@@ -76,6 +77,6 @@ class PeerStreamsTest
             }
         }
 
-        assertEquals(List.of(), troubles);
+        assertEquals(List.of(), errorLog);
     }
 }

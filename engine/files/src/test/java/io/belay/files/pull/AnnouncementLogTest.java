@@ -29,14 +29,14 @@ class AnnouncementLogTest
     private static final Announcement FILE = PullRig.file("zürich/a", new byte[3], "alpha");
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private final WalEntries market = new WalEntries("files").epochStart(1);
     private final List<String> replayed = new ArrayList<>();
 
     @BeforeEach
     void makeOwnFolder() throws IOException
     {
-        Files.createDirectory(folder.resolve(Announcement.OWN_FOLDER));
+        Files.createDirectory(directory.resolve(Announcement.STATE_DIRECTORY));
     }
 
     private static byte[] bytesOf(final Announcement file)
@@ -58,7 +58,7 @@ class AnnouncementLogTest
     {
         replayed.clear();
 
-        return new AnnouncementLog(folder, (entry) -> replayed.add(Announcement.of(entry).name()));
+        return new AnnouncementLog(directory, (entry) -> replayed.add(Announcement.of(entry).name()));
     }
 
     /** Answers all that the file holds then. */
@@ -72,7 +72,7 @@ class AnnouncementLogTest
             }
         }
 
-        return Files.readAllBytes(AnnouncementLog.fileIn(folder));
+        return Files.readAllBytes(AnnouncementLog.fileIn(directory));
     }
 
     @Test
@@ -101,9 +101,9 @@ class AnnouncementLogTest
     void shouldCopyALogThatIsBeingWritten() throws IOException
     {
         final byte[] log = append("a", "b", "c");
-        Files.write(AnnouncementLog.fileIn(folder), Arrays.copyOf(log, log.length - 1));
+        Files.write(AnnouncementLog.fileIn(directory), Arrays.copyOf(log, log.length - 1));
 
-        assertEquals(2, AnnouncementLog.copy(folder, folder.resolve("copy")));
+        assertEquals(2, AnnouncementLog.copy(directory, directory.resolve("copy")));
     }
 
     @Test
@@ -148,15 +148,15 @@ class AnnouncementLogTest
         final byte[] log = append("b");
         for (int length = firstLength; length < log.length; length++)
         {
-            Files.write(AnnouncementLog.fileIn(folder), Arrays.copyOf(log, length));
+            Files.write(AnnouncementLog.fileIn(directory), Arrays.copyOf(log, length));
             try (AnnouncementLog torn = open())
             {
                 assertEquals(new ReadPosition(market.epoch(), 2, 1), torn.position());
-                assertEquals(firstLength, Files.size(AnnouncementLog.fileIn(folder)));
+                assertEquals(firstLength, Files.size(AnnouncementLog.fileIn(directory)));
             }
         }
 
-        Files.write(AnnouncementLog.fileIn(folder), new byte[4096], StandardOpenOption.APPEND); // As a power cut may leave it.
+        Files.write(AnnouncementLog.fileIn(directory), new byte[4096], StandardOpenOption.APPEND); // As a power cut may leave it.
         append("c");
         append();
         assertEquals(List.of("a", "c"), replayed);
@@ -181,7 +181,7 @@ class AnnouncementLogTest
     @Test
     void shouldShowOtherProcessesWhatIsAnnouncedWithTheTimeOfItsFrame() throws IOException
     {
-        assertEquals(0, AnnouncementLog.manifestIn(folder).all().size());
+        assertEquals(0, AnnouncementLog.manifestIn(directory).all().size());
         try (AnnouncementLog log = open())
         {
             log.append(frame("gone"));
@@ -189,7 +189,7 @@ class AnnouncementLogTest
             log.append(whole(market.frame("something else")));
             log.append(whole(market.frame(bytesOf(Announcement.removal("gone", "beta")))));
 
-            assertEquals(List.of(FILE), List.copyOf(AnnouncementLog.manifestIn(folder).all()));
+            assertEquals(List.of(FILE), List.copyOf(AnnouncementLog.manifestIn(directory).all()));
         }
     }
 }

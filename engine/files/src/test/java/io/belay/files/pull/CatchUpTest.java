@@ -11,19 +11,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.files.peer.Noise;
-import io.belay.files.peer.Served;
+import io.belay.files.peer.ServedContent;
 import io.belay.journal.Sha256;
 import org.junit.jupiter.api.Test;
 
 /** A puller's walks, and what it says of how far it has come. */
 class CatchUpTest
 {
-    private static final int QUEUE_LENGTH = PullConfig.DEFAULT.queueLength();
+    private static final int QUEUE_LENGTH = DownloadConfig.DEFAULT.queueLength();
     private static final byte[] BYTES = Noise.bytes(10);
 
-    private final FakeShelf shelf = new FakeShelf();
-    private final PullRig rig = new PullRig(shelf);
-    private final Puller puller = rig.puller;
+    private final FakeShelf fileStore = new FakeShelf();
+    private final PullRig rig = new PullRig(fileStore);
+    private final FileDownloader downloader = rig.downloader;
 
     private void announce(final int from, final int to)
     {
@@ -32,8 +32,9 @@ class CatchUpTest
 
     private List<Long> walked()
     {
-        return Stream.of(PullCount.CATCHUP_ENTRIES_WALKED, PullCount.CATCHUP_ENQUEUED, PullCount.CATCHUP_SKIPPED_LOCAL)
-            .map(puller::count).toList();
+        return Stream.of(DownloadCounter.CATCHUP_ENTRIES_WALKED, DownloadCounter.CATCHUP_ENQUEUED,
+            DownloadCounter.CATCHUP_SKIPPED_LOCAL)
+            .map(downloader::count).toList();
     }
 
     @Test
@@ -42,7 +43,7 @@ class CatchUpTest
         announce(0, 10);
 
         assertEquals(0, rig.step());
-        assertFalse(puller.isCaughtUp() || puller.isSettled() || puller.isComplete());
+        assertFalse(downloader.isCaughtUp() || downloader.isIdle() || downloader.isComplete());
     }
 
     @Test
@@ -51,18 +52,18 @@ class CatchUpTest
         announce(0, 10);
         rig.announce("late", BYTES);
         rig.following();
-        assertTrue(puller.isCaughtUp());
-        assertFalse(puller.isComplete());
+        assertTrue(downloader.isCaughtUp());
+        assertFalse(downloader.isComplete());
         assertEquals("[ENQUEUED=11, PULLED=10, FAILED=1]", rig.counts());
 
         rig.untilNextWalk();
         rig.settle();
-        assertEquals(2, puller.count(PullCount.FAILED));
-        assertFalse(puller.isComplete());
+        assertEquals(2, downloader.count(DownloadCounter.FAILED));
+        assertFalse(downloader.isComplete());
 
         rig.beta.files.put("late", BYTES);
-        rig.until(puller::isComplete);
-        assertArrayEquals(BYTES, shelf.files.get("late").shown);
+        rig.until(downloader::isComplete);
+        assertArrayEquals(BYTES, fileStore.files.get("late").shown);
     }
 
     @Test
@@ -85,15 +86,15 @@ class CatchUpTest
     {
         rig.following().announce("lost", BYTES);
         rig.step();
-        assertTrue(puller.isCaughtUp());
-        assertFalse(puller.isComplete());
+        assertTrue(downloader.isCaughtUp());
+        assertFalse(downloader.isComplete());
 
         rig.settle();
-        assertTrue(puller.isCaughtUp());
-        assertFalse(puller.isComplete());
+        assertTrue(downloader.isCaughtUp());
+        assertFalse(downloader.isComplete());
 
-        puller.onAnnouncement(Announcement.removal("lost", ""));
-        assertTrue(puller.isComplete());
+        downloader.onAnnouncement(Announcement.removal("lost", ""));
+        assertTrue(downloader.isComplete());
     }
 
     @Test
@@ -104,24 +105,24 @@ class CatchUpTest
         announce(QUEUE_LENGTH, QUEUE_LENGTH + 1);
         assertEquals("[ENQUEUED=1024, DROPPED=51]", rig.counts());
 
-        assertEquals(0, rig.until(puller::isComplete));
-        assertEquals(QUEUE_LENGTH + 50, puller.count(PullCount.PULLED));
+        assertEquals(0, rig.until(downloader::isComplete));
+        assertEquals(QUEUE_LENGTH + 50, downloader.count(DownloadCounter.PULLED));
     }
 
     @Test
     void shouldBeCaughtUpBeforeItIsComplete()
     {
         announce(0, 10);
-        puller.walk();
+        downloader.startScan();
         rig.untilNextWalk();
-        assertTrue(puller.isCaughtUp());
-        assertFalse(puller.isComplete());
+        assertTrue(downloader.isCaughtUp());
+        assertFalse(downloader.isComplete());
         assertEquals(List.of(10L, 10L, 0L), walked());
 
-        rig.until(() -> 0 == puller.queueLength());
-        assertFalse(puller.isComplete());
+        rig.until(() -> 0 == downloader.queueLength());
+        assertFalse(downloader.isComplete());
 
-        rig.until(puller::isComplete);
+        rig.until(downloader::isComplete);
         assertEquals("[ENQUEUED=10, PULLED=10]", rig.counts());
     }
 
@@ -130,13 +131,13 @@ class CatchUpTest
     {
         announce(0, 2_000);
         rig.alpha.answersLeft = 0;
-        puller.walk();
+        downloader.startScan();
         rig.until(() -> 0 == rig.step());
-        assertEquals(819, puller.queueLength());
-        assertFalse(puller.isCaughtUp());
+        assertEquals(819, downloader.queueLength());
+        assertFalse(downloader.isCaughtUp());
 
         announce(2_000, 2_200);
-        assertEquals(0, puller.count(PullCount.DROPPED));
+        assertEquals(0, downloader.count(DownloadCounter.DROPPED));
     }
 
     @Test
@@ -156,35 +157,35 @@ class CatchUpTest
     {
         announce(0, 10);
         rig.following();
-        shelf.remove(Announcement.removal("f3", ""));
+        fileStore.remove(Announcement.removal("f3", ""));
 
         assertEquals(300_000, rig.untilNextWalk());
         rig.settle();
         assertEquals(List.of(20L, 11L, 9L), walked());
-        assertEquals(11, puller.count(PullCount.PULLED));
+        assertEquals(11, downloader.count(DownloadCounter.PULLED));
     }
 
     @Test
     void shouldMissNoneOfAHundredThousandFiles()
     {
         final int count = 100_000;
-        rig.alpha.source = (wanted) -> Served.of(BYTES);
+        rig.alpha.source = (wanted) -> ServedContent.of(BYTES);
         rig.following();
         final Sha256 sha256 = Noise.digest(BYTES);
         for (int i = 0; i < count; i++)
         {
-            puller.onAnnouncement(new Announcement(Integer.toString(i), BYTES.length, sha256, "alpha", false, 0));
+            downloader.onAnnouncement(new Announcement(Integer.toString(i), BYTES.length, sha256, "alpha", false, 0));
             if (0 == i % 100)
             {
                 rig.step();
             }
 
-            assertTrue(puller.queueLength() <= QUEUE_LENGTH);
+            assertTrue(downloader.queueLength() <= QUEUE_LENGTH);
         }
 
-        rig.until(() -> puller.isComplete() || puller.queueLength() > QUEUE_LENGTH);
-        assertTrue(puller.count(PullCount.DROPPED) > count / 2);
-        assertEquals(count, puller.count(PullCount.PULLED));
-        assertEquals(count, shelf.files.values().stream().filter((file) -> null != file.shown).count());
+        rig.until(() -> downloader.isComplete() || downloader.queueLength() > QUEUE_LENGTH);
+        assertTrue(downloader.count(DownloadCounter.DROPPED) > count / 2);
+        assertEquals(count, downloader.count(DownloadCounter.PULLED));
+        assertEquals(count, fileStore.files.values().stream().filter((file) -> null != file.shown).count());
     }
 }

@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 import io.belay.files.cold.MemoryStore;
-import io.belay.files.peer.Fetch;
 import io.belay.files.peer.Noise;
-import io.belay.files.pull.AnnouncedBackup.Status;
-import io.belay.files.store.Pace;
+import io.belay.files.peer.PeerDownload;
+import io.belay.files.pull.PublishedFilesBackup.Status;
+import io.belay.files.store.RateLimiter;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,32 +36,33 @@ class ColdFilesTest
     private static final Status COMPLETE = new Status(true, 0, 0, "");
 
     private final MemoryStore store = new MemoryStore();
-    private final AnnouncedBackup backup = new AnnouncedBackup();
+    private final PublishedFilesBackup backup = new PublishedFilesBackup();
     private final List<Announcement> files = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     @TempDir
     private Path root;
-    private FolderShelf shelf;
-    private Uploader uploader;
+    private DirectoryFileStore fileStore;
+    private FileUploader fileUploader;
     private boolean mayWrite = true;
     private long nowNs = Long.MAX_VALUE - INTERVAL_NS;
 
     @BeforeEach
     void start()
     {
-        shelf = new FolderShelf(root.resolve("here"), Pace.NONE);
-        uploader =
-            new Uploader(backup, store, shelf, new Uploader.Config("self", INTERVAL_NS, Pace.NONE, () -> mayWrite), log::add);
+        fileStore = new DirectoryFileStore(root.resolve("here"), RateLimiter.NONE);
+        fileUploader =
+            new FileUploader(backup, store, fileStore,
+            new FileUploader.Config("self", INTERVAL_NS, RateLimiter.NONE, () -> mayWrite), log::add);
     }
 
     private void add(final String name, final byte[] bytes, final String origin) throws IOException
     {
         final Announcement file = PullRig.file(name, bytes, origin);
-        shelf.stage(Files.write(root.resolve("source"), bytes), name, origin);
-        try (Fetch.Copy copy = shelf.candidate(file))
+        fileStore.stage(Files.write(root.resolve("source"), bytes), name, origin);
+        try (PeerDownload.ReceivedFile receivedFile = fileStore.candidate(file))
         {
-            copy.rehash(bytes.length);
-            assertTrue(copy.commit());
+            receivedFile.rehash(bytes.length);
+            assertTrue(receivedFile.commit());
         }
 
         files.add(file);
@@ -71,7 +72,7 @@ class ColdFilesTest
     private void workAfter(final int intervals) throws IOException
     {
         nowNs += intervals * INTERVAL_NS;
-        uploader.doWork(nowNs, () -> false);
+        fileUploader.doWork(nowNs, () -> false);
     }
 
     private void assertPending(final long count, final String error)
@@ -92,7 +93,7 @@ class ColdFilesTest
         assertEquals(COMPLETE, backup.status());
 
         store.failWhen(() -> true);
-        assertThrows(IOException.class, () -> workAfter(Uploader.IDLE_LISTING_INTERVALS));
+        assertThrows(IOException.class, () -> workAfter(FileUploader.IDLE_LISTING_INTERVALS));
         assertFalse(backup.status().isKnown());
         assertTrue(backup.status().error().contains("does not answer"));
 
@@ -132,14 +133,14 @@ class ColdFilesTest
     {
         add("a", BYTES, "self");
         add("b", Noise.bytes(5), "self");
-        final Path place = shelf.placeOf("a");
+        final Path place = fileStore.pathOf("a");
         final FileTime stamp = Files.getLastModifiedTime(place);
         Files.setLastModifiedTime(Files.write(place, Noise.spoilt(BYTES)), stamp);
         workAfter(0);
 
-        assertEquals(AnnouncedObjects.namesOf(files.get(1).sha256()).subList(0, 1), store.written);
+        assertEquals(PublishedFileObjects.namesOf(files.get(1).sha256()).subList(0, 1), store.written);
         assertPending(1, "'a' was not uploaded: the local copy is corrupt");
-        assertFalse(shelf.has(FILE), "the next walk pulls it again");
+        assertFalse(fileStore.has(FILE), "the next walk pulls it again");
     }
 
     @Test
@@ -148,7 +149,7 @@ class ColdFilesTest
         backup.onFiles(List.of(), true);
         workAfter(0);
         add("a", BYTES, "self");
-        final Path place = shelf.placeOf("a");
+        final Path place = fileStore.pathOf("a");
         store.failWhen(() -> !place.toFile().setLastModified(1));
         workAfter(0);
 
@@ -186,7 +187,7 @@ class ColdFilesTest
         workAfter(0);
         assertEquals(COMPLETE, backup.status());
         backup.onFiles(List.of(), true);
-        workAfter(Uploader.IDLE_LISTING_INTERVALS);
+        workAfter(FileUploader.IDLE_LISTING_INTERVALS);
 
         assertEquals(Set.of(OBJECT), store.objects.keySet());
         assertArrayEquals(BYTES, store.objects.get(OBJECT));
@@ -224,7 +225,7 @@ class ColdFilesTest
         add("a", BYTES, "self");
         workAfter(0);
         store.objects.clear();
-        workAfter(Uploader.IDLE_LISTING_INTERVALS);
+        workAfter(FileUploader.IDLE_LISTING_INTERVALS);
 
         assertArrayEquals(BYTES, store.objects.get(OBJECT));
         assertEquals(List.of("a store in memory has lost 1 published files; uploading them again"), log);
@@ -236,7 +237,7 @@ class ColdFilesTest
         store.objects.put(OBJECT, new byte[7]);
         add("a", BYTES, "self");
         workAfter(0);
-        workAfter(Uploader.IDLE_LISTING_INTERVALS);
+        workAfter(FileUploader.IDLE_LISTING_INTERVALS);
         assertEquals(List.of(OBJECT + ".1"), store.written);
         assertEquals(COMPLETE, backup.status());
 
@@ -246,12 +247,12 @@ class ColdFilesTest
 
     private PullRig pullOnNewMachine(final boolean isAtPeer)
     {
-        final FolderShelf empty = new FolderShelf(root.resolve("new"), Pace.NONE);
-        try (ColdSource cold = new ColdSource(() -> store, empty))
+        final DirectoryFileStore empty = new DirectoryFileStore(root.resolve("new"), RateLimiter.NONE);
+        try (ColdFileSource cold = new ColdFileSource(() -> store, empty))
         {
-            final PullRig rig = new PullRig(empty, PullConfig.DEFAULT, (file) ->
+            final PullRig rig = new PullRig(empty, DownloadConfig.DEFAULT, (file) ->
             {
-                final Future<?> download = cold.fetch(file);
+                final Future<?> download = cold.startDownload(file);
                 Await.until("the download ends", download::isDone); // The rig's clock is simulated.
 
                 return download;
@@ -261,9 +262,9 @@ class ColdFilesTest
                 rig.gamma.files.put("a", BYTES);
             }
 
-            rig.puller.onAnnouncement(FILE);
+            rig.downloader.onAnnouncement(FILE);
             rig.settle();
-            rig.puller.close();
+            rig.downloader.close();
 
             return rig;
         }
@@ -273,13 +274,13 @@ class ColdFilesTest
     void shouldSayWhyTheColdTierDoesNotDeliver()
     {
         final String lead = "'a' could not be downloaded: peer alpha does not have the file; cold tier: ";
-        assertEquals(List.of(lead + "a store in memory does not have the file"), pullOnNewMachine(false).troubles);
+        assertEquals(List.of(lead + "a store in memory does not have the file"), pullOnNewMachine(false).errorLog);
 
         store.objects.put(OBJECT, Noise.spoilt(BYTES));
-        assertEquals(List.of(lead + "object " + OBJECT + " in a store in memory is corrupt"), pullOnNewMachine(false).troubles);
+        assertEquals(List.of(lead + "object " + OBJECT + " in a store in memory is corrupt"), pullOnNewMachine(false).errorLog);
 
         store.failWhen(() -> true);
-        assertEquals(List.of(lead + "a store in memory does not answer"), pullOnNewMachine(false).troubles);
+        assertEquals(List.of(lead + "a store in memory does not answer"), pullOnNewMachine(false).errorLog);
         assertFalse(Files.exists(root.resolve("new/a")));
     }
 
@@ -295,14 +296,14 @@ class ColdFilesTest
     void shouldPullOtherFilesDuringADownloadAndCancelItOnRemoval()
     {
         final CompletableFuture<Void> stalled = new CompletableFuture<>();
-        final PullRig rig = new PullRig(new FakeShelf(), PullConfig.DEFAULT, (file) -> stalled).following();
+        final PullRig rig = new PullRig(new FakeShelf(), DownloadConfig.DEFAULT, (file) -> stalled).following();
         rig.announce("a", BYTES);
         rig.until(() -> 0 == rig.step());
         rig.announce("b", BYTES, rig.beta);
-        rig.until(() -> 1 == rig.puller.count(PullCount.PULLED));
-        assertFalse(rig.puller.isSettled());
+        rig.until(() -> 1 == rig.downloader.count(DownloadCounter.PULLED));
+        assertFalse(rig.downloader.isIdle());
 
-        rig.puller.onAnnouncement(Announcement.removal("a", ""));
-        assertTrue(stalled.isCancelled() && rig.puller.isComplete());
+        rig.downloader.onAnnouncement(Announcement.removal("a", ""));
+        assertTrue(stalled.isCancelled() && rig.downloader.isComplete());
     }
 }

@@ -5,11 +5,11 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.belay.files.peer.Fetch;
 import io.belay.files.peer.MemoryFile;
+import io.belay.files.peer.PeerDownload;
 
 /** Keeps the last version of each name in memory. */
-final class FakeShelf implements Shelf
+final class FakeShelf implements LocalFileStore
 {
     /** Bytes that lie here, not yet compared. */
     final Map<String, MemoryFile> candidates = new HashMap<>();
@@ -24,7 +24,7 @@ final class FakeShelf implements Shelf
     }
 
     @Override
-    public Fetch.Copy candidate(final Announcement file)
+    public PeerDownload.ReceivedFile candidate(final Announcement file)
     {
         final MemoryFile found = candidates.remove(file.name());
         if (null != found && !found.isBroken)
@@ -41,7 +41,7 @@ final class FakeShelf implements Shelf
     {
         if (!file.equals(versions.put(file.name(), file)))
         {
-            files.put(file.name(), new MemoryFile(file.wanted()));
+            files.put(file.name(), new MemoryFile(file.requestedContent()));
         }
 
         return files.get(file.name());

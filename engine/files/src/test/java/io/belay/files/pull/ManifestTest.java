@@ -43,7 +43,7 @@ class ManifestTest
         for (final String name : List.of("rates/EUR.csv", "rates", "RATES", "rates/eur.csv/old", "Rates/Eur.csv/a/b"))
         {
             assertEquals("conflicts with the published file 'rates/eur.csv': remove that file, or use another name",
-                manifest.refusalOf(PullRig.file(name, new byte[1], "")), name);
+                manifest.rejectionReason(PullRig.file(name, new byte[1], "")), name);
         }
 
         assertNull(manifest.get("RATES/eur.csv"));
@@ -56,7 +56,7 @@ class ManifestTest
     void shouldKeepAnnouncedTwinsButFindNewOnes()
     {
         assertTrue(add("Rates/a") && add("rates/b") && add("z\u00FCrich/a") && add("Amélie"));
-        final NameSpellings spellings = new NameSpellings(manifest);
+        final NameConflictDetector spellings = new NameConflictDetector(manifest);
 
         assertTrue(spellings.add("RATES/c").contains("differs only by case"));
         assertTrue(spellings.add("zu\u0308rich/b").contains("differs only by Unicode normalization"));

@@ -20,21 +20,22 @@ final class PullRig
     final FakePeer beta = new FakePeer("beta");
     final FakePeer gamma = new FakePeer("gamma");
     final List<Peer> peers = new ArrayList<>(List.of(alpha.peer, beta.peer, gamma.peer));
-    final List<String> troubles = new ArrayList<>();
-    final Puller puller;
+    final List<String> errorLog = new ArrayList<>();
+    final FileDownloader downloader;
     /** It overflows within each test, as that of a machine may. */
     private long nowNs = Long.MAX_VALUE - TimeUnit.MILLISECONDS.toNanos(200);
     private long askerCount;
 
-    PullRig(final Shelf shelf)
+    PullRig(final LocalFileStore fileStore)
     {
-        this(shelf, PullConfig.DEFAULT, null);
+        this(fileStore, DownloadConfig.DEFAULT, null);
     }
 
-    PullRig(final Shelf shelf, final PullConfig config, final Puller.Fallback fallback)
+    PullRig(final LocalFileStore fileStore, final DownloadConfig config, final FileDownloader.Fallback fallback)
     {
-        puller = new Puller(
-            new Manifest(), shelf, "self", new Puller.Sources(config, () -> peers, fallback), () -> ++askerCount, troubles::add);
+        downloader = new FileDownloader(
+            new Manifest(), fileStore, "self", new FileDownloader.Sources(config, () -> peers, fallback), () -> ++askerCount,
+            errorLog::add);
     }
 
     static Announcement file(final String name, final byte[] bytes, final String origin)
@@ -45,7 +46,7 @@ final class PullRig
     /** There was nothing to catch up with. */
     PullRig following()
     {
-        puller.walk();
+        downloader.startScan();
         settle();
 
         return this;
@@ -56,7 +57,7 @@ final class PullRig
     {
         final Announcement file = file(name, bytes, "alpha");
         Stream.of(holders).forEach((holder) -> holder.files.put(name, bytes));
-        puller.onAnnouncement(file);
+        downloader.onAnnouncement(file);
 
         return file;
     }
@@ -64,7 +65,7 @@ final class PullRig
     /** One duty cycle of each. */
     int step()
     {
-        return puller.doWork(nowNs) + alpha.serve(nowNs) + beta.serve(nowNs) + gamma.serve(nowNs);
+        return downloader.doWork(nowNs) + alpha.serve(nowNs) + beta.serve(nowNs) + gamma.serve(nowNs);
     }
 
     /** Answers how many milliseconds that took; they pass only while nothing happens. */
@@ -82,21 +83,22 @@ final class PullRig
 
     long settle()
     {
-        return until(puller::isSettled);
+        return until(downloader::isIdle);
     }
 
     long untilNextWalk()
     {
-        final long count = puller.walkCount();
+        final long count = downloader.scanCount();
 
-        return until(() -> puller.walkCount() > count);
+        return until(() -> downloader.scanCount() > count);
     }
 
     /** Those that are not 0, but for a walk's own. */
     String counts()
     {
-        return Stream.of(PullCount.values()).filter((each) -> 0 != puller.count(each) && !each.name().startsWith("CATCHUP"))
-            .map((each) -> each + "=" + puller.count(each)).toList().toString();
+        return Stream.of(DownloadCounter.values())
+            .filter((each) -> 0 != downloader.count(each) && !each.name().startsWith("CATCHUP"))
+            .map((each) -> each + "=" + downloader.count(each)).toList().toString();
     }
 
     /** How often alpha, beta and gamma were asked. */

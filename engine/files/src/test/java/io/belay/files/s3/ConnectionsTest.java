@@ -45,7 +45,7 @@ class ConnectionsTest
     private static final String LISTING = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
     private static SSLContext tls;
     private static String ca;
 
@@ -57,7 +57,7 @@ class ConnectionsTest
     @BeforeAll
     static void createCertificate() throws Exception
     {
-        final Path file = folder.resolve("server.p12");
+        final Path file = directory.resolve("server.p12");
         assertEquals(0, new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
             "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias", "s3", "-keyalg", "EC", "-dname", "CN=s3",
             "-ext", "san=ip:127.0.0.1", "-keystore", file.toString(), "-storepass", PASSWORD).start().waitFor());
@@ -66,7 +66,7 @@ class ConnectionsTest
         managers.init(keys, PASSWORD.toCharArray());
         tls = SSLContext.getInstance("TLS");
         tls.init(managers.getKeyManagers(), null, null);
-        ca = Files.writeString(folder.resolve("ca.pem"), "# The firm's CA\n-----BEGIN CERTIFICATE-----\n" +
+        ca = Files.writeString(directory.resolve("ca.pem"), "# The firm's CA\n-----BEGIN CERTIFICATE-----\n" +
             Base64.getMimeEncoder().encodeToString(keys.getCertificate("s3").getEncoded()) + "\n-----END CERTIFICATE-----\n")
             .toString();
     }
@@ -94,7 +94,7 @@ class ConnectionsTest
 
     private void list() throws IOException
     {
-        try (S3Store store = new S3Store(config(Limits.USUAL.stallMs())))
+        try (S3Store store = new S3Store(config(Limits.DEFAULT.stallMs())))
         {
             store.init();
         }
@@ -110,7 +110,7 @@ class ConnectionsTest
         assertRefused("check its host name", this::list);
         assertEquals(List.of(), aws.signers());
 
-        settings.put(AwsEnvironment.CA_FILE, Files.writeString(folder.resolve("empty.pem"), "").toString());
+        settings.put(AwsEnvironment.CA_FILE, Files.writeString(directory.resolve("empty.pem"), "").toString());
         assertThrows(IllegalArgumentException.class, this::list);
     }
 
@@ -119,7 +119,7 @@ class ConnectionsTest
     {
         environment = aws.environment();
         environment.putAll(Map.of("AWS_CA_BUNDLE", ca, "https_proxy", proxy.endpoint(), "AWS_ROLE_ARN", "arn:aws:iam::0:role/r",
-            "AWS_WEB_IDENTITY_TOKEN_FILE", Files.writeString(folder.resolve("token"), "token").toString()));
+            "AWS_WEB_IDENTITY_TOKEN_FILE", Files.writeString(directory.resolve("token"), "token").toString()));
         proxy.plan("CONNECT", FaultyProxy.answer(502, "", ""));
         proxy.plan("CONNECT", FaultyProxy.Call::tunnel, FaultyProxy.Call::tunnel);
         list();

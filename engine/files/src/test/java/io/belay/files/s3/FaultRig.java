@@ -58,7 +58,7 @@ abstract class FaultRig
     {
         proxy = new FaultyProxy(server.endpoint());
         url = server.newBucket();
-        store = store(1, Limits.USUAL.stallMs());
+        store = store(1, Limits.DEFAULT.stallMs());
     }
 
     @AfterEach
@@ -149,11 +149,11 @@ abstract class FaultRig
         Await.until("it waits", () -> proxy.heads(line).size() >= count);
         thread.interrupt();
 
-        assertTrue(task.get(Limits.USUAL.stallMs() / 2, TimeUnit.MILLISECONDS));
+        assertTrue(task.get(Limits.DEFAULT.stallMs() / 2, TimeUnit.MILLISECONDS));
     }
 
     /** Makes a link slow. */
-    static void pace(final long ms)
+    static void rateLimiter(final long ms)
     {
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
         Await.until("time has passed", () -> System.nanoTime() - endNs > 0);

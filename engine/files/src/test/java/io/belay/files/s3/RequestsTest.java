@@ -30,19 +30,19 @@ import io.belay.files.store.StoredObject;
 class RequestsTest extends FaultRig
 {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path keysFile(final String secret) throws IOException
     {
         final Path file =
-            Files.writeString(folder.resolve("keys"), "aws_access_key_id=" + S3Proxy.ID + "\naws_secret_access_key=" + secret);
+            Files.writeString(directory.resolve("keys"), "aws_access_key_id=" + S3Proxy.ID + "\naws_secret_access_key=" + secret);
 
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     private void useSecret(final String secret) throws IOException
     {
-        store = store(Limits.USUAL, Map.of(AwsEnvironment.KEYS_FILE, keysFile(secret).toString()));
+        store = store(Limits.DEFAULT, Map.of(AwsEnvironment.KEYS_FILE, keysFile(secret).toString()));
     }
 
     @Test
@@ -50,11 +50,11 @@ class RequestsTest extends FaultRig
     {
         useSecret("wrong");
 
-        assertRefused("the keys in " + folder.resolve("keys") + " are wrong", store::init);
+        assertRefused("the keys in " + directory.resolve("keys") + " are wrong", store::init);
         assertRefused("are wrong", () -> written(PART_BYTES));
         assertEquals(2, proxy.heads("").size());
 
-        Files.delete(folder.resolve("keys"));
+        Files.delete(directory.resolve("keys"));
         assertRefused("does not exist", store::init);
     }
 
@@ -138,7 +138,7 @@ class RequestsTest extends FaultRig
     @Test
     void shouldGiveUpAfterThreeRepetitionsWithPausesThatDouble()
     {
-        store = store(40, Limits.USUAL.stallMs());
+        store = store(40, Limits.DEFAULT.stallMs());
         proxy.plan("", error(500, "InternalError"), answer(502, "", "<html>"), error(503, "SlowDown"), error(503, "SlowDown"));
         final long startNs = System.nanoTime();
 
@@ -161,7 +161,7 @@ class RequestsTest extends FaultRig
         proxy.plan("", SILENCE, error(500, "InternalError"));
         assertInterrupted("", 1, store::init);
 
-        store = store(TimeUnit.HOURS.toMillis(1), Limits.USUAL.stallMs());
+        store = store(TimeUnit.HOURS.toMillis(1), Limits.DEFAULT.stallMs());
         assertInterrupted("", 2, store::init);
     }
 

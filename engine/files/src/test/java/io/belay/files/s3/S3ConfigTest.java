@@ -33,13 +33,13 @@ class S3ConfigTest
         new HashMap<>(Map.of("AWS_ACCESS_KEY_ID", "HUSH3", "AWS_SECRET_ACCESS_KEY", "HUSH4"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private S3Config config(final String url, final String endpoint, final String region)
     {
         settings.putAll(Map.of(AwsEnvironment.ENDPOINT, endpoint, AwsEnvironment.REGION, region));
 
-        return S3Config.of(url, settings, environment, Limits.USUAL);
+        return S3Config.of(url, settings, environment, Limits.DEFAULT);
     }
 
     /** Sends no request. */
@@ -61,7 +61,7 @@ class S3ConfigTest
 
     private AwsCredentials keys(final String text, final String permissions) throws IOException
     {
-        final Path file = Files.writeString(folder.resolve("keys"), text);
+        final Path file = Files.writeString(directory.resolve("keys"), text);
 
         return keys(Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions)));
     }
@@ -126,8 +126,8 @@ class S3ConfigTest
     @Test
     void shouldRefuseAFileOfKeysRatherThanTakeThoseOfTheEnvironment()
     {
-        assertRefused("does not exist", () -> keys(folder.resolve("none")));
-        assertRefused("not a regular file", () -> keys(folder));
+        assertRefused("does not exist", () -> keys(directory.resolve("none")));
+        assertRefused("not a regular file", () -> keys(directory));
         assertRefused("chmod o=", () -> keys(LINES, "rw-r--r--"));
         assertRefused("'aws_access_key_id = ...'", () -> keys(""));
         assertRefused("'aws_secret_access_key = ...'", () -> keys("aws_access_key_id = HUSH"));
@@ -179,7 +179,7 @@ class S3ConfigTest
     @Test
     void shouldApplyAProfileToStaticKeysOnlyIfItIsNamed() throws IOException
     {
-        Files.writeString(Files.createDirectory(folder.resolve(".aws")).resolve("config"), """
+        Files.writeString(Files.createDirectory(directory.resolve(".aws")).resolve("config"), """
             [default]
             region = eu-west-3
             endpoint_url = http://d
@@ -191,7 +191,7 @@ class S3ConfigTest
             s3 =
               endpoint_url = http://p.example
             """);
-        environment.put("HOME", folder.toString());
+        environment.put("HOME", directory.toString());
         assertEquals("https://cold.s3.eu-west-1.amazonaws.com/a", address(URL, "", "eu-west-1"));
         assertEquals("us-east-1", config(URL, "", "").clients().region());
 

@@ -150,7 +150,7 @@ public final class S3Proxy implements AutoCloseable
     /** For what a store does not do. */
     S3Client client()
     {
-        final S3Config config = S3Config.of("s3://any", Map.of(), environment(), Limits.USUAL);
+        final S3Config config = S3Config.of("s3://any", Map.of(), environment(), Limits.DEFAULT);
 
         return config.clients().s3(config.credentials()::resolve, true);
     }

@@ -41,7 +41,7 @@ class S3StoreTest extends StoreContract
 
     private static S3Config config(final String url)
     {
-        return S3Config.of(url, Map.of(), server.environment(), new Limits(1, Limits.USUAL.stallMs(), 1 << 20, 2));
+        return S3Config.of(url, Map.of(), server.environment(), new Limits(1, Limits.DEFAULT.stallMs(), 1 << 20, 2));
     }
 
     @Override

@@ -86,7 +86,7 @@ class UploadTest extends FaultRig
     @Test
     void shouldKeepTheReasonWhenTheServerRefusesBeforeItHasTheBody()
     {
-        store = store(new Limits(1, Limits.USUAL.stallMs(), Long.MAX_VALUE, 1000), Map.of());
+        store = store(new Limits(1, Limits.DEFAULT.stallMs(), Long.MAX_VALUE, 1000), Map.of());
         final String error = "<Error><Code>AccessDenied</Code><Message>no kms:GenerateDataKey</Message></Error>";
         proxy.plan("PUT", (call) -> call.send("HTTP/1.1 403 X\r\nContent-Length: " + error.length() + "\r\n\r\n" + error));
         proxy.plan("POST", answer(403, "", error));
@@ -113,7 +113,7 @@ class UploadTest extends FaultRig
     @Test
     void shouldAskForEncryptionInSingleAndMultipartUploads()
     {
-        store = store(new Limits(1, Limits.USUAL.stallMs(), PART_BYTES, 1000),
+        store = store(new Limits(1, Limits.DEFAULT.stallMs(), PART_BYTES, 1000),
             Map.of(AwsEnvironment.ENCRYPTION, "aws:kms", AwsEnvironment.KMS_KEY, "alias/belay"));
         proxy.plan("PUT|POST", error(400, "KMS.NotFoundException"), error(400, "KMS.NotFoundException"));
 
@@ -224,7 +224,7 @@ class UploadTest extends FaultRig
             for (int i = 0; i < 15; i++)
             {
                 call.take(2 << 20);
-                pace(SHORT_STALL_MS / 10);
+                rateLimiter(SHORT_STALL_MS / 10);
             }
 
             answer(200, "", "").play(call);

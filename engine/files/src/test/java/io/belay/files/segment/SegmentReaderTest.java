@@ -15,7 +15,7 @@ import java.util.Random;
 
 import io.belay.files.cold.MemoryStore;
 import io.belay.files.cold.Story;
-import io.belay.files.store.Pace;
+import io.belay.files.store.RateLimiter;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -45,7 +45,7 @@ class SegmentReaderTest
     private void assertDamaged(final ObjectName name, final byte[] bytes, final String words)
     {
         store.objects.put(name.toString(), bytes);
-        final String message = assertThrows(DamagedObjectException.class, () -> read(name)).getMessage();
+        final String message = assertThrows(CorruptObjectException.class, () -> read(name)).getMessage();
 
         assertTrue(message.startsWith(name.toString()) && message.contains(words), message);
     }
@@ -103,7 +103,7 @@ class SegmentReaderTest
 
         for (final DirectBuffer wrong : List.of(flipped, good.get(0), good.get(3), new UnsafeBuffer(new byte[100])))
         {
-            final PackedSegment.Builder builder = new PackedSegment.Builder(Pace.NONE);
+            final PackedSegment.Builder builder = new PackedSegment.Builder(RateLimiter.NONE);
             List.of(good.get(0), wrong, good.get(2)).forEach(builder::add);
             final PackedSegment segment = builder.build();
             assertDamaged(segment.head().name(ObjectName.Kind.REST), segment.open(0).readAllBytes(), "at position 4");

@@ -25,7 +25,7 @@ import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
 
 /** The Aeron side of a client: its media driver connection, its idle strategy, and the streams that it opens to replicas. */
-final class AeronDialer implements Copies.Dialer, AutoCloseable
+final class AeronDialer implements ReplicaSelector.Dialer, AutoCloseable
 {
     private final BelayStore.Context context;
     private final BelayDriver driver;
@@ -33,28 +33,29 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
     private final AeronStreams aeron;
     private final Sleeper sleeper;
     private final WakeIdleStrategy idle;
-    private String trouble = "";
+    private String dialError = "";
 
     AeronDialer(final BelayStore.Context context)
     {
         this.context = context;
-        BelayDriver own = null;
+        BelayDriver embeddedDriver = null;
         try
         {
             // Without configured addresses, remote replicas are discovered through a local one, which needs a running driver.
-            own = !context.isRemote ? null : BelayDriver.launchWhereNoneRuns(context.addresses.isEmpty() ?
+            embeddedDriver = !context.isRemote ? null : BelayDriver.launchWhereNoneRuns(context.addresses.isEmpty() ?
                 DriverNodes.driverDirectory(context.aeronDirectoryName) : context.aeronDirectoryName, context.link);
-            directory = Path.of(null == own ? DriverNodes.driverDirectory(context.aeronDirectoryName) : own.aeronDirectoryName());
+            directory = Path.of(null == embeddedDriver ? DriverNodes.driverDirectory(context.aeronDirectoryName) :
+                embeddedDriver.aeronDirectoryName());
             aeron = AeronStreams.connect(directory.toString(), "belay-kv-client", context.connectTimeoutNs, context.errorHandler);
         }
         catch (final TransportException | DriverRefusedException | UncheckedIOException ex)
         {
-            CloseHelper.quietClose(own);
+            CloseHelper.quietClose(embeddedDriver);
             throw new StoreException(Result.NO_DRIVER, ex.getMessage() + (ex instanceof TransportException ?
                 "; start one with 'belay driver', or specify the directory of the driver that the node uses" : ""), null, ex);
         }
 
-        driver = own;
+        driver = embeddedDriver;
         sleeper = Sleeper.ofCaller(directory);
         idle = new WakeIdleStrategy(sleeper, Backoffs.yieldLong(), true);
     }
@@ -62,7 +63,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
     @Override
     public List<String> localNodes()
     {
-        return StoreStreams.copiesAt(directory).getOrDefault(context.store, List.of());
+        return StoreStreams.replicasAt(directory).getOrDefault(context.store, List.of());
     }
 
     @Override
@@ -72,36 +73,38 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
     }
 
     @Override
-    public CopyLine dial(final String place, final boolean isLocal)
+    public StoreReplicaConnection dial(final String nodeOrAddress, final boolean isLocal)
     {
         final Streams streams = aeron.ofCaller(sleeper);
         try
         {
             // The correlation id is unique per driver, so no two of its clients subscribe to the same stream.
-            final int streamId = StoreStreams.answerStreamId(aeron.aeron().nextCorrelationId());
+            final int streamId = StoreStreams.responseStreamId(aeron.aeron().nextCorrelationId());
             final Supplier<OutboundStream> requests = () -> streams.outbound(
-                StoreStreams.toCopy(isLocal ? "" : place), StoreStreams.requestStreamId(context.store, isLocal ? place : ""));
+                StoreStreams.toReplica(isLocal ? "" : nodeOrAddress),
+                StoreStreams.requestStreamId(context.store, isLocal ? nodeOrAddress : ""));
             final ServerConnection connection = isLocal ?
                 Connector.connectLocal(streams, streamId, SourceListener.NONE, requests) :
-                Connector.connect(streams, place, streamId, SourceListener.NONE, requests);
+                Connector.connect(streams, nodeOrAddress, streamId, SourceListener.NONE, requests);
 
-            return new CopyLine(place, connection.requests(), connection.replies(), streamId, connection.replyEndpoint());
+            return new StoreReplicaConnection(nodeOrAddress, connection.requests(), connection.replies(), streamId,
+                connection.replyEndpoint());
         }
         catch (final IOException | RuntimeException ex)
         {
-            trouble = "; " + place + " cannot be reached: " + ex.getMessage();
+            dialError = "; " + nodeOrAddress + " cannot be reached: " + ex.getMessage();
             return null;
         }
     }
 
     @Override
-    public String inWords()
+    public String describeSearch()
     {
-        final Set<String> others = StoreStreams.copiesAt(directory).keySet();
+        final Set<String> others = StoreStreams.replicasAt(directory).keySet();
         others.remove(context.store);
 
         return " at the media driver in " + directory + (context.addresses.isEmpty() ? "" : " or at " +
-            String.join(", ", context.addresses)) + trouble + ". Start 'belay kv serve' on the node's machine, with belay.kv." +
+            String.join(", ", context.addresses)) + dialError + ". Start 'belay kv serve' on the node's machine, with belay.kv." +
             context.store + ".markets in its configuration" + (others.isEmpty() ? "" : "; stores here: " +
             String.join(", ", others)) + (context.addresses.isEmpty() ? "" : "; remote clients also need belay.node.NAME.kv to " +
             "be set, and the same secret if links are encrypted");
@@ -114,11 +117,11 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
     }
 
     /**
-     * Idles for at most {@code leftNs} if no work was done.
+     * Idles for at most {@code remainingNs} if no work was done.
      *
      * @throws TransportException if the connection to the media driver is lost.
      */
-    void idle(final int work, final long leftNs)
+    void idle(final int work, final long remainingNs)
     {
         if (work > 0)
         {
@@ -126,7 +129,7 @@ final class AeronDialer implements Copies.Dialer, AutoCloseable
         }
         else if (aeron.isDriverAlive())
         {
-            idle.idle(leftNs);
+            idle.idle(remainingNs);
         }
         else
         {

@@ -24,12 +24,12 @@ public final class Answer
     {
     }
 
-    Answer begin(final long ofTicket, final Result end, final long at, final long changed)
+    Answer reset(final long newTicket, final Result newResult, final long newTimestamp, final long newCount)
     {
-        ticket = ofTicket;
-        result = end;
-        timestamp = at;
-        count = changed;
+        ticket = newTicket;
+        result = newResult;
+        timestamp = newTimestamp;
+        count = newCount;
         key = NO_KEY;
         command = null;
 
@@ -55,7 +55,7 @@ public final class Answer
      */
     public Answer copy()
     {
-        return new Answer().begin(ticket, result, timestamp, count).key(key).command(command);
+        return new Answer().reset(ticket, result, timestamp, count).key(key).command(command);
     }
 
     /**

@@ -40,14 +40,14 @@ public final class Batch
     public static final int COUNT_MAX = 65_534;
 
     private static final byte[] NONE = {};
-    private static final Duration LIFE_MAX = Duration.ofDays(36_500);
+    private static final Duration TTL_MAX = Duration.ofDays(36_500);
     private static final int ROW_LENGTH = 4;
 
     private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
     private long[] rows = new long[4 * ROW_LENGTH];
     private int count;
     private int length;
-    private boolean hasRanges;
+    private boolean readsRanges;
     private boolean deletesRanges;
 
     /** Creates an empty batch. */
@@ -64,7 +64,7 @@ public final class Batch
     {
         count = 0;
         length = 0;
-        hasRanges = false;
+        readsRanges = false;
         deletesRanges = false;
 
         return this;
@@ -115,13 +115,13 @@ public final class Batch
      *
      * @param key   the key to write.
      * @param value the new value; may be empty.
-     * @param life  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @param ttl  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      * @return this batch.
      * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, or the TTL is out of range.
      */
-    public Batch put(final byte[] key, final byte[] value, final Duration life)
+    public Batch put(final byte[] key, final byte[] value, final Duration ttl)
     {
-        return add(OpKind.PUT, Keys.checked(key), value, millis(life));
+        return add(OpKind.PUT, Keys.checked(key), value, millis(ttl));
     }
 
     /**
@@ -129,13 +129,13 @@ public final class Batch
      * the key has no value.
      *
      * @param key  the key to change.
-     * @param life the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @param ttl the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      * @return this batch.
      * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, or the TTL is out of range.
      */
-    public Batch expire(final byte[] key, final Duration life)
+    public Batch expire(final byte[] key, final Duration ttl)
     {
-        return add(OpKind.EXPIRE, Keys.checked(key), NONE, millis(life));
+        return add(OpKind.EXPIRE, Keys.checked(key), NONE, millis(ttl));
     }
 
     /**
@@ -175,20 +175,20 @@ public final class Batch
     /** Adds the condition that no key in the range has changed since the command's start timestamp. */
     void readRange(final byte[] from, final byte[] to)
     {
-        hasRanges = true;
+        readsRanges = true;
         add(OpKind.READ_RANGE, from, to, 0);
     }
 
     /** Returns whether the batch is valid with any start timestamp, which is the case if it has no range conditions. */
-    boolean isTimeless()
+    boolean isStartIndependent()
     {
-        return !hasRanges;
+        return !readsRanges;
     }
 
     /** Returns whether the batch may share a frame with others. It must contain no ranges, so that it is cheap to apply. */
-    boolean isLight()
+    boolean isBatchable()
     {
-        return !hasRanges && !deletesRanges;
+        return !readsRanges && !deletesRanges;
     }
 
     boolean isEmpty()
@@ -196,14 +196,14 @@ public final class Batch
         return 0 == count;
     }
 
-    private static long millis(final Duration life)
+    private static long millis(final Duration ttl)
     {
-        if (null != life && (life.compareTo(LIFE_MAX) > 0 || life.isNegative() || 0 == life.toMillis()))
+        if (null != ttl && (ttl.compareTo(TTL_MAX) > 0 || ttl.isNegative() || 0 == ttl.toMillis()))
         {
             throw new IllegalArgumentException("a TTL must be from 1 ms to 100 years");
         }
 
-        return null == life ? 0 : life.toMillis();
+        return null == ttl ? 0 : ttl.toMillis();
     }
 
     private Batch add(final OpKind kind, final byte[] key, final byte[] value, final long number)

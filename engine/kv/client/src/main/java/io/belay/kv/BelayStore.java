@@ -76,13 +76,13 @@ public final class BelayStore extends Reads implements AutoCloseable
 
 
     private final Connection connection;
-    private final Attempts attempts;
-    private final Batch single = new Batch();
+    private final TransactionRunner transactionRunner;
+    private final Batch singleWrite = new Batch();
 
     private BelayStore(final Context context)
     {
         connection = new Connection(context);
-        attempts = new Attempts(connection, context.timeoutNs);
+        transactionRunner = new TransactionRunner(connection, context.timeoutNs);
     }
 
     /**
@@ -189,9 +189,9 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     @Override
-    void walk(final Range range, final boolean isReverse, final Predicate<Item> handler)
+    void scanRange(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
-        current().walk(range, isReverse, handler);
+        current().scanRange(range, isReverse, handler);
     }
 
     /**
@@ -226,35 +226,35 @@ public final class BelayStore extends Reads implements AutoCloseable
      *
      * @param key   the key, 1 to 500 bytes.
      * @param value the new value; may be empty.
-     * @param life  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @param ttl  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      * @return the commit timestamp.
      * @throws IllegalArgumentException if the TTL is out of range.
      * @throws StoreException if the write is rejected, for example with {@link Result#FULL}, or its outcome is unknown.
      */
-    public long put(final byte[] key, final byte[] value, final Duration life)
+    public long put(final byte[] key, final byte[] value, final Duration ttl)
     {
-        return write(OpKind.PUT, key, value, life);
+        return write(OpKind.PUT, key, value, ttl);
     }
 
     /** Writes one key without allocating. Returns the commit timestamp for a put, and otherwise the number of keys changed. */
-    private long write(final OpKind kind, final byte[] key, final byte[] value, final Duration life)
+    private long write(final OpKind kind, final byte[] key, final byte[] value, final Duration ttl)
     {
-        connection.takeTurn();
+        connection.acquireLock();
         try
         {
             final Batch batch = switch (kind)
             {
-                case PUT -> single.clear().put(key, value, life);
-                case EXPIRE -> single.clear().expire(key, life);
-                default -> single.clear().delete(key);
+                case PUT -> singleWrite.clear().put(key, value, ttl);
+                case EXPIRE -> singleWrite.clear().expire(key, ttl);
+                default -> singleWrite.clear().delete(key);
             };
-            final Answer answer = done(connection.answerTo(connection.submit(batch, 0)));
+            final Answer answer = requireDone(connection.awaitResponse(connection.submit(batch, 0)));
 
             return OpKind.PUT == kind ? answer.timestamp() : answer.count();
         }
         finally
         {
-            connection.turn.unlock();
+            connection.lock.unlock();
         }
     }
 
@@ -262,14 +262,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      * Replaces the TTL of a key, which creates a new version with the same value. Blocks until the write is durable and applied.
      *
      * @param key  the key, 1 to 500 bytes.
-     * @param life the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @param ttl the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      * @return true if the key had a value, false if nothing was changed.
      * @throws IllegalArgumentException if the TTL is out of range.
      * @throws StoreException if the write is rejected or its outcome is unknown.
      */
-    public boolean expire(final byte[] key, final Duration life)
+    public boolean expire(final byte[] key, final Duration ttl)
     {
-        return write(OpKind.EXPIRE, key, null, life) > 0;
+        return write(OpKind.EXPIRE, key, null, ttl) > 0;
     }
 
     /**
@@ -309,9 +309,9 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long deletePrefix(final byte[] prefix, final byte[] exclusion)
     {
-        final Answer whole = send(new Batch().deletePrefix(prefix, exclusion));
+        final Answer response = send(new Batch().deletePrefix(prefix, exclusion));
 
-        return Result.TOO_LARGE != whole.result() ? done(whole).count() :
+        return Result.TOO_LARGE != response.result() ? requireDone(response).count() :
             Range.prefixWithout(prefix, exclusion).stream().mapToLong(this::deleteInPieces).sum();
     }
 
@@ -329,7 +329,7 @@ public final class BelayStore extends Reads implements AutoCloseable
                 continue;
             }
 
-            count += done(piece).count();
+            count += requireDone(piece).count();
             if (Arrays.equals(to, range.to))
             {
                 return count;
@@ -351,7 +351,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer commit(final Batch batch)
     {
-        return decided(send(batch));
+        return requireDoneOrConflict(send(batch));
     }
 
     /**
@@ -381,7 +381,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer resend(final byte[] command)
     {
-        return decided(connection.call(() -> connection.submitAgain(command)));
+        return requireDoneOrConflict(connection.call(() -> connection.submitResend(command)));
     }
 
     /**
@@ -423,9 +423,9 @@ public final class BelayStore extends Reads implements AutoCloseable
     public long submit(final Batch batch)
     {
         // A pending interrupt fails the call only if the call has to wait.
-        if (!Interrupts.isPending() || !connection.turn.tryLock())
+        if (!Interrupts.isPending() || !connection.lock.tryLock())
         {
-            connection.takeTurn();
+            connection.acquireLock();
         }
 
         try
@@ -434,7 +434,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
         finally
         {
-            connection.turn.unlock();
+            connection.lock.unlock();
         }
     }
 
@@ -450,7 +450,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int await(final long waitNs)
     {
-        return connection.answers(waitNs);
+        return connection.awaitResponses(waitNs);
     }
 
     /**
@@ -460,14 +460,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int inFlight()
     {
-        connection.turn.lock();
+        connection.lock.lock();
         try
         {
             return connection.inFlight();
         }
         finally
         {
-            connection.turn.unlock();
+            connection.lock.unlock();
         }
     }
 
@@ -485,7 +485,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long transaction(final Consumer<Transaction> body)
     {
-        return attempts.run(body);
+        return transactionRunner.run(body);
     }
 
     /**
@@ -532,14 +532,14 @@ public final class BelayStore extends Reads implements AutoCloseable
         Answer step;
         do
         {
-            final long wanted = limit;
-            step = done(connection.call(() -> connection.submitCompaction(wanted)));
+            final long requestedLimit = limit;
+            step = requireDone(connection.call(() -> connection.submitCompaction(requestedLimit)));
             limit = step.timestamp();
             count += step.count();
         }
         while (step.count() > 0);
 
-        return new Answer().begin(0, Result.DONE, limit, count);
+        return new Answer().reset(0, Result.DONE, limit, count);
     }
 
     /**
@@ -552,7 +552,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Map<String, CopyStatus> status()
     {
-        return connection.inTurn(connection::status);
+        return connection.withLock(connection::status);
     }
 
     private Answer send(final Batch batch)
@@ -560,16 +560,16 @@ public final class BelayStore extends Reads implements AutoCloseable
         return connection.call(batch, 0);
     }
 
-    private Answer decided(final Answer answer)
+    private Answer requireDoneOrConflict(final Answer answer)
     {
-        return Result.CONFLICT == answer.result() ? answer : done(answer);
+        return Result.CONFLICT == answer.result() ? answer : requireDone(answer);
     }
 
-    private Answer done(final Answer answer)
+    private Answer requireDone(final Answer answer)
     {
         if (!answer.isDone())
         {
-            throw connection.refusal(answer);
+            throw connection.toException(answer);
         }
 
         return answer;
@@ -621,7 +621,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         {
             if (!StoreStreams.isName(store))
             {
-                throw new IllegalArgumentException("invalid store name '" + store + "': " + StoreStreams.NAME_IN_WORDS);
+                throw new IllegalArgumentException("invalid store name '" + store + "': " + StoreStreams.NAME_RULE);
             }
 
             this.store = store;

@@ -10,31 +10,31 @@ import org.agrona.DirectBuffer;
  * The duty cycle of a store client: it selects a replica, sends commands, and receives responses and pages. It reads no clock,
  * never waits and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
  */
-final class ClientCycle implements Copies.Listener
+final class ClientCycle implements ReplicaSelector.Listener
 {
-    final Copies copies;
-    final Commands commands;
-    final Pages pages;
+    final ReplicaSelector replicas;
+    final PendingCommands pendingCommands;
+    final PageReader pageReader;
     private final ShardLog log;
-    private CopyLine lastChosen;
+    private StoreReplicaConnection lastSelected;
 
-    ClientCycle(final Copies copies, final ShardLog log, final long timeoutNs, final Consumer<Answer> answers)
+    ClientCycle(final ReplicaSelector replicas, final ShardLog log, final long timeoutNs, final Consumer<Answer> responseHandler)
     {
-        this.copies = copies;
+        this.replicas = replicas;
         this.log = log;
-        commands = new Commands(log, copies.session, timeoutNs, answers);
-        pages = new Pages(copies);
+        pendingCommands = new PendingCommands(log, replicas.session, timeoutNs, responseHandler);
+        pageReader = new PageReader(replicas);
     }
 
     /** Returns the number of messages received from replicas. */
     int doWork(final long nowNs)
     {
-        final int count = copies.poll(this, nowNs);
-        lastChosen = null == copies.chosen() ? lastChosen : copies.chosen();
-        commands.doWork(nowNs);
-        if (commands.waitedNs(nowNs) >= Copies.PROBE_NS)
+        final int count = replicas.poll(this, nowNs);
+        lastSelected = null == replicas.selected() ? lastSelected : replicas.selected();
+        pendingCommands.doWork(nowNs);
+        if (pendingCommands.waitedNs(nowNs) >= ReplicaSelector.PROBE_NS)
         {
-            copies.wonder(nowNs);
+            replicas.probeIfDue(nowNs);
         }
 
         return count;
@@ -46,13 +46,13 @@ final class ClientCycle implements Copies.Listener
      */
     CopyStatus lastStatus()
     {
-        return lastChosen.status();
+        return lastSelected.status();
     }
 
     /** Returns whether a command can be sent now and would get a recent start timestamp. */
     boolean isWritable(final long nowNs)
     {
-        return copies.isFresh(nowNs) && log.open();
+        return replicas.isFresh(nowNs) && log.open();
     }
 
     /**
@@ -63,24 +63,24 @@ final class ClientCycle implements Copies.Listener
      */
     long submit(final Batch batch, final long start)
     {
-        return commands.add(batch, 0 == start ? copies.seen() : start);
+        return pendingCommands.add(batch, 0 == start ? replicas.highestTimestamp() : start);
     }
 
     @Override
     public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
     {
-        commands.onAnswer(answer);
+        pendingCommands.onAnswer(answer);
     }
 
     @Override
     public void onPage(final DirectBuffer buffer, final int offset, final int length)
     {
-        pages.onPage(buffer, offset, length);
+        pageReader.onPage(buffer, offset, length);
     }
 
     @Override
     public void onApplied(final long txid)
     {
-        commands.onApplied(txid);
+        pendingCommands.onApplied(txid);
     }
 }

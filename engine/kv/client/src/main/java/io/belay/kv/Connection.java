@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.belay.client.BelayClient;
-import io.belay.kv.wire.ClientLog;
+import io.belay.kv.wire.ClientShardLog;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.support.thread.Interrupts;
@@ -38,54 +38,55 @@ final class Connection implements AutoCloseable
     private static final int RESEND_BYTES = 4 << 20;
     private static final String CLOSED = "this store is closed";
 
-    final Pages pages;
+    final PageReader pageReader;
     /** Held during each call, and while its page or response is being read. Fair, so that a busy thread cannot starve others. */
-    final ReentrantLock turn = new ReentrantLock(true);
+    final ReentrantLock lock = new ReentrantLock(true);
     private final BelayStore.Context context;
     private final AeronDialer dialer;
-    private final Copies copies;
-    private final ClientLog log;
-    private final Commands commands;
+    private final ReplicaSelector replicas;
+    private final ClientShardLog log;
+    private final PendingCommands pendingCommands;
     private final ClientCycle cycle;
     private final Answer awaited = new Answer();
     private final LongPredicate isWritable;
     private final LongPredicate hasPage;
-    private final LongPredicate hasRoom = this::hasRoom;
-    private final LongPredicate hasAnswer = this::hasAnswer;
-    private final LongPredicate hasHandled = this::hasHandled;
+    private final LongPredicate hasWindowSpace = this::hasWindowSpace;
+    private final LongPredicate hasResponse = this::hasResponse;
+    private final LongPredicate hasDelivered = this::hasDelivered;
     private long awaitedTicket;
-    private int handledCount;
+    private int deliveredCount;
     private boolean isPolling;
     private volatile boolean isClosing;
-    private volatile String end;
+    private volatile String closeReason;
 
     Connection(final BelayStore.Context context)
     {
         this.context = context;
         dialer = new AeronDialer(context);
-        copies = new Copies(context.store, context.copy, context.addresses, dialer, 1 + (new SecureRandom().nextLong() >>> 2));
-        log = new ClientLog(this::target, Runnable::run);
-        cycle = new ClientCycle(copies, log, context.timeoutNs, this::onEnd);
-        commands = cycle.commands;
-        pages = cycle.pages;
+        replicas = new ReplicaSelector(context.store, context.copy, context.addresses, dialer,
+            1 + (new SecureRandom().nextLong() >>> 2));
+        log = new ClientShardLog(this::target, Runnable::run);
+        cycle = new ClientCycle(replicas, log, context.timeoutNs, this::onResponse);
+        pendingCommands = cycle.pendingCommands;
+        pageReader = cycle.pageReader;
         isWritable = cycle::isWritable;
-        hasPage = pages::isAnswered;
+        hasPage = pageReader::pollResponse;
     }
 
-    /** Acquires {@link #turn}, or throws if the thread is interrupted. */
-    void takeTurn()
+    /** Acquires {@link #lock}, or throws if the thread is interrupted. */
+    void acquireLock()
     {
-        if (!tryTakeTurn(Long.MAX_VALUE))
+        if (!tryAcquireLock(Long.MAX_VALUE))
         {
             throw StoreException.interrupted(null);
         }
     }
 
-    private boolean tryTakeTurn(final long timeoutNs)
+    private boolean tryAcquireLock(final long timeoutNs)
     {
         try
         {
-            return turn.tryLock(timeoutNs, TimeUnit.NANOSECONDS);
+            return lock.tryLock(timeoutNs, TimeUnit.NANOSECONDS);
         }
         catch (final InterruptedException ex)
         {
@@ -95,23 +96,23 @@ final class Connection implements AutoCloseable
         }
     }
 
-    <T> T inTurn(final Supplier<T> work)
+    <T> T withLock(final Supplier<T> work)
     {
-        takeTurn();
+        acquireLock();
         try
         {
             return work.get();
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
     /** Submits a command, waits for its response, and returns a copy that the caller owns. */
     Answer call(final LongSupplier submission)
     {
-        return inTurn(() -> answerTo(submission.getAsLong()).copy());
+        return withLock(() -> awaitResponse(submission.getAsLong()).copy());
     }
 
     Answer call(final Batch batch, final long start)
@@ -122,29 +123,30 @@ final class Connection implements AutoCloseable
     /** Waits until a replica has sent its status. */
     void open()
     {
-        copies.probe(System.nanoTime());
-        if (!await((nowNs) -> copies.lines().stream().anyMatch((line) -> null != line.status()), 0, context.connectTimeoutNs))
+        replicas.probe(System.nanoTime());
+        if (!await((nowNs) -> replicas.connections().stream().anyMatch((replica) -> null != replica.status()), 0,
+            context.connectTimeoutNs))
         {
-            throw new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime()));
+            throw new StoreException(Result.NO_STORE, replicas.describeUnavailability(System.nanoTime()));
         }
     }
 
-    private ClientLog.Target target()
+    private ClientShardLog.Target target()
     {
         final BelayClient.Context client = dialer.clientContext().connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
             .resendBufferLength(RESEND_BYTES).outcomeTimeoutNs(context.timeoutNs).node(cycle.lastStatus().node())
             .errorHandler(context.errorHandler);
 
-        return new ClientLog.Target(
-            context.isRemote ? NodeAddresses.reach(copies.nodes(), client) : client, cycle.lastStatus().market());
+        return new ClientShardLog.Target(
+            context.isRemote ? NodeAddresses.addRemoteNodes(replicas.nodes(), client) : client, cycle.lastStatus().market());
     }
 
     private int poll(final long nowNs)
     {
-        if (null != end || isPolling)
+        if (null != closeReason || isPolling)
         {
             throw isPolling ? new IllegalStateException("an answer handler must not call its store") :
-                end.isEmpty() ? new IllegalStateException(CLOSED) : new StoreException(Result.NO_DRIVER, end);
+                closeReason.isEmpty() ? new IllegalStateException(CLOSED) : new StoreException(Result.NO_DRIVER, closeReason);
         }
 
         isPolling = true;
@@ -161,14 +163,14 @@ final class Connection implements AutoCloseable
     /**
      * Runs the duty cycle until the condition is met, and returns false if the timeout expires first.
      *
-     * @param calmNs how long to wait before probing the replicas.
+     * @param probeAfterNs how long to wait before probing the replicas.
      */
-    private boolean await(final LongPredicate condition, final long calmNs)
+    private boolean await(final LongPredicate condition, final long probeAfterNs)
     {
-        return await(condition, calmNs, context.timeoutNs);
+        return await(condition, probeAfterNs, context.timeoutNs);
     }
 
-    private boolean await(final LongPredicate condition, final long calmNs, final long timeoutNs)
+    private boolean await(final LongPredicate condition, final long probeAfterNs, final long timeoutNs)
     {
         final long startNs = System.nanoTime();
         try
@@ -188,9 +190,9 @@ final class Connection implements AutoCloseable
                     return cancel(condition);
                 }
 
-                if (nowNs - startNs >= calmNs)
+                if (nowNs - startNs >= probeAfterNs)
                 {
-                    copies.wonder(nowNs);
+                    replicas.probeIfDue(nowNs);
                     poll(nowNs);
                     if (condition.test(nowNs))
                     {
@@ -203,25 +205,25 @@ final class Connection implements AutoCloseable
         }
         catch (final TransportException ex)
         {
-            end = dialer.describeLoss(ex) + ". Close this store, and connect again";
-            commands.giveUpAll(Result.NO_DRIVER);
-            if (condition == hasAnswer || condition == hasHandled)
+            closeReason = dialer.describeLoss(ex) + ". Close this store, and connect again";
+            pendingCommands.failAll(Result.NO_DRIVER);
+            if (condition == hasResponse || condition == hasDelivered)
             {
                 return true;
             }
 
-            throw new StoreException(Result.NO_DRIVER, end, null, ex);
+            throw new StoreException(Result.NO_DRIVER, closeReason, null, ex);
         }
     }
 
     /** Ends a wait early. A command that may have been sent must still get a response, so that the caller can resend it. */
     private boolean cancel(final LongPredicate condition)
     {
-        if (condition == hasAnswer)
+        if (condition == hasResponse)
         {
-            commands.cancel(awaitedTicket, isClosing ? Result.NO_OWNER : Result.INTERRUPTED);
+            pendingCommands.cancel(awaitedTicket, isClosing ? Result.NO_OWNER : Result.INTERRUPTED);
         }
-        else if (condition != hasHandled)
+        else if (condition != hasDelivered)
         {
             throw isClosing ? new IllegalStateException(CLOSED) : StoreException.interrupted(null);
         }
@@ -233,25 +235,25 @@ final class Connection implements AutoCloseable
      * Waits for responses, and returns how many were delivered to the handler. Releases the lock between sleeps, because the
      * caller may be waiting for commands that other threads have yet to submit.
      */
-    int answers(final long timeoutNs)
+    int awaitResponses(final long timeoutNs)
     {
         final long startNs = System.nanoTime();
         final boolean wasOpen = !isClosing;
         int count;
-        long leftNs = timeoutNs;
+        long remainingNs = timeoutNs;
         do
         {
-            count = answersInOneTurn(Math.min(leftNs, SLEEP_NS_MAX), wasOpen);
-            leftNs = timeoutNs - (System.nanoTime() - startNs);
+            count = awaitResponsesOnce(Math.min(remainingNs, SLEEP_NS_MAX), wasOpen);
+            remainingNs = timeoutNs - (System.nanoTime() - startNs);
         }
-        while (0 == count && leftNs > 0 && null == end && !isClosing && !Interrupts.isPending());
+        while (0 == count && remainingNs > 0 && null == closeReason && !isClosing && !Interrupts.isPending());
 
         return count;
     }
 
-    private int answersInOneTurn(final long timeoutNs, final boolean wasOpen)
+    private int awaitResponsesOnce(final long timeoutNs, final boolean wasOpen)
     {
-        if (Interrupts.isPending() ? !turn.tryLock() : !tryTakeTurn(Long.MAX_VALUE))
+        if (Interrupts.isPending() ? !lock.tryLock() : !tryAcquireLock(Long.MAX_VALUE))
         {
             return 0;
         }
@@ -260,53 +262,54 @@ final class Connection implements AutoCloseable
         {
             if (!wasOpen || !isClosing) // A close by another thread ends this call without an error.
             {
-                await(hasHandled, Long.MAX_VALUE, timeoutNs);
+                await(hasDelivered, Long.MAX_VALUE, timeoutNs);
             }
 
-            final int count = handledCount;
-            handledCount = 0;
+            final int count = deliveredCount;
+            deliveredCount = 0;
 
             return count;
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
-    private boolean hasHandled(final long nowNs)
+    private boolean hasDelivered(final long nowNs)
     {
-        return handledCount > 0;
+        return deliveredCount > 0;
     }
 
-    private boolean hasAnswer(final long nowNs)
+    private boolean hasResponse(final long nowNs)
     {
         return 0 == awaitedTicket;
     }
 
-    private boolean hasRoom(final long nowNs)
+    private boolean hasWindowSpace(final long nowNs)
     {
         return !isFull();
     }
 
     boolean isFull()
     {
-        return commands.isFull();
+        return pendingCommands.isFull();
     }
 
     /** Waits until a command can be queued. */
-    private void prepare()
+    private void awaitWritable()
     {
-        if (null == end && !isPolling && !isFull() && cycle.isWritable(System.nanoTime()))
+        if (null == closeReason && !isPolling && !isFull() && cycle.isWritable(System.nanoTime()))
         {
             return;
         }
 
-        await(hasRoom, Long.MAX_VALUE, Long.MAX_VALUE);
+        await(hasWindowSpace, Long.MAX_VALUE, Long.MAX_VALUE);
         if (!await(isWritable, 0))
         {
-            throw null == copies.chosen() ? new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime())) :
-                new StoreException(Result.NO_OWNER, noOwner());
+            throw null == replicas.selected() ?
+                new StoreException(Result.NO_STORE, replicas.describeUnavailability(System.nanoTime())) :
+                new StoreException(Result.NO_OWNER, noOwnerMessage());
         }
     }
 
@@ -317,44 +320,44 @@ final class Connection implements AutoCloseable
      */
     long submit(final Batch batch, final long start)
     {
-        prepare();
+        awaitWritable();
 
         return cycle.submit(batch, start);
     }
 
-    long submitAgain(final byte[] command)
+    long submitResend(final byte[] command)
     {
-        prepare();
+        awaitWritable();
 
-        return commands.addAgain(command);
+        return pendingCommands.addResend(command);
     }
 
     long submitCompaction(final long limit)
     {
-        prepare();
+        awaitWritable();
 
-        return commands.addCompaction(limit);
+        return pendingCommands.addCompaction(limit);
     }
 
-    /** Completes the read that {@link Pages#begin} has started, and returns the timestamp at which its page was read. */
+    /** Completes the read that {@link PageReader#begin} has started, and returns the timestamp at which its page was read. */
     long fetch(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
-        pages.request(mode, timestamp, from, to);
-        if (!await(hasPage, Copies.PROBE_NS))
+        pageReader.request(mode, timestamp, from, to);
+        if (!await(hasPage, ReplicaSelector.PROBE_NS))
         {
-            throw notRead();
+            throw readTimeout();
         }
 
-        return pages.open(timestamp);
+        return pageReader.open(timestamp);
     }
 
     /** Waits for the response to a command. The returned object is valid until the next call. */
-    Answer answerTo(final long ticket)
+    Answer awaitResponse(final long ticket)
     {
         awaitedTicket = ticket;
         try
         {
-            await(hasAnswer, Long.MAX_VALUE, Long.MAX_VALUE); // The command has its own timeout.
+            await(hasResponse, Long.MAX_VALUE, Long.MAX_VALUE); // The command has its own timeout.
         }
         finally
         {
@@ -364,24 +367,24 @@ final class Connection implements AutoCloseable
         return awaited;
     }
 
-    private void onEnd(final Answer answer)
+    private void onResponse(final Answer answer)
     {
         if (answer.ticket() == awaitedTicket)
         {
-            awaited.begin(answer.ticket(), answer.result(), answer.timestamp(), answer.count()).key(answer.key())
+            awaited.reset(answer.ticket(), answer.result(), answer.timestamp(), answer.count()).key(answer.key())
                 .command(answer.command());
             awaitedTicket = 0;
         }
         else
         {
-            handledCount++;
+            deliveredCount++;
             context.answerHandler.accept(answer);
         }
     }
 
     int inFlight()
     {
-        return commands.count();
+        return pendingCommands.count();
     }
 
     /** Returns the status of each replica by node name or address, with null for a replica that does not respond. */
@@ -389,20 +392,22 @@ final class Connection implements AutoCloseable
     {
         for (int round = 0; round < 2; round++) // The first round may discover further replicas.
         {
-            final int known = copies.lines().size();
-            copies.probe(System.nanoTime());
-            if (0 == round || known != copies.lines().size())
+            final int known = replicas.connections().size();
+            replicas.probe(System.nanoTime());
+            if (0 == round || known != replicas.connections().size())
             {
-                await((nowNs) -> copies.lines().stream().noneMatch(CopyLine::isAsked), Long.MAX_VALUE, STATUS_NS);
+                await((nowNs) -> replicas.connections().stream().noneMatch(StoreReplicaConnection::isStatusPending),
+                    Long.MAX_VALUE, STATUS_NS);
             }
         }
 
         final Map<String, CopyStatus> all = new TreeMap<>();
-        for (final CopyLine line : copies.lines())
+        for (final StoreReplicaConnection replica : replicas.connections())
         {
-            final String name = null != line.status() ? line.status().node() : copies.nodes().stream()
-                .filter((node) -> line.place.equals(node.store())).map(NodeAddresses::node).findFirst().orElse(line.place);
-            all.put(name, line.isAlive(System.nanoTime()) ? line.status() : all.get(name));
+            final String name = null != replica.status() ? replica.status().node() : replicas.nodes().stream()
+                .filter((node) -> replica.nodeOrAddress.equals(node.store())).map(NodeAddresses::node).findFirst()
+                .orElse(replica.nodeOrAddress);
+            all.put(name, replica.isAlive(System.nanoTime()) ? replica.status() : all.get(name));
         }
 
         return all;
@@ -418,26 +423,26 @@ final class Connection implements AutoCloseable
         return " within " + TimeUnit.NANOSECONDS.toMillis(ns) + " ms";
     }
 
-    private String noOwner()
+    private String noOwnerMessage()
     {
         return "no node has accepted appends to market '" + cycle.lastStatus().market() + "'" + within() +
-            (log.trouble().isEmpty() ? ": check 'belay status'" : ": " + log.trouble());
+            (log.lastError().isEmpty() ? ": check 'belay status'" : ": " + log.lastError());
     }
 
-    private StoreException notRead()
+    private StoreException readTimeout()
     {
-        final CopyLine line = copies.chosen();
+        final StoreReplicaConnection replica = replicas.selected();
 
-        return null == line ? new StoreException(Result.NO_STORE, copies.whyNone(System.nanoTime())) :
-            new StoreException(Result.NO_OWNER, "the replica at node '" + line.status().node() + "' could not confirm" +
+        return null == replica ? new StoreException(Result.NO_STORE, replicas.describeUnavailability(System.nanoTime())) :
+            new StoreException(Result.NO_OWNER, "the replica at node '" + replica.status().node() + "' could not confirm" +
                 within() + " that it is up to date, because no read barrier was committed in market '" +
-                line.status().market() + "'" +
-                (line.status().trouble().isEmpty() ? "" : ": it " + line.status().trouble()) +
+                replica.status().market() + "'" +
+                (replica.status().trouble().isEmpty() ? "" : ": it " + replica.status().trouble()) +
                 ". Check 'belay status'; possibly stale reads (applied) are still available");
     }
 
     /** Creates the exception for a response whose result is not DONE. */
-    StoreException refusal(final Answer answer)
+    StoreException toException(final Answer answer)
     {
         if (Result.INTERRUPTED == answer.result())
         {
@@ -452,14 +457,14 @@ final class Connection implements AutoCloseable
                 (isClosing ? CLOSED : "the thread was interrupted"), answer.command(), null);
         }
 
-        turn.lock(); // Not interruptible, because an interrupt must not replace the command's result.
+        lock.lock(); // Not interruptible, because an interrupt must not replace the command's result.
         try
         {
             return new StoreException(answer.result(), explain(answer), answer.command(), null);
         }
         finally
         {
-            turn.unlock();
+            lock.unlock();
         }
     }
 
@@ -478,17 +483,17 @@ final class Connection implements AutoCloseable
             case TOO_LARGE -> "the command is too large and has changed nothing: at key '" + key + "' its ranges contain too " +
                 "many keys, or it replaces too many bytes. Split the command";
             case UNKNOWN -> "outcome unknown, the command may or may not have been applied: " + (0 != answer.timestamp() ?
-                "compaction has removed its result. Read its keys to find out" : null != end ? end :
-                null == copies.chosen() ? copies.whyNone(System.nanoTime()) : noOwner());
-            case NO_DRIVER -> end;
-            default -> noOwner();
+                "compaction has removed its result. Read its keys to find out" : null != closeReason ? closeReason :
+                null == replicas.selected() ? replicas.describeUnavailability(System.nanoTime()) : noOwnerMessage());
+            case NO_DRIVER -> closeReason;
+            default -> noOwnerMessage();
         };
     }
 
     @Override
     public void close()
     {
-        if (turn.isHeldByCurrentThread() && isPolling)
+        if (lock.isHeldByCurrentThread() && isPolling)
         {
             throw new IllegalStateException("an answer handler must not close its store");
         }
@@ -497,7 +502,7 @@ final class Connection implements AutoCloseable
         boolean wasInterrupted = Thread.interrupted();
         try
         {
-            while (!tryTakeTurn(CLOSE_TIMEOUT_NS))
+            while (!tryAcquireLock(CLOSE_TIMEOUT_NS))
             {
                 if (!Thread.interrupted())
                 {
@@ -519,21 +524,21 @@ final class Connection implements AutoCloseable
     /** Releases all resources, and then the lock. */
     private void release()
     {
-        final boolean mayAppend = null == end;
-        end = "";
+        final boolean mayAppend = null == closeReason;
+        closeReason = "";
         try
         {
             if (mayAppend)
             {
-                commands.send();
+                pendingCommands.send();
             }
 
-            commands.giveUpAll(Result.NO_OWNER);
+            pendingCommands.failAll(Result.NO_OWNER);
         }
         finally
         {
-            CloseHelper.quietCloseAll(log, copies, dialer);
-            turn.unlock();
+            CloseHelper.quietCloseAll(log, replicas, dialer);
+            lock.unlock();
         }
     }
 }

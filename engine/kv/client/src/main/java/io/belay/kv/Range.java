@@ -145,30 +145,30 @@ public final class Range
     static List<Range> prefixWithout(final byte[] prefix, final byte[] exclusion)
     {
         final Range whole = prefix(prefix);
-        final Range kept = null == exclusion ? null : prefix(exclusion);
-        if (null == kept)
+        final Range excluded = null == exclusion ? null : prefix(exclusion);
+        if (null == excluded)
         {
             return List.of(whole);
         }
 
-        if (!whole.contains(exclusion) && !kept.contains(prefix))
+        if (!whole.contains(exclusion) && !excluded.contains(prefix))
         {
             throw new IllegalArgumentException("the exclusion would keep no key: it must begin with the prefix, as p/keep/ " +
                 "does with p/. Nothing was done");
         }
 
-        if (kept.contains(prefix))
+        if (excluded.contains(prefix))
         {
             return List.of();
         }
 
-        final Range before = of(whole.from, kept.from);
+        final Range before = of(whole.from, excluded.from);
 
-        return Arrays.equals(kept.to, whole.to) ? List.of(before) : List.of(before, of(kept.to, whole.to));
+        return Arrays.equals(excluded.to, whole.to) ? List.of(before) : List.of(before, of(excluded.to, whole.to));
     }
 
     /** Returns the smallest byte string that sorts after the key. */
-    static byte[] behind(final byte[] key)
+    static byte[] successor(final byte[] key)
     {
         return Arrays.copyOf(key, key.length + 1);
     }

@@ -28,7 +28,7 @@ public abstract class Reads
     /** Returns the key's item, or null if the key has no value. */
     abstract Item find(byte[] key, boolean isKeyOnly);
 
-    abstract void walk(Range range, boolean isReverse, Predicate<Item> handler);
+    abstract void scanRange(Range range, boolean isReverse, Predicate<Item> handler);
 
     /**
      * Reads the value of a key.
@@ -88,7 +88,7 @@ public abstract class Reads
     public final List<Item> scan(final Range range)
     {
         final List<Item> items = new ArrayList<>();
-        walk(range, false, items::add);
+        scanRange(range, false, items::add);
 
         return items;
     }
@@ -111,7 +111,7 @@ public abstract class Reads
      */
     public final void scan(final Range range, final Predicate<Item> handler)
     {
-        walk(range, false, handler);
+        scanRange(range, false, handler);
     }
 
     /**
@@ -125,7 +125,7 @@ public abstract class Reads
     public final List<Item> reverseScan(final Range range)
     {
         final List<Item> items = new ArrayList<>();
-        walk(range, true, items::add);
+        scanRange(range, true, items::add);
 
         return items;
     }
@@ -141,6 +141,6 @@ public abstract class Reads
      */
     public final void reverseScan(final Range range, final Predicate<Item> handler)
     {
-        walk(range, true, handler);
+        scanRange(range, true, handler);
     }
 }

@@ -46,7 +46,7 @@ public final class Transaction extends Reads
     /** The read set alone, used to validate the reads of a body that has thrown an exception. */
     private final Batch conditions = new Batch();
     private boolean hasWritten;
-    private boolean isOver;
+    private boolean hasEnded;
 
     Transaction(final View view)
     {
@@ -91,11 +91,11 @@ public final class Transaction extends Reads
      *
      * @param key   the key, 1 to 500 bytes.
      * @param value the new value; may be empty.
-     * @param life  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @param ttl  the TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      */
-    public void put(final byte[] key, final byte[] value, final Duration life)
+    public void put(final byte[] key, final byte[] value, final Duration ttl)
     {
-        writes().put(key, value, life);
+        writes().put(key, value, ttl);
         written.put(key.clone(), new Item(key, value, 0, 0).copy());
     }
 
@@ -103,11 +103,11 @@ public final class Transaction extends Reads
      * Replaces the TTL of a key at commit, if the key has a value. Reads within this transaction do not show the new TTL.
      *
      * @param key  the key, 1 to 500 bytes.
-     * @param life the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
+     * @param ttl the new TTL, counted from the commit timestamp: 1 ms to 100 years, or null for no expiry.
      */
-    public void expire(final byte[] key, final Duration life)
+    public void expire(final byte[] key, final Duration ttl)
     {
-        writes().expire(key, life);
+        writes().expire(key, ttl);
     }
 
     /**
@@ -158,13 +158,13 @@ public final class Transaction extends Reads
 
     private void requireRunning()
     {
-        if (isOver)
+        if (hasEnded)
         {
             throw new IllegalStateException("this transaction has ended: use it only within its body");
         }
     }
 
-    private boolean isHidden(final byte[] key)
+    private boolean isOverwritten(final byte[] key)
     {
         return written.containsKey(key) || deleted.stream().anyMatch((range) -> range.contains(key));
     }
@@ -173,8 +173,8 @@ public final class Transaction extends Reads
     Item find(final byte[] key, final boolean isKeyOnly)
     {
         requireRunning();
-        final boolean isOwn = isHidden(key);
-        if (!isOwn && !read.containsKey(key))
+        final boolean isOwnWrite = isOverwritten(key);
+        if (!isOwnWrite && !read.containsKey(key))
         {
             final Item stored = view.get(key);
             read.put(key.clone(), stored);
@@ -182,13 +182,13 @@ public final class Transaction extends Reads
             conditions.expect(key, null == stored ? 0 : stored.timestamp());
         }
 
-        final Item item = (isOwn ? written : read).get(key);
+        final Item item = (isOwnWrite ? written : read).get(key);
 
         return null == item ? null : item.copy();
     }
 
     @Override
-    void walk(final Range range, final boolean isReverse, final Predicate<Item> handler)
+    void scanRange(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
         requireRunning();
         if (0 == range.limit)
@@ -200,12 +200,12 @@ public final class Transaction extends Reads
         try
         {
             final boolean isBounded = deleted.isEmpty() && range.limit < Integer.MAX_VALUE;
-            view.walk(range.limit(isBounded ? range.limit + written.size() : Long.MAX_VALUE), isReverse, merge::onStored);
+            view.scanRange(range.limit(isBounded ? range.limit + written.size() : Long.MAX_VALUE), isReverse, merge::onStored);
             merge.finish();
         }
         finally
         {
-            merge.noteRange(); // Even if the handler throws, the keys that it has seen belong to the read set.
+            merge.addToReadSet(); // Even if the handler throws, the keys that it has seen belong to the read set.
         }
     }
 
@@ -215,9 +215,9 @@ public final class Transaction extends Reads
         private final Range range;
         private final boolean isReverse;
         private final Predicate<Item> handler;
-        private final NavigableMap<byte[], Item> own;
-        private final List<Range> gone = List.copyOf(deleted);
-        private long left;
+        private final NavigableMap<byte[], Item> ownWrites;
+        private final List<Range> deletedRanges = List.copyOf(deleted);
+        private long remaining;
         /** The last key delivered to the handler, or null once the range has been read to its end. */
         private byte[] last;
 
@@ -226,53 +226,54 @@ public final class Transaction extends Reads
             this.range = range;
             this.isReverse = isReverse;
             this.handler = handler;
-            own = new TreeMap<>(isReverse ? range.within(written).descendingMap() : range.within(written));
-            left = range.limit;
+            ownWrites = new TreeMap<>(isReverse ? range.within(written).descendingMap() : range.within(written));
+            remaining = range.limit;
         }
 
         boolean onStored(final Item item)
         {
-            final boolean isHidden = own.containsKey(item.key()) || gone.stream().anyMatch((each) -> each.contains(item.key()));
-            handOwn(own.headMap(item.key(), true));
-            if (!isHidden)
+            final boolean isOverwritten = ownWrites.containsKey(item.key()) ||
+                deletedRanges.stream().anyMatch((each) -> each.contains(item.key()));
+            deliverOwnWrites(ownWrites.headMap(item.key(), true));
+            if (!isOverwritten)
             {
-                hand(item);
+                deliver(item);
             }
 
-            return left > 0;
+            return remaining > 0;
         }
 
-        private void handOwn(final NavigableMap<byte[], Item> due)
+        private void deliverOwnWrites(final NavigableMap<byte[], Item> due)
         {
-            while (left > 0 && !due.isEmpty())
+            while (remaining > 0 && !due.isEmpty())
             {
                 final Item item = due.pollFirstEntry().getValue();
                 if (null != item)
                 {
-                    hand(new Item(item.key().clone(), range.isKeysOnly ? new byte[0] : item.value().clone(), 0, 0));
+                    deliver(new Item(item.key().clone(), range.isKeysOnly ? new byte[0] : item.value().clone(), 0, 0));
                 }
             }
         }
 
-        private void hand(final Item item)
+        private void deliver(final Item item)
         {
-            if (left > 0)
+            if (remaining > 0)
             {
                 last = item.key().clone();
-                left = handler.test(item) ? left - 1 : 0;
+                remaining = handler.test(item) ? remaining - 1 : 0;
             }
         }
 
         void finish()
         {
-            handOwn(own);
-            last = left > 0 ? null : last;
+            deliverOwnWrites(ownWrites);
+            last = remaining > 0 ? null : last;
         }
 
-        void noteRange()
+        void addToReadSet()
         {
             final byte[] from = isReverse && null != last ? last : range.from;
-            final byte[] to = !isReverse && null != last ? Range.behind(last) : range.to;
+            final byte[] to = !isReverse && null != last ? Range.successor(last) : range.to;
             batch.readRange(from, to);
             conditions.readRange(from, to);
         }
@@ -286,7 +287,7 @@ public final class Transaction extends Reads
     /** Ends the attempt, and returns the batch to commit: the read set and the writes, or only the read set. */
     Batch end(final boolean isWithWrites)
     {
-        isOver = true;
+        hasEnded = true;
         return isWithWrites ? batch : conditions;
     }
 }

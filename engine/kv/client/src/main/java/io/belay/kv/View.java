@@ -28,7 +28,7 @@ public final class View extends Reads
     private static final byte[] NONE = {};
 
     private final Connection connection;
-    private final Pages pages;
+    private final PageReader pageReader;
     private final ReadMode firstMode;
     private ReadMode mode;
     private long timestamp;
@@ -38,7 +38,7 @@ public final class View extends Reads
         this.connection = connection;
         this.mode = mode;
         this.timestamp = timestamp;
-        pages = connection.pages;
+        pageReader = connection.pageReader;
         firstMode = mode;
     }
 
@@ -50,7 +50,7 @@ public final class View extends Reads
      */
     public long timestamp()
     {
-        return ReadMode.AT == mode ? timestamp : connection.inTurn(() -> ask(ReadKind.GET, NONE, NONE, 0, true));
+        return ReadMode.AT == mode ? timestamp : connection.withLock(() -> fetchPage(ReadKind.GET, NONE, NONE, 0, true));
     }
 
     /**
@@ -66,9 +66,9 @@ public final class View extends Reads
     }
 
     /** Fetches a page and returns its timestamp. The page is valid while the caller holds the lock. */
-    private long ask(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
+    private long fetchPage(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
     {
-        pages.begin(kind, count, isKeysOnly, 0);
+        pageReader.begin(kind, count, isKeysOnly, 0);
         timestamp = connection.fetch(mode, timestamp, from, to);
         mode = ReadMode.AT;
 
@@ -85,34 +85,34 @@ public final class View extends Reads
      */
     public int get(final byte[] key, final MutableDirectBuffer target)
     {
-        connection.takeTurn();
+        connection.acquireLock();
         try
         {
-            ask(ReadKind.GET, Keys.checked(key), NONE, 1, false);
-            if (!pages.next())
+            fetchPage(ReadKind.GET, Keys.checked(key), NONE, 1, false);
+            if (!pageReader.next())
             {
                 return -1;
             }
 
-            final int length = pages.valueLength();
-            complete(key, target, pages.copyPart(target, 0), length);
+            final int length = pageReader.valueLength();
+            fetchRemainder(key, target, pageReader.copyPart(target, 0), length);
 
             return length;
         }
         finally
         {
-            connection.turn.unlock();
+            connection.lock.unlock();
         }
     }
 
     /** Fetches the remaining parts of a value that spans pages. All parts are read at the same timestamp, so they match. */
-    private void complete(final byte[] key, final MutableDirectBuffer target, final int first, final int length)
+    private void fetchRemainder(final byte[] key, final MutableDirectBuffer target, final int first, final int length)
     {
-        for (int offset = first; offset < length; offset += pages.copyPart(target, offset))
+        for (int offset = first; offset < length; offset += pageReader.copyPart(target, offset))
         {
-            pages.begin(ReadKind.GET, 1, false, offset);
+            pageReader.begin(ReadKind.GET, 1, false, offset);
             connection.fetch(ReadMode.AT, timestamp, key, NONE);
-            if (!pages.next() || length != pages.valueLength())
+            if (!pageReader.next() || length != pageReader.valueLength())
             {
                 throw new StoreException(Result.COMPACTED,
                     "the store's history changed while a value was being read: read it again");
@@ -131,7 +131,7 @@ public final class View extends Reads
     public long newestTimestamp(final byte[] key)
     {
         final List<Item> items = new ArrayList<>(1);
-        take(ReadKind.NEWEST, Keys.checked(key), NONE, 1, true, items);
+        readPage(ReadKind.NEWEST, Keys.checked(key), NONE, 1, true, items);
 
         return items.isEmpty() ? 0 : items.get(0).timestamp();
     }
@@ -140,56 +140,58 @@ public final class View extends Reads
     Item find(final byte[] key, final boolean isKeyOnly)
     {
         final List<Item> items = new ArrayList<>(1);
-        take(ReadKind.GET, Keys.checked(key), NONE, 1, isKeyOnly, items);
+        readPage(ReadKind.GET, Keys.checked(key), NONE, 1, isKeyOnly, items);
 
         return items.isEmpty() ? null : items.get(0);
     }
 
     /** Adds the items of one page to the list, and returns the key at which the next page begins. */
-    private byte[] take(
-        final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isBare, final List<Item> items)
+    private byte[] readPage(
+        final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly,
+        final List<Item> items)
     {
-        return connection.inTurn(() ->
+        return connection.withLock(() ->
         {
-            ask(kind, from, to, count, isBare);
+            fetchPage(kind, from, to, count, isKeysOnly);
 
-            return take(items);
+            return readPage(items);
         });
     }
 
     /** Decodes the current page. Only its last value can be incomplete. */
-    private byte[] take(final List<Item> items)
+    private byte[] readPage(final List<Item> items)
     {
         final UnsafeBuffer value = new UnsafeBuffer(NONE);
         int length = 0;
-        while (pages.next())
+        while (pageReader.next())
         {
-            final Item item = new Item(pages.key(), new byte[pages.valueLength()], pages.timestamp(), pages.expiry());
+            final Item item =
+                new Item(pageReader.key(), new byte[pageReader.valueLength()], pageReader.timestamp(), pageReader.expiry());
             value.wrap(item.value());
-            length = pages.copyPart(value, 0);
+            length = pageReader.copyPart(value, 0);
             items.add(item);
         }
 
-        final byte[] resume = pages.resume();
+        final byte[] resume = pageReader.resume();
         if (length < value.capacity())
         {
-            complete(items.get(items.size() - 1).key(), value, length, value.capacity());
+            fetchRemainder(items.get(items.size() - 1).key(), value, length, value.capacity());
         }
 
         return resume;
     }
 
     @Override
-    void walk(final Range range, final boolean isReverse, final Predicate<Item> handler)
+    void scanRange(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
         final List<Item> items = new ArrayList<>();
         final ReadKind kind = isReverse ? ReadKind.REVERSE_SCAN : ReadKind.SCAN;
         byte[] from = range.from;
         byte[] to = range.to;
-        for (long left = range.limit; left > 0; left -= items.size())
+        for (long remaining = range.limit; remaining > 0; remaining -= items.size())
         {
             items.clear();
-            final byte[] resume = take(kind, from, to, left, range.isKeysOnly, items);
+            final byte[] resume = readPage(kind, from, to, remaining, range.isKeysOnly, items);
             for (final Item item : items)
             {
                 if (!handler.test(item))

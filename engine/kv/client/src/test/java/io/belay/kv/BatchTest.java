@@ -63,11 +63,11 @@ class BatchTest
     @Test
     void shouldRefuseALifeThatTheStoreDoesNotTake()
     {
-        for (final Duration life : List.of(Duration.ZERO, Duration.ofNanos(999_999), Duration.ofMillis(-1), LONGEST.plusMillis(1),
+        for (final Duration ttl : List.of(Duration.ZERO, Duration.ofNanos(999_999), Duration.ofMillis(-1), LONGEST.plusMillis(1),
             Duration.ofSeconds(Long.MAX_VALUE), Duration.ofSeconds(Long.MIN_VALUE)))
         {
-            assertThrows(IllegalArgumentException.class, () -> batch.put(KEY, KEY, life), life::toString);
-            assertThrows(IllegalArgumentException.class, () -> batch.expire(KEY, life), life::toString);
+            assertThrows(IllegalArgumentException.class, () -> batch.put(KEY, KEY, ttl), ttl::toString);
+            assertThrows(IllegalArgumentException.class, () -> batch.expire(KEY, ttl), ttl::toString);
         }
 
         batch.expire(KEY, LONGEST).expire(KEY, Duration.ofMillis(1));
@@ -88,13 +88,13 @@ class BatchTest
     {
         batch.expect(KEY, 77).put("é", "").put(KEY, KEY, Duration.ofSeconds(2)).expire(KEY, null).delete(KEY)
             .deletePrefix(KEY, "km".getBytes(UTF_8));
-        assertTrue(batch.isTimeless());
+        assertTrue(batch.isStartIndependent());
         batch.readRange(KEY, new byte[0]);
-        assertFalse(batch.isTimeless());
+        assertFalse(batch.isStartIndependent());
 
         assertEquals(List.of("EXPECT 1+0 77", "PUT 2+0 0", "PUT 1+1 2000", "EXPIRE 1+0 0", "DELETE 1+0 0", "DELETE_RANGE 1+2 0",
             "DELETE_RANGE 2+1 0", "READ_RANGE 1+0 0", "kékkkkkkmknlk"), encoded());
-        assertTrue(batch.clear().isTimeless());
+        assertTrue(batch.clear().isStartIndependent());
         assertEquals(List.of(""), encoded());
     }
 

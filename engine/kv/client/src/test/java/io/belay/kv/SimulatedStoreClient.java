@@ -30,11 +30,12 @@ public final class SimulatedStoreClient
     public SimulatedStoreClient(
         final long session, final long timeoutNs, final Places places, final ShardLog log, final Consumer<Answer> answers)
     {
-        final Copies copies = new Copies("store", places.pinned, List.of(), new LocalDialer(places), session);
-        cycle = new ClientCycle(copies, log, timeoutNs, answers);
+        final ReplicaSelector replicaSelector =
+            new ReplicaSelector("store", places.pinned, List.of(), new LocalDialer(places), session);
+        cycle = new ClientCycle(replicaSelector, log, timeoutNs, answers);
     }
 
-    private record LocalDialer(Places places) implements Copies.Dialer
+    private record LocalDialer(Places places) implements ReplicaSelector.Dialer
     {
         @Override
         public List<String> localNodes()
@@ -49,15 +50,15 @@ public final class SimulatedStoreClient
         }
 
         @Override
-        public CopyLine dial(final String place, final boolean isLocal)
+        public StoreReplicaConnection dial(final String place, final boolean isLocal)
         {
             final Line line = places.lines.apply(place);
 
-            return new CopyLine(place, line.requests, line.answers, line.streamId, "");
+            return new StoreReplicaConnection(place, line.requests, line.answers, line.streamId, "");
         }
 
         @Override
-        public String inWords()
+        public String describeSearch()
         {
             return "";
         }
@@ -68,7 +69,7 @@ public final class SimulatedStoreClient
     {
         if (isWaiting)
         {
-            cycle.copies.wonder(nowNs);
+            cycle.replicas.probeIfDue(nowNs);
         }
 
         cycle.doWork(nowNs);
@@ -76,7 +77,7 @@ public final class SimulatedStoreClient
 
     public boolean isWritable(final long nowNs)
     {
-        return !cycle.commands.isFull() && cycle.isWritable(nowNs);
+        return !cycle.pendingCommands.isFull() && cycle.isWritable(nowNs);
     }
 
     /** Each of these three answers the ticket. */
@@ -87,40 +88,40 @@ public final class SimulatedStoreClient
 
     public long submitAgain(final byte[] command)
     {
-        return cycle.commands.addAgain(command);
+        return cycle.pendingCommands.addResend(command);
     }
 
     public long submitCompaction(final long limit)
     {
-        return cycle.commands.addCompaction(limit);
+        return cycle.pendingCommands.addCompaction(limit);
     }
 
     public void read(
         final ReadKind kind, final int countMax, final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
-        cycle.pages.begin(kind, countMax, false, 0);
-        cycle.pages.request(mode, timestamp, from, to);
+        cycle.pageReader.begin(kind, countMax, false, 0);
+        cycle.pageReader.request(mode, timestamp, from, to);
     }
 
     /** Returns the page of the last read, or null if it has not arrived. */
     public KvPageDecoder page(final long nowNs)
     {
-        if (!cycle.pages.isAnswered(nowNs))
+        if (!cycle.pageReader.pollResponse(nowNs))
         {
             return null;
         }
 
-        if (KvCode.DONE == cycle.pages.page().code())
+        if (KvCode.DONE == cycle.pageReader.page().code())
         {
-            cycle.pages.open(0);
+            cycle.pageReader.open(0);
         }
 
-        return cycle.pages.page().sbeRewind();
+        return cycle.pageReader.page().sbeRewind();
     }
 
     public long seen()
     {
-        return cycle.copies.seen();
+        return cycle.replicas.highestTimestamp();
     }
 
     public static void readRange(final Batch batch, final byte[] from, final byte[] to)

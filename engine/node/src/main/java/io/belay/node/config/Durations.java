@@ -39,9 +39,9 @@ public final class Durations
 
         return switch (text.charAt(text.length() - 1))
         {
-            case 'm' -> longer(text, TimeUnit.MINUTES);
-            case 'h' -> longer(text, TimeUnit.HOURS);
-            case 'd' -> longer(text, TimeUnit.DAYS);
+            case 'm' -> parseLargeUnit(text, TimeUnit.MINUTES);
+            case 'h' -> parseLargeUnit(text, TimeUnit.HOURS);
+            case 'd' -> parseLargeUnit(text, TimeUnit.DAYS);
             default -> SystemUtil.parseDuration("duration", text);
         };
     }
@@ -64,7 +64,7 @@ public final class Durations
     }
 
     /** Parses the units that Agrona does not support. */
-    private static long longer(final String text, final TimeUnit unit)
+    private static long parseLargeUnit(final String text, final TimeUnit unit)
     {
         final long count = AsciiEncoding.parseLongAscii(text, 0, text.length() - 1);
         if (count < 0 || count > unit.convert(Long.MAX_VALUE, TimeUnit.NANOSECONDS))

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.files.cold.ColdConfig;
-import io.belay.files.pull.PullConfig;
+import io.belay.files.pull.DownloadConfig;
 import io.belay.node.Settings;
 
 /**
@@ -31,10 +31,10 @@ public final class FilesKeys
     private final String name;
     private final String market;
     private final String from;
-    private final String place;
+    private final String coldLocation;
     private final ColdConfig cold;
     private final long bytesPerSecond;
-    private final PullConfig pull;
+    private final DownloadConfig pull;
     private final Map<String, String> addresses = new TreeMap<>();
 
     /** Reads the settings without opening any file or connection that they name. */
@@ -44,7 +44,7 @@ public final class FilesKeys
         name = settings.text("belay.node", "");
         market = settings.text(MARKET, "");
         from = settings.text(FROM, "");
-        place = settings.text(COLD, "");
+        coldLocation = settings.text(COLD, "");
         cold = ColdConfig.of(
             settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
             settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE),
@@ -116,9 +116,9 @@ public final class FilesKeys
         return from;
     }
 
-    public String place()
+    public String coldLocation()
     {
-        return place;
+        return coldLocation;
     }
 
     public ColdConfig cold()
@@ -131,7 +131,7 @@ public final class FilesKeys
         return bytesPerSecond;
     }
 
-    public PullConfig pull()
+    public DownloadConfig pull()
     {
         return pull;
     }

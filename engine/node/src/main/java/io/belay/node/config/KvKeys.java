@@ -56,7 +56,7 @@ public final class KvKeys
         final String market = settings.text(key, null).strip();
         if (!StoreStreams.isName(name))
         {
-            throw settings.wrong(key, market, "is invalid: " + StoreStreams.NAME_IN_WORDS);
+            throw settings.wrong(key, market, "is invalid: " + StoreStreams.NAME_RULE);
         }
 
         if (market.contains(","))

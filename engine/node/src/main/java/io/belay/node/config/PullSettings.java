@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
-import io.belay.files.pull.PullConfig;
+import io.belay.files.pull.DownloadConfig;
 import io.belay.node.Settings;
 
 /** Reads and validates the settings for downloading published files. */
@@ -17,13 +17,13 @@ public final class PullSettings
     {
     }
 
-    static PullConfig from(final Settings settings)
+    static DownloadConfig from(final Settings settings)
     {
-        return new PullConfig(
+        return new DownloadConfig(
             settings.count(PREFIX + "workers", "4", 1, 32),
             settings.count(PREFIX + "queue", "1024", 1, 1_000_000),
             settings.count(PREFIX + "attempts", "3", 1, 100),
-            settings.durationNs(PREFIX + "backoff", "500ms", TimeUnit.MILLISECONDS.toNanos(1), PullConfig.BACKOFF_NS_MAX),
+            settings.durationNs(PREFIX + "backoff", "500ms", TimeUnit.MILLISECONDS.toNanos(1), DownloadConfig.BACKOFF_NS_MAX),
             settings.durationNs(PREFIX + "timeout", "20s", TimeUnit.SECONDS.toNanos(1), TimeUnit.HOURS.toNanos(1)));
     }
 

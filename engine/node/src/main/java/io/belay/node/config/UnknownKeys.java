@@ -48,15 +48,15 @@ public final class UnknownKeys
      */
     public List<String> refuse()
     {
-        final List<String> sentences = new ArrayList<>();
+        final List<String> warnings = new ArrayList<>();
         for (final DriverSetting setting : settings)
         {
             if (AeronKeys.isKnown(setting.key()))
             {
-                sentences.add(setting + " has no effect in a node's configuration: pass it to the JVM, as JAVA_OPTS=-D" +
+                warnings.add(setting + " has no effect in a node's configuration: pass it to the JVM, as JAVA_OPTS=-D" +
                     setting.key() + "=" + setting.value());
             }
-            else if (!known.contains(setting.key()) && !isOfEnvironment(setting))
+            else if (!known.contains(setting.key()) && !isFromEnvironment(setting))
             {
                 throw refusal(setting, nearest(setting.key()));
             }
@@ -67,17 +67,17 @@ public final class UnknownKeys
             final String nearest = AeronKeys.isKnown(setting.key()) ? setting.key() : AeronKeys.nearest(setting.key());
             if (!setting.key().equals(nearest))
             {
-                sentences.add(checkAeron(setting, nearest));
+                warnings.add(checkAeron(setting, nearest));
             }
         }
 
-        return sentences;
+        return warnings;
     }
 
     /** Rejects only likely typos, because a shared file may contain keys for a newer Aeron or for its C media driver. */
     private static String checkAeron(final DriverSetting setting, final String nearest)
     {
-        if (Spelling.isTypo(setting.key(), nearest) && !isOfEnvironment(setting))
+        if (Spelling.isTypo(setting.key(), nearest) && !isFromEnvironment(setting))
         {
             throw refusal(setting, nearest);
         }
@@ -91,7 +91,7 @@ public final class UnknownKeys
     public List<String> environment()
     {
         return settings.stream()
-            .filter((setting) -> isOfEnvironment(setting) && !known.contains(setting.key()))
+            .filter((setting) -> isFromEnvironment(setting) && !known.contains(setting.key()))
             .map((setting) -> setting.origin().substring(ENVIRONMENT_ORIGIN.length()))
             .filter((name) -> !EXEMPT.contains(name))
             .map(this::environment)
@@ -128,7 +128,7 @@ public final class UnknownKeys
         return null == nearest ? AeronKeys.nearest(key) : nearest;
     }
 
-    public static boolean isOfEnvironment(final DriverSetting setting)
+    public static boolean isFromEnvironment(final DriverSetting setting)
     {
         return setting.origin().startsWith(ENVIRONMENT_ORIGIN);
     }

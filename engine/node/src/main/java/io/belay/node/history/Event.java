@@ -17,7 +17,7 @@ import io.belay.support.text.JsonLine;
  *
  * @param timeMs     the time of the event by the node's wall clock, in milliseconds since the Unix epoch.
  * @param node       the name of the node on which the event occurred.
- * @param kind       the {@linkplain Kind#word() stored name} of a {@link Kind}, or a kind from a later version.
+ * @param kind       the {@linkplain Kind#storedName() stored name} of a {@link Kind}, or a kind from a later version.
  * @param markets    the markets that the event affected; empty if it concerns the whole node.
  * @param what       a description for operators.
  * @param cause      the cause, for operators; empty if it is unknown.
@@ -57,7 +57,7 @@ public record Event(
         RESUMED;
 
         /** Returns the name under which this kind is stored and printed. */
-        public String word()
+        public String storedName()
         {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -74,13 +74,13 @@ public record Event(
         final String cause,
         final long durationNs)
     {
-        return new Event(System.currentTimeMillis(), node, kind.word(), markets, what, cause, durationNs, null);
+        return new Event(System.currentTimeMillis(), node, kind.storedName(), markets, what, cause, durationNs, null);
     }
 
     /** Returns this event with a caller. Such an event is fsynced. */
-    public Event by(final Caller givenBy)
+    public Event withCaller(final Caller newCaller)
     {
-        return new Event(timeMs, node, kind, markets, what, cause, durationNs, givenBy);
+        return new Event(timeMs, node, kind, markets, what, cause, durationNs, newCaller);
     }
 
     /** Returns the time in ISO 8601 format, in UTC and with milliseconds. */
@@ -90,7 +90,7 @@ public record Event(
     }
 
     /** Returns whether the other event has the same kind, description and cause, regardless of markets and time. */
-    boolean isLike(final Event other)
+    boolean hasSameText(final Event other)
     {
         return kind.equals(other.kind) && what.equals(other.what) && cause.equals(other.cause);
     }

@@ -65,7 +65,7 @@ public final class EventFile
         }
 
         final StringBuilder lines = new StringBuilder();
-        joined(events).forEach((event) -> lines.append(event.json()).append('\n'));
+        merged(events).forEach((event) -> lines.append(event.json()).append('\n'));
         try (RandomAccessFile file = new RandomAccessFile(file(0).toFile(), "rw"))
         {
             final long length = file.length();
@@ -77,7 +77,7 @@ public final class EventFile
                 if (events.stream().anyMatch((event) -> null != event.caller()))
                 {
                     file.getFD().sync();
-                    DurableFiles.force(directory); // The file may be new, or have been renamed.
+                    DurableFiles.fsync(directory); // The file may be new, or have been renamed.
                 }
             }
             catch (final IOException ex)
@@ -88,23 +88,23 @@ public final class EventFile
         }
     }
 
-    private static List<Event> joined(final List<Event> events)
+    private static List<Event> merged(final List<Event> events)
     {
         final Map<Object, List<Event>> groups = new LinkedHashMap<>();
-        final Map<String, Integer> turns = new HashMap<>();
+        final Map<String, Integer> countByMarket = new HashMap<>();
         for (final Event event : events)
         {
             // A market's nth event is merged only with the nth events of other markets, which preserves the order within each
             // market.
             final Object key = 1 != event.markets().size() || null != event.caller() ? new Object() :
-                List.of(turns.merge(event.markets().get(0), 1, Integer::sum), event.kind(), event.what(), event.cause());
+                List.of(countByMarket.merge(event.markets().get(0), 1, Integer::sum), event.kind(), event.what(), event.cause());
             groups.computeIfAbsent(key, (same) -> new ArrayList<>()).add(event);
         }
 
-        return groups.values().stream().map((like) -> new Event(
-            like.get(0).timeMs(), like.get(0).node(), like.get(0).kind(),
-            like.stream().flatMap((event) -> event.markets().stream()).toList(), like.get(0).what(), like.get(0).cause(),
-            like.stream().mapToLong(Event::durationNs).max().orElse(0), like.get(0).caller())).toList();
+        return groups.values().stream().map((group) -> new Event(
+            group.get(0).timeMs(), group.get(0).node(), group.get(0).kind(),
+            group.stream().flatMap((event) -> event.markets().stream()).toList(), group.get(0).what(), group.get(0).cause(),
+            group.stream().mapToLong(Event::durationNs).max().orElse(0), group.get(0).caller())).toList();
     }
 
     private void roll() throws IOException
@@ -122,7 +122,7 @@ public final class EventFile
     public void appendOnce(final Event event) throws IOException
     {
         final List<Event> last = newest();
-        if (last.isEmpty() || !event.isLike(last.get(last.size() - 1)))
+        if (last.isEmpty() || !event.hasSameText(last.get(last.size() - 1)))
         {
             append(List.of(event));
         }
@@ -140,13 +140,13 @@ public final class EventFile
     /** Passes all retained events to the consumer, oldest first. Returns the number of malformed lines. */
     public int readAll(final Consumer<Event> consumer) throws IOException
     {
-        int badCount = 0;
+        int malformedCount = 0;
         for (int age = OLD_FILES; age >= 0; age--)
         {
-            badCount += read(file(age), 0, consumer);
+            malformedCount += read(file(age), 0, consumer);
         }
 
-        return badCount;
+        return malformedCount;
     }
 
     private static int read(final Path file, final long offset, final Consumer<Event> consumer) throws IOException
@@ -155,15 +155,15 @@ public final class EventFile
         {
             in.skipNBytes(Math.min(offset, Files.size(file)));
             final BufferedReader lines = new BufferedReader(new InputStreamReader(in, UTF_8));
-            int badCount = 0;
+            int malformedCount = 0;
             for (String line = lines.readLine(); null != line; line = lines.readLine())
             {
                 final Event event = Event.parse(line);
-                badCount += null == event && !line.isBlank() ? 1 : 0;
+                malformedCount += null == event && !line.isBlank() ? 1 : 0;
                 Stream.ofNullable(event).forEach(consumer);
             }
 
-            return badCount;
+            return malformedCount;
         }
         catch (final NoSuchFileException ex)
         {

@@ -49,9 +49,9 @@ public record OperatorGroup(String name)
         }
 
         return null == peer.problem() ?
-            "permission denied: this process of user " + peer.caller().user() + " is not in " + inWords() +
+            "permission denied: this process of user " + peer.caller().user() + " is not in " + describe() +
                 "; add the user to the group and log in again, or use 'sudo -g " + name + "'" :
-            "permission denied: the node cannot check for " + inWords() + " among supplementary groups (" + peer.problem() +
+            "permission denied: the node cannot check for " + describe() + " among supplementary groups (" + peer.problem() +
                 "); make it the primary group with 'sg " + name + "'";
     }
 
@@ -59,10 +59,10 @@ public record OperatorGroup(String name)
     String refusalOfUnidentified(final String reason)
     {
         return name.isEmpty() ? null :
-            "permission denied: only " + inWords() + " may give commands, and the caller is not identified: " + reason;
+            "permission denied: only " + describe() + " may give commands, and the caller is not identified: " + reason;
     }
 
-    private String inWords()
+    private String describe()
     {
         return "the group " + name + " (" + KEY + ")";
     }
@@ -75,11 +75,11 @@ public record OperatorGroup(String name)
         }
         catch (final UserPrincipalNotFoundException ex)
         {
-            throw new IOException(inWords() + " does not exist on the node's machine; create it, or correct the setting", ex);
+            throw new IOException(describe() + " does not exist on the node's machine; create it, or correct the setting", ex);
         }
         catch (final IOException ex)
         {
-            throw new IOException(inWords() + " cannot be looked up (" + ex.getMessage() + "); try again", ex);
+            throw new IOException(describe() + " cannot be looked up (" + ex.getMessage() + "); try again", ex);
         }
     }
 

@@ -26,18 +26,18 @@ final class AgentThreads implements AutoCloseable
     private final Deque<Running> running = new ConcurrentLinkedDeque<>();
     private volatile boolean hasFailed;
 
-    private record Running(UntilFailure agent, Thread thread)
+    private record Running(FailStopAgent agent, Thread thread)
     {
     }
 
     /** Runs an agent until it is asked to stop, or until any agent has failed. */
-    private final class UntilFailure extends ForwardingAgent
+    private final class FailStopAgent extends ForwardingAgent
     {
         private final Agent agent;
         private final AtomicBoolean isAtWork = new AtomicBoolean();
-        private volatile boolean isToEnd;
+        private volatile boolean isStopRequested;
 
-        UntilFailure(final Agent agent)
+        FailStopAgent(final Agent agent)
         {
             super(agent);
             this.agent = agent;
@@ -46,7 +46,7 @@ final class AgentThreads implements AutoCloseable
         @Override
         public int doWork()
         {
-            if (hasFailed || isToEnd)
+            if (hasFailed || isStopRequested)
             {
                 throw new AgentTerminationException();
             }
@@ -78,7 +78,7 @@ final class AgentThreads implements AutoCloseable
         @Override
         public void onClose()
         {
-            if (!hasFailed && !isToEnd)
+            if (!hasFailed && !isStopRequested)
             {
                 fail(new IllegalStateException("the thread of " + roleName() + " was interrupted unexpectedly"));
             }
@@ -104,9 +104,9 @@ final class AgentThreads implements AutoCloseable
 
     void start(final Agent agent, final IdleStrategy idleStrategy, final CpuAffinity cpu)
     {
-        final UntilFailure untilFailure = new UntilFailure(agent);
-        running.push(new Running(untilFailure,
-            AgentRunner.startOnThread(new AgentRunner(idleStrategy, this::onError, null, untilFailure), cpu)));
+        final FailStopAgent failStopAgent = new FailStopAgent(agent);
+        running.push(new Running(failStopAgent,
+            AgentRunner.startOnThread(new AgentRunner(idleStrategy, this::onError, null, failStopAgent), cpu)));
     }
 
     /**
@@ -144,7 +144,7 @@ final class AgentThreads implements AutoCloseable
         while (!running.isEmpty())
         {
             final Running last = running.peek();
-            last.agent.isToEnd = true;
+            last.agent.isStopRequested = true;
             LockSupport.unpark(last.thread);
             Interrupts.runUninterruptibly(last.thread::join);
             running.pop();

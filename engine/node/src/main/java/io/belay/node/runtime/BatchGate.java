@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-import io.belay.fanout.SeenReader;
+import io.belay.fanout.ObservedReader;
 import io.belay.journal.OutputFile;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -143,7 +143,7 @@ public final class BatchGate implements Agent
     private void findOldReaders() throws IOException
     {
         lastReader = "";
-        for (final SeenReader reader : SeenReader.withoutBatchSupport(driverDirectory))
+        for (final ObservedReader reader : ObservedReader.withoutBatchSupport(driverDirectory))
         {
             // A reader's own journal, which has a negative id, never contains batches.
             if (reader.nodeId() > 0 && (reader.isAlive() || !reader.name().isEmpty()))

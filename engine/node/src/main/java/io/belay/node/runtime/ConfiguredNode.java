@@ -15,7 +15,7 @@ import io.belay.node.Settings;
 import io.belay.node.config.Durations;
 import io.belay.node.config.Endpoint;
 import io.belay.node.config.LinkSettings;
-import io.belay.node.status.SeenLink;
+import io.belay.node.status.LinkStatus;
 import io.belay.replication.MarketDefinition;
 
 /**
@@ -27,7 +27,7 @@ import io.belay.replication.MarketDefinition;
 public record ConfiguredNode(Settings settings, NodeConfig config)
 {
     /** The origin of a value that the packaged systemd unit supplies because the file omits it. */
-    public static final String SERVICE = "as set by the systemd unit";
+    public static final String SERVICE_ORIGIN = "as set by the systemd unit";
     /** The suffixes of the {@code belay.market.*} settings that can be set for an individual market. */
     public static final List<String> MARKET_KEYS = NodeConfig.MARKET_KEYS;
 
@@ -50,7 +50,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             return List.of(of(settings));
         }
 
-        return names.stream().map((name) -> of(settings.with(NODE, name, SERVICE))).toList();
+        return names.stream().map((name) -> of(settings.with(NODE, name, SERVICE_ORIGIN))).toList();
     }
 
     /**
@@ -72,12 +72,12 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     private static ConfiguredNode of(final Settings given)
     {
         final Settings settings = given.has(DIRECTORY) || !given.has(NODE) ? given :
-            given.with(DIRECTORY, SERVICE_DIRECTORY + given.text(NODE, null), SERVICE);
+            given.with(DIRECTORY, SERVICE_DIRECTORY + given.text(NODE, null), SERVICE_ORIGIN);
 
         return new ConfiguredNode(settings, NodeConfig.from(settings));
     }
 
-    public static String oneDiskInWords(final MarketDefinition market)
+    public static String singleReplicaWarning(final MarketDefinition market)
     {
         return "market " + market.name() +
             " has W=1: an acknowledged append is stored on only one disk, and is lost if that disk fails";
@@ -123,9 +123,9 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     /**
      * Returns whether the node communicates with other machines over a network that is not declared as trusted.
      */
-    public boolean needsSeal()
+    public boolean needsEncryption()
     {
-        return SeenLink.Network.OPEN == NodeLink.networkOf(config);
+        return LinkStatus.Network.OPEN == LinkMonitor.networkOf(config);
     }
 
     /**
@@ -133,14 +133,15 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
      */
     public List<String> warnings()
     {
-        final List<String> sentences = new ArrayList<>(settings.warnings());
-        config.markets().stream().filter((market) -> 1 == market.w()).map(ConfiguredNode::oneDiskInWords).forEach(sentences::add);
-        if (needsSeal() && null == config.link().secretFile())
+        final List<String> messages = new ArrayList<>(settings.warnings());
+        config.markets().stream().filter((market) -> 1 == market.w()).map(ConfiguredNode::singleReplicaWarning)
+            .forEach(messages::add);
+        if (needsEncryption() && null == config.link().secretFile())
         {
-            sentences.add(NodeLink.openInWords(false));
+            messages.add(LinkMonitor.unencryptedLinksWarning(false));
         }
 
-        return sentences;
+        return messages;
     }
 
     /**
@@ -157,10 +158,10 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             "owner", nameOf(market.ownerNodeId()),
             "standby", nameOf(market.standbyNodeId()),
             "w", Integer.toString(market.w()),
-            NodeConfig.LOST, hasStandby ? lost.name() : "",
-            NodeConfig.AFTER, market.degrades() ? Durations.text(market.degradeAfterNs()) : "",
-            NodeConfig.FAILOVER, hasStandby ? Durations.text(market.failoverAfterNs()) : "",
-            NodeConfig.REPLACE, hasStandby ? Durations.text(market.replaceAfterNs()) : "");
+            NodeConfig.STANDBY_LOST, hasStandby ? lost.name() : "",
+            NodeConfig.DEGRADE_AFTER, market.degrades() ? Durations.text(market.degradeAfterNs()) : "",
+            NodeConfig.FAILOVER_AFTER, hasStandby ? Durations.text(market.failoverAfterNs()) : "",
+            NodeConfig.REPLACE_AFTER, hasStandby ? Durations.text(market.replaceAfterNs()) : "");
     }
 
     private String nameOf(final int id)

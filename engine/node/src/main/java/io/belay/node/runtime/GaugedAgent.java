@@ -14,7 +14,7 @@ import org.agrona.concurrent.NanoClock;
 final class GaugedAgent extends ForwardingAgent
 {
     static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int AT_ONCE_MIN = 256;
+    private static final int GAUGES_PER_REFRESH_MIN = 256;
     private static final int PARTS = 4;
 
     private final Agent agent;
@@ -40,7 +40,7 @@ final class GaugedAgent extends ForwardingAgent
         if (nowNs - nextNs >= 0)
         {
             nextNs = nowNs + INTERVAL_NS;
-            final int end = Math.min(gauges.size(), next + Math.max(AT_ONCE_MIN, gauges.size() / PARTS + 1));
+            final int end = Math.min(gauges.size(), next + Math.max(GAUGES_PER_REFRESH_MIN, gauges.size() / PARTS + 1));
             while (next < end) // The node's gauges come last, because they sum those of the markets.
             {
                 gauges.get(next++).run();

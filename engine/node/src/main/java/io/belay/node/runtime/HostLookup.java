@@ -23,17 +23,17 @@ final class HostLookup implements AutoCloseable
     private static final long RETRY_MS = 5_000;
 
     private final Endpoint endpoint;
-    private final Names names;
-    private final long promptNs;
+    private final Resolver resolver;
+    private final long responseTimeoutNs;
     private final ErrorHandler errorHandler;
-    private final CompletableFuture<Void> answer = new CompletableFuture<>();
+    private final CompletableFuture<Void> response = new CompletableFuture<>();
     private final Thread thread = Daemons.create("belay-host-lookup", this::run);
-    private volatile boolean isMissed;
+    private volatile boolean isNeeded;
     private boolean isClosed;
 
     /** A name service. */
     @FunctionalInterface
-    interface Names
+    interface Resolver
     {
         /** Resolves a host name, and throws if the host currently has no address. */
         void lookUp(String host) throws IOException;
@@ -44,54 +44,57 @@ final class HostLookup implements AutoCloseable
         this(endpoint, InetAddress::getByName, TimeUnit.SECONDS.toNanos(1), errorHandler);
     }
 
-    HostLookup(final Endpoint endpoint, final Names names, final long promptNs, final ErrorHandler errorHandler)
+    HostLookup(final Endpoint endpoint, final Resolver resolver, final long responseTimeoutNs, final ErrorHandler errorHandler)
     {
         this.endpoint = endpoint;
-        this.names = names;
-        this.promptNs = promptNs;
+        this.resolver = resolver;
+        this.responseTimeoutNs = responseTimeoutNs;
         this.errorHandler = errorHandler;
         thread.start();
     }
 
     private void run() throws InterruptedException
     {
-        while (!isKnown())
+        while (!isResolved())
         {
             Thread.sleep(RETRY_MS);
         }
     }
 
-    private boolean isKnown()
+    private boolean isResolved()
     {
         final long startNs = System.nanoTime();
-        boolean isKnown = true;
+        boolean isResolved = true;
         try
         {
-            names.lookUp(endpoint.host());
+            resolver.lookUp(endpoint.host());
         }
         catch (final IOException ex)
         {
-            isKnown = false;
-            if (isMissed)
+            isResolved = false;
+            if (isNeeded)
             {
                 report(); // Reported repeatedly, so that the node's status shows the error as current.
             }
         }
 
-        if (isKnown || System.nanoTime() - startNs < promptNs)
+        if (isResolved || System.nanoTime() - startNs < responseTimeoutNs)
         {
-            answer.complete(null);
+            response.complete(null);
         }
 
-        return isKnown;
+        return isResolved;
     }
 
-    /** Returns whether the name service has responded. Until {@link #miss} is called, waits as long as a working one may take. */
-    boolean isAnswered()
+    /**
+     * Returns whether the name service has responded. Until {@link #markNeeded} is called, waits as long as a working one may
+     * take.
+     */
+    boolean awaitResponse()
     {
         try
         {
-            answer.get(isMissed ? 0 : promptNs, TimeUnit.NANOSECONDS);
+            response.get(isNeeded ? 0 : responseTimeoutNs, TimeUnit.NANOSECONDS);
 
             return true;
         }
@@ -108,39 +111,39 @@ final class HostLookup implements AutoCloseable
     }
 
     /** Records that a caller needs the unresolved address. This failure and each later one are reported. */
-    void miss()
+    void markNeeded()
     {
-        if (!isMissed)
+        if (!isNeeded)
         {
-            isMissed = true;
+            isNeeded = true;
             report();
         }
     }
 
     /** Runs an action once the name service has responded, which may be immediately. */
     @SuppressWarnings("FutureReturnValueIgnored") // Exceptions from the action are reported here.
-    void whenAnswered(final Runnable onAnswer)
+    void whenResponded(final Runnable action)
     {
-        answer.thenRun(() ->
+        response.thenRun(() ->
         {
             try
             {
-                onAnswer.run();
+                action.run();
             }
             catch (final RuntimeException ex)
             {
-                tell(ex);
+                reportError(ex);
             }
         });
     }
 
     private void report()
     {
-        tell(new UnknownHostException(endpoint +
+        reportError(new UnknownHostException(endpoint +
             ": the host name cannot be resolved; retrying until it can"));
     }
 
-    private synchronized void tell(final Exception error)
+    private synchronized void reportError(final Exception error)
     {
         if (!isClosed)
         {

@@ -30,13 +30,13 @@ public final class LinkDriver implements AutoCloseable
     private static final long CONDUCTOR_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(16);
 
     private final BelayDriver privateDriver;
-    private final LentDriver lent;
+    private final LentDriver invokedDriver;
     private final AeronStreams streams;
 
-    private LinkDriver(final BelayDriver privateDriver, final LentDriver lent, final AeronStreams streams)
+    private LinkDriver(final BelayDriver privateDriver, final LentDriver invokedDriver, final AeronStreams streams)
     {
         this.privateDriver = privateDriver;
-        this.lent = lent;
+        this.invokedDriver = invokedDriver;
         this.streams = streams;
     }
 
@@ -50,13 +50,13 @@ public final class LinkDriver implements AutoCloseable
         final NodeConfig config,
         final NodeDriver shared,
         final AeronStreams sharedStreams,
-        final NodeFailures failures,
+        final NodeFailureHandler failures,
         final PrintStream err)
     {
         final BelayDriver driver = launch(config, shared.directory(), err);
         if (null == driver)
         {
-            return new LinkDriver(null, shared.lent(), sharedStreams);
+            return new LinkDriver(null, shared.invokedDriver(), sharedStreams);
         }
 
         try
@@ -120,9 +120,9 @@ public final class LinkDriver implements AutoCloseable
     }
 
     /** Returns the driver that the node's thread must invoke, or null if the driver has its own threads. */
-    LentDriver lent()
+    LentDriver invokedDriver()
     {
-        return lent;
+        return invokedDriver;
     }
 
     int mtuBytes(final NodeConfig config)
@@ -138,9 +138,9 @@ public final class LinkDriver implements AutoCloseable
     /** Returns the secrets that the node's drivers accept, or null if they are unknown. Thread-safe. */
     AcceptedSecrets secrets(final AeronStreams shared)
     {
-        final AcceptedSecrets ofLinks = AcceptedSecrets.read(directoryOf(streams));
+        final AcceptedSecrets linkSecrets = AcceptedSecrets.read(directoryOf(streams));
 
-        return isPrivate() ? AcceptedSecrets.combine(ofLinks, AcceptedSecrets.read(directoryOf(shared))) : ofLinks;
+        return isPrivate() ? AcceptedSecrets.combine(linkSecrets, AcceptedSecrets.read(directoryOf(shared))) : linkSecrets;
     }
 
     private static Path directoryOf(final AeronStreams driver)

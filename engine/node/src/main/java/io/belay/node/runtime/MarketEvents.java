@@ -16,14 +16,14 @@ import org.agrona.concurrent.NanoClock;
 /** Turns the state transitions of a node's markets into entries of the event log. Confined to the owner agent's thread. */
 final class MarketEvents implements OwnerEvents
 {
-    private final NodeHistory history;
+    private final NodeEventLog eventLog;
     private final NodeTotals totals;
     private final Map<Integer, String> nodeNames;
     private final NanoClock clock;
-    private final Long2ObjectHashMap<Course> markets = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<TrackedMarket> markets = new Long2ObjectHashMap<>();
 
     /** The tracked state of one market. */
-    private static final class Course
+    private static final class TrackedMarket
     {
         private final MarketDefinition configured;
         private final OwnerView view;
@@ -31,23 +31,24 @@ final class MarketEvents implements OwnerEvents
         private boolean hasBeenLive;
         private boolean isFailover;
         private boolean isPaused;
-        private boolean isOnOneDisk;
+        private boolean isDegraded;
         private int formerOwnerId;
         private String cause = "";
-        private long ownedNs;
-        private long haltedNs;
-        private long oneDiskNs;
+        private long ownedSinceNs;
+        private long haltedSinceNs;
+        private long degradedSinceNs;
 
-        Course(final MarketDefinition configured, final OwnerView view)
+        TrackedMarket(final MarketDefinition configured, final OwnerView view)
         {
             this.configured = configured;
             this.view = view;
         }
     }
 
-    MarketEvents(final NodeHistory history, final NodeTotals totals, final Map<Integer, String> nodeNames, final NanoClock clock)
+    MarketEvents(final NodeEventLog eventLog, final NodeTotals totals, final Map<Integer, String> nodeNames,
+        final NanoClock clock)
     {
-        this.history = history;
+        this.eventLog = eventLog;
         this.totals = totals;
         this.nodeNames = nodeNames;
         this.clock = clock;
@@ -55,7 +56,7 @@ final class MarketEvents implements OwnerEvents
 
     void add(final MarketDefinition configured, final OwnerView view)
     {
-        markets.put(configured.marketId(), new Course(configured, view));
+        markets.put(configured.marketId(), new TrackedMarket(configured, view));
         if (view.isOwner())
         {
             onState(configured.marketId(), view.state(), "");
@@ -71,7 +72,7 @@ final class MarketEvents implements OwnerEvents
     @Override
     public void onState(final long marketId, final OwnerState state, final String why)
     {
-        final Course market = markets.get(marketId);
+        final TrackedMarket market = markets.get(marketId);
         if (null == market)
         {
             return; // The market's first term starts before add() is called for it.
@@ -80,7 +81,7 @@ final class MarketEvents implements OwnerEvents
         final long nowNs = clock.nanoTime();
         if (OwnerState.LIVE == market.state || OwnerState.FOLLOWING == market.state)
         {
-            market.haltedNs = nowNs;
+            market.haltedSinceNs = nowNs;
             market.formerOwnerId = market.view.establishedNodeId();
         }
 
@@ -94,7 +95,7 @@ final class MarketEvents implements OwnerEvents
             case REPAIRING ->
             {
                 market.isPaused = true;
-                tell(market, Event.Kind.PAUSED, "not accepting appends: the standby is unavailable", why, 0);
+                logEvent(market, Event.Kind.PAUSED, "not accepting appends: the standby is unavailable", why, 0);
             }
             default ->
             {
@@ -102,68 +103,69 @@ final class MarketEvents implements OwnerEvents
         }
     }
 
-    private void onLive(final Course market, final long nowNs)
+    private void onLive(final TrackedMarket market, final long nowNs)
     {
-        final long pauseNs = nowNs - market.haltedNs;
-        final boolean isOnOneDisk = market.view.w() < market.configured.w();
+        final long pauseNs = nowNs - market.haltedSinceNs;
+        final boolean isDegraded = market.view.w() < market.configured.w();
         if (!market.hasBeenLive)
         {
             onOwned(market, nowNs);
         }
-        else if (market.isPaused && isOnOneDisk == market.isOnOneDisk)
+        else if (market.isPaused && isDegraded == market.isDegraded)
         {
-            tell(market, Event.Kind.RESUMED, "accepting appends again", "the standby has caught up", pauseNs);
+            logEvent(market, Event.Kind.RESUMED, "accepting appends again", "the standby has caught up", pauseNs);
         }
 
-        if (isOnOneDisk && !market.isOnOneDisk)
+        if (isDegraded && !market.isDegraded)
         {
-            market.oneDiskNs = nowNs;
-            tell(market, Event.Kind.ONE_DISK, "running degraded at W=1", market.hasBeenLive ? market.cause : "",
+            market.degradedSinceNs = nowNs;
+            logEvent(market, Event.Kind.ONE_DISK, "running degraded at W=1", market.hasBeenLive ? market.cause : "",
                 market.hasBeenLive ? pauseNs : 0);
         }
-        else if (!isOnOneDisk && market.isOnOneDisk)
+        else if (!isDegraded && market.isDegraded)
         {
-            tell(market, Event.Kind.TWO_DISKS, "back at W=2", market.cause, nowNs - market.oneDiskNs);
+            logEvent(market, Event.Kind.TWO_DISKS, "back at W=2", market.cause, nowNs - market.degradedSinceNs);
         }
 
         market.hasBeenLive = true;
         market.isPaused = false;
-        market.isOnOneDisk = isOnOneDisk;
+        market.isDegraded = isDegraded;
     }
 
-    private void onOwned(final Course market, final long nowNs)
+    private void onOwned(final TrackedMarket market, final long nowNs)
     {
-        market.ownedNs = nowNs;
-        final boolean isTaken = 0 != market.formerOwnerId && market.formerOwnerId != market.view.ownerNodeId();
-        final String what = isTaken ? "taken over from " + nameOf(market.formerOwnerId) : "owned by this node";
-        final long tookNs = nowNs - market.haltedNs;
+        market.ownedSinceNs = nowNs;
+        final boolean isTakeover = 0 != market.formerOwnerId && market.formerOwnerId != market.view.ownerNodeId();
+        final String what = isTakeover ? "taken over from " + nameOf(market.formerOwnerId) : "owned by this node";
+        final long tookNs = nowNs - market.haltedSinceNs;
         if (market.isFailover)
         {
             totals.add(NodeTotals.FAILOVERS, 1);
-            tell(market, Event.Kind.FAILOVER, what, "the owner was unresponsive for " +
+            logEvent(market, Event.Kind.FAILOVER, what, "the owner was unresponsive for " +
                 SystemUtil.formatDuration(market.configured.failoverAfterNs()), market.configured.failoverAfterNs() + tookNs);
         }
         else
         {
-            tell(market, Event.Kind.OWNER, what, market.cause.isEmpty() ? "the node has started" : market.cause, tookNs);
+            logEvent(market, Event.Kind.OWNER, what, market.cause.isEmpty() ? "the node has started" : market.cause, tookNs);
         }
 
-        totals.add(NodeTotals.TAKEOVERS, isTaken ? 1 : 0);
+        totals.add(NodeTotals.TAKEOVERS, isTakeover ? 1 : 0);
     }
 
-    private void onSteppedDown(final Course market, final String why, final long nowNs)
+    private void onSteppedDown(final TrackedMarket market, final String why, final long nowNs)
     {
         final int ownerId = market.view.ownerNodeId();
         if (market.hasBeenLive || market.view.establishedNodeId() != market.formerOwnerId || ownerId != market.formerOwnerId)
         {
-            tell(market, Event.Kind.STEPPED_DOWN, 0 == ownerId ? "not owned by this node" : "owned by " + nameOf(ownerId), why,
-                market.hasBeenLive ? nowNs - market.ownedNs : 0);
+            logEvent(market, Event.Kind.STEPPED_DOWN, 0 == ownerId ? "not owned by this node" : "owned by " + nameOf(ownerId),
+                why,
+                market.hasBeenLive ? nowNs - market.ownedSinceNs : 0);
         }
 
         market.hasBeenLive = false;
         market.isFailover = false;
         market.isPaused = false;
-        market.isOnOneDisk = false;
+        market.isDegraded = false;
     }
 
     @Override
@@ -171,17 +173,18 @@ final class MarketEvents implements OwnerEvents
         final String command,
         final Caller caller,
         final long marketId,
-        final String ending,
+        final String result,
         final String text,
         final long durationNs)
     {
-        final Course market = markets.get(marketId);
-        history.onResult(null == market ? null : market.configured.name(), command, ending, text, durationNs, caller);
+        final TrackedMarket market = markets.get(marketId);
+        eventLog.onResult(null == market ? null : market.configured.name(), command, result, text, durationNs, caller);
     }
 
-    private void tell(final Course market, final Event.Kind kind, final String what, final String cause, final long durationNs)
+    private void logEvent(final TrackedMarket market, final Event.Kind kind, final String what, final String cause,
+        final long durationNs)
     {
-        history.add(kind, market.configured.name(), what, cause, durationNs);
+        eventLog.add(kind, market.configured.name(), what, cause, durationNs);
     }
 
     private String nameOf(final int nodeId)

@@ -8,9 +8,9 @@ import io.belay.journal.EpochChain;
 import io.belay.journal.StoredSnapshot;
 import io.belay.node.MarketField;
 import io.belay.node.MarketTable;
-import io.belay.node.status.LastSecond;
 import io.belay.node.status.MarketRoles;
 import io.belay.node.status.OwnerTotals;
+import io.belay.node.status.SecondTimer;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
@@ -51,13 +51,13 @@ final class MarketGauges
     private final int nodeId;
     private final OwnerView owner;
     private final ReplicaView replica;
-    private final LastSecond second;
+    private final SecondTimer second;
     private final MarketDefinition configured;
     private final int heartbeatsMax;
     private final int initialW;
     private int role;
-    private long marketHeardCount;
-    private int ownerHeardCount;
+    private long marketHeartbeatCount;
+    private int ownerHeartbeatCount;
     private long snapshotTxid;
     private long ackP50Ns;
     private long ackP99Ns;
@@ -68,7 +68,7 @@ final class MarketGauges
     private volatile int spareOfNodeId = MarketDefinition.NOBODY;
     private volatile int spareW;
     /** Whether no owner was replicating the market to this node at the journal agent's last refresh. */
-    private volatile boolean isUnfed;
+    private volatile boolean isNotReplicated;
 
     MarketGauges(
         final MarketTable table,
@@ -77,7 +77,7 @@ final class MarketGauges
         final int nodeId,
         final OwnerView owner,
         final ReplicaView replica,
-        final LastSecond second)
+        final SecondTimer second)
     {
         this.nodeId = nodeId;
         this.owner = owner;
@@ -104,7 +104,7 @@ final class MarketGauges
     }
 
     /** Publishes the state of a market that another node owns. Called on the journal agent's thread. */
-    void refreshReplica(final SilentOwners silentOwners)
+    void refreshReplica(final OwnerLivenessMonitor ownerLiveness)
     {
         final int followed = replica.ownerNodeId();
         final boolean followsAnother = nodeId != followed && MarketDefinition.NOBODY != followed;
@@ -113,9 +113,9 @@ final class MarketGauges
             return;
         }
 
-        final int state = stateOfStandby(silentOwners);
-        isUnfed = WAITING == state || RELEASED == state || OWNER_SILENT == state;
-        final int confirmedBy = isUnfed ? spareOfNodeId : MarketDefinition.NOBODY;
+        final int state = stateOfStandby(ownerLiveness);
+        isNotReplicated = WAITING == state || RELEASED == state || OWNER_SILENT == state;
+        final int confirmedBy = isNotReplicated ? spareOfNodeId : MarketDefinition.NOBODY;
         if (lock.tryLock())
         {
             try
@@ -201,14 +201,14 @@ final class MarketGauges
     }
 
     /** Returns the standby's state. The owner may be unresponsive, or may be alive but replicating to another node instead. */
-    private int stateOfStandby(final SilentOwners silentOwners)
+    private int stateOfStandby(final OwnerLivenessMonitor ownerLiveness)
     {
         final int ownerNodeId = replica.ownerNodeId();
-        final int heard = silentOwners.heardCount(ownerNodeId);
-        if (marketHeardCount != replica.heardCount())
+        final int heartbeats = ownerLiveness.heartbeatCount(ownerNodeId);
+        if (marketHeartbeatCount != replica.heartbeatCount())
         {
-            marketHeardCount = replica.heardCount();
-            ownerHeardCount = heard;
+            marketHeartbeatCount = replica.heartbeatCount();
+            ownerHeartbeatCount = heartbeats;
         }
 
         final int state = replica.stateCode();
@@ -218,14 +218,14 @@ final class MarketGauges
         }
 
         // A dead owner's stream closes several seconds later. The state is then WAITING, although no other owner has taken over.
-        final boolean isLeft = WAITING == state && nodeId != ownerNodeId && replica.durablePosition() > 0;
-        if (FOLLOWING != state && !isLeft)
+        final boolean isOwnerGone = WAITING == state && nodeId != ownerNodeId && replica.durablePosition() > 0;
+        if (FOLLOWING != state && !isOwnerGone)
         {
             return state;
         }
 
-        return silentOwners.isMissed(ownerNodeId) ? OWNER_SILENT :
-            heard - ownerHeardCount > heartbeatsMax ? RELEASED :
+        return ownerLiveness.isUnresponsive(ownerNodeId) ? OWNER_SILENT :
+            heartbeats - ownerHeartbeatCount > heartbeatsMax ? RELEASED :
             FOLLOWING == state && replica.isBehind() ? BEHIND : state;
     }
 
@@ -233,7 +233,7 @@ final class MarketGauges
      * Publishes the newest snapshot, or null if there is none. Returns whether it is older than the previously published one.
      * Called on the snapshot agent's thread.
      */
-    boolean showSnapshot(final StoredSnapshot snapshot)
+    boolean publishSnapshot(final StoredSnapshot snapshot)
     {
         final long lastTxid = snapshotTxid;
         snapshotTxid = null == snapshot ? 0 : snapshot.txid();
@@ -258,7 +258,7 @@ final class MarketGauges
         final boolean wasOwner = isOwner;
         knownOwnerId = owner.ownerNodeId();
         isOwner = owner.isOwner();
-        owner.spareCheck().poll(isUnfed);
+        owner.spareCheck().poll(isNotReplicated);
         spareW = owner.spareCheck().w();
         spareOfNodeId = owner.spareCheck().ownerNodeId();
         totals.add(owner);
@@ -311,12 +311,12 @@ final class MarketGauges
         role = OWNER;
         row.set(MarketField.EPOCH, owner.epoch());
         row.set(MarketField.POSITION, owner.position());
-        row.set(MarketField.DURABLE_POSITION, owner.ownPosition());
+        row.set(MarketField.DURABLE_POSITION, owner.localPosition());
         row.set(MarketField.STANDBY_POSITION, owner.standbyPosition());
         row.set(MarketField.TXID, owner.txid());
         row.set(MarketField.COMMITTED_TXID, owner.committedTxid());
-        row.set(MarketField.OWN_LAG_BYTES, owner.ownLagBytes());
-        row.set(MarketField.OWN_LAG_NS, owner.ownLagNs(second.nowNs()));
+        row.set(MarketField.OWN_LAG_BYTES, owner.localLagBytes());
+        row.set(MarketField.OWN_LAG_NS, owner.localLagNs(second.nowNs()));
         row.set(MarketField.STANDBY_LAG_BYTES, owner.standbyLagBytes());
         row.set(MarketField.STANDBY_LAG_NS, owner.standbyLagNs(second.nowNs()));
         row.set(MarketField.ACK_P50_NS, ackP50Ns);

@@ -20,7 +20,7 @@ import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
-import io.belay.transport.PropertyLoan;
+import io.belay.transport.ScopedSystemProperties;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
@@ -33,7 +33,7 @@ public final class NodeDriver implements AutoCloseable
      * The idle sleep of the Aeron client conductor. It delays each new client once, and so delays appends after a change of
      * owner.
      */
-    private static final String HEARING_TIME = "4ms";
+    private static final String CONDUCTOR_IDLE_SLEEP = "4ms";
 
     private final NodeConfig config;
     private final BelayDriver embedded;
@@ -105,7 +105,7 @@ public final class NodeDriver implements AutoCloseable
     }
 
     /** Returns the driver that the node's shared thread must invoke, or null if the driver has its own threads. */
-    LentDriver lent()
+    LentDriver invokedDriver()
     {
         return null == embedded ? null : embedded.lent();
     }
@@ -116,18 +116,18 @@ public final class NodeDriver implements AutoCloseable
     }
 
     /** Connects to the driver, waiting for it to start for as long as the predicate allows. */
-    public AeronStreams connect(final ErrorHandler errors, final DriverListener listener, final LongPredicate isToGoOn)
+    public AeronStreams connect(final ErrorHandler errors, final DriverListener listener, final LongPredicate shouldKeepWaiting)
     {
         final long startNs = System.nanoTime();
         while (true)
         {
             try
             {
-                return AeronStreams.connect(context(directory), errors, listener, isToGoOn);
+                return AeronStreams.connect(context(directory), errors, listener, shouldKeepWaiting);
             }
             catch (final DriverTimeoutException ex)
             {
-                if (!isToGoOn.test(System.nanoTime() - startNs))
+                if (!shouldKeepWaiting.test(System.nanoTime() - startNs))
                 {
                     throw new NodeRefusedException(NodeFailure.Kind.DRIVER_MISSING, "no media driver is running in " +
                         directory + "; start one with 'belay driver --dir " + directory + "', set aeron.dir to the directory " +
@@ -143,9 +143,9 @@ public final class NodeDriver implements AutoCloseable
         try
         {
             final Map<String, String> settings = new HashMap<>(config.aeron());
-            settings.putIfAbsent(Aeron.Configuration.IDLE_SLEEP_DURATION_PROP_NAME, HEARING_TIME);
+            settings.putIfAbsent(Aeron.Configuration.IDLE_SLEEP_DURATION_PROP_NAME, CONDUCTOR_IDLE_SLEEP);
 
-            return PropertyLoan.whileLent(settings, Aeron.Context::new)
+            return ScopedSystemProperties.callWith(settings, Aeron.Context::new)
                 .aeronDirectoryName(driverDirectory)
                 .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(config.driverTimeoutNs()));
         }

@@ -11,11 +11,11 @@ import io.belay.clock.TimeBuckets;
 import io.belay.journal.Journal;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.status.ForceTimes;
-import io.belay.node.status.LastSecond;
+import io.belay.node.status.FsyncTimes;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeTotals;
 import io.belay.node.status.OwnerTotals;
+import io.belay.node.status.SecondTimer;
 import io.belay.node.status.ThreadAllocation;
 import io.belay.replication.JournalAgent;
 import io.belay.replication.JournalFrameSink;
@@ -36,7 +36,7 @@ public final class NodeGauges implements AutoCloseable
     private final ThreadAllocation journalAllocation = new ThreadAllocation();
     private final ObjLongConsumer<NodeField> setter = this::set;
     /** A copy of the values on the heap, because the driver's counters may be unmapped while another thread reads them. */
-    private final AtomicLongArray shown =
+    private final AtomicLongArray published =
         new AtomicLongArray(1 + Stream.of(NodeField.values()).mapToInt((field) -> field.code).max().orElseThrow());
     private NodeTotals nodeTotals;
     private volatile long replicaDefects;
@@ -68,15 +68,15 @@ public final class NodeGauges implements AutoCloseable
     }
 
     /** Publishes the owner agent's counters. Call this after the gauges of all markets have been refreshed. */
-    void owner(final OwnerAgent agent, final OwnerTotals totals, final LastSecond second, final NodeErrors errors)
+    void owner(final OwnerAgent agent, final OwnerTotals totals, final SecondTimer second, final NodeErrors errors)
     {
         set(NodeField.CLIENTS, agent.sessionCount());
         set(NodeField.APPENDS, totals.appends());
-        set(NodeField.HELD, totals.held());
+        set(NodeField.HELD, totals.earlyAcks());
         set(NodeField.ACKS, totals.durable());
         set(NodeField.UNKNOWN, totals.unknown());
         set(NodeField.APPENDS_REFUSED, agent.refusedCount());
-        set(NodeField.DEFECTS, agent.defectCount() + replicaDefects);
+        set(NodeField.DEFECTS, agent.malformedMessageCount() + replicaDefects);
         set(NodeField.ERRORS, errors.count());
         set(NodeField.OWNER_ALLOCATED, ownerAllocation.bytes());
         if (second.isOver())
@@ -102,8 +102,8 @@ public final class NodeGauges implements AutoCloseable
         final Journal journal,
         final boolean isWaiting,
         final JournalFrameSink sink,
-        final ForceTimes forces,
-        final LastSecond second,
+        final FsyncTimes fsyncTimes,
+        final SecondTimer second,
         final JournalAgent agent)
     {
         set(NodeField.JOURNAL_SEQUENCE, journal.appendedSequence());
@@ -111,19 +111,19 @@ public final class NodeGauges implements AutoCloseable
         set(NodeField.JOURNAL_FAILED, sink.isFailed() ? 1 : 0);
         set(NodeField.JOURNAL_WAITS, isWaiting ? 1 : 0);
         set(NodeField.JOURNAL_BYTES, sink.appliedBytes());
-        set(NodeField.FORCES, forces.count());
+        set(NodeField.FORCES, fsyncTimes.count());
         set(NodeField.JOURNAL_ALLOCATED, journalAllocation.bytes());
         if (second.isOver())
         {
-            final TimeBuckets times = forces.times();
+            final TimeBuckets times = fsyncTimes.times();
             set(NodeField.FORCE_P50_NS, times.percentileNs(50));
             set(NodeField.FORCE_P99_NS, times.percentileNs(99));
             set(NodeField.FORCE_MAX_NS, times.maxNs());
-            nodeTotals.add(NodeTotals.SYNCS, times);
+            nodeTotals.add(NodeTotals.FSYNCS, times);
             times.reset();
         }
 
-        replicaDefects = agent.defectCount();
+        replicaDefects = agent.malformedMessageCount();
     }
 
     /** Called on the journal agent's thread. */
@@ -133,11 +133,11 @@ public final class NodeGauges implements AutoCloseable
     }
 
     /** Called on the owner agent's thread. */
-    void link(final NodeLink link, final LastSecond second)
+    void link(final LinkMonitor link, final SecondTimer second)
     {
         if (!counters.get(NodeField.LINK_NETWORK).isClosed())
         {
-            link.show(setter, second.isOver());
+            link.publish(setter, second.isOver());
         }
     }
 
@@ -151,13 +151,13 @@ public final class NodeGauges implements AutoCloseable
     /** Returns the last published value of a counter. Thread-safe. */
     long get(final NodeField field)
     {
-        return shown.get(field.code);
+        return published.get(field.code);
     }
 
     private void set(final NodeField field, final long value)
     {
         final Counter counter = counters.get(field);
-        shown.setRelease(field.code, value);
+        published.setRelease(field.code, value);
         if (!counter.isClosed())
         {
             counter.setRelease(value);

@@ -7,7 +7,7 @@ import io.belay.wake.Sleeper;
  * Performs the network I/O of the node's shared thread. Invokes an invoker-mode driver, or wakes a driver that has its own
  * threads.
  */
-final class NodeNetwork implements OneThread.Network
+final class NodeNetwork implements SharedThreadAgent.Network
 {
     /**
      * A thread that is never idle runs the full driver after this many duty cycles with datagrams, or after the interval below.

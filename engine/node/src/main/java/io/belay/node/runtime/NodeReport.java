@@ -37,7 +37,7 @@ public record NodeReport(
     /** The stream for requests, at the node's endpoint. The protocol is the same as for a coordinator's status. */
     public static final int REQUEST_STREAM_ID = 1007;
     /** The stream for responses, at the address given in the request. */
-    public static final int ANSWER_STREAM_ID = 1008;
+    public static final int RESPONSE_STREAM_ID = 1008;
     /** Nodes of all versions subscribe to this stream, including those that cannot send a report. */
     public static final int PROBE_STREAM_ID = NodeStreams.PEER_STREAM_ID;
 

@@ -114,11 +114,11 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
 
         walSessionIds.put(nodeId, new SecureRandom().nextInt());
 
-        return to(ownerStreams, peerOf(nodeId), walChannel(nodeId), WAL_STREAM_ID);
+        return openToPeer(ownerStreams, peerOf(nodeId), walChannel(nodeId), WAL_STREAM_ID);
     }
 
     @Override
-    public InboundStream ownWal(final int nodeId, final SourceListener listener)
+    public InboundStream localWal(final int nodeId, final SourceListener listener)
     {
         if (MarketDefinition.NOBODY == nodeId)
         {
@@ -138,11 +138,11 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     }
 
     /** Opens a stream to a peer. A peer whose host name cannot be resolved is treated as down, so that only its markets wait. */
-    private OutboundStream to(
+    private OutboundStream openToPeer(
         final Streams thread, final NodeAddress peer, final String channel, final int streamId)
     {
         final HostLookup host = hosts.get(peer.forPeers());
-        if (host.isAnswered())
+        if (host.awaitResponse())
         {
             try
             {
@@ -157,9 +157,9 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
             }
         }
 
-        host.miss();
+        host.markNeeded();
         final OutboundStream stream = unconnected(thread, channel, streamId);
-        host.whenAnswered(() -> streams.addEndpoint(stream, peer.endpoint()));
+        host.whenResponded(() -> streams.addEndpoint(stream, peer.endpoint()));
 
         return stream;
     }
@@ -219,8 +219,8 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     private InboundStream listen(
         final Endpoint self, final Streams thread, final int streamId, final SourceListener listener)
     {
-        final OwnEndpoint endpoint = new OwnEndpoint(self, hosts.get(self), errorHandler);
-        endpoint.awaitAnswer();
+        final LocalEndpoint endpoint = new LocalEndpoint(self, hosts.get(self), errorHandler);
+        endpoint.awaitNameService();
         while (true)
         {
             try
@@ -229,7 +229,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
             }
             catch (final RegistrationException ex)
             {
-                endpoint.awaitAfter(ex);
+                endpoint.awaitRetry(ex);
             }
         }
     }
@@ -244,7 +244,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
 
         final NodeAddress peer = peerOf(nodeId);
 
-        return to(
+        return openToPeer(
             journalStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, config.walTermBytes()), ACK_STREAM_ID);
     }
 
@@ -253,7 +253,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     {
         final NodeAddress peer = peerOf(nodeId);
 
-        return to(
+        return openToPeer(
             ownerStreams, peer, Channels.udp(peer.endpoint(), PEER_MTU_BYTES, PEER_TERM_BYTES), PEER_STREAM_ID);
     }
 
@@ -268,7 +268,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     {
         final NodeAddress peer = peerOf(nodeId);
 
-        return to(
+        return openToPeer(
             snapshotStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, SNAPSHOT_TERM_BYTES),
             SNAPSHOT_STREAM_ID);
     }
@@ -280,7 +280,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     }
 
     @Override
-    public InboundStream ownAcks()
+    public InboundStream localAcks()
     {
         return ownerStreams.inbound(ipc(), OWN_ACK_STREAM_BASE + config.self().id(), SourceListener.NONE);
     }

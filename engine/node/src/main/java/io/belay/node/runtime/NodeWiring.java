@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
 
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
-import io.belay.coordination.FileReports;
+import io.belay.coordination.FileReporter;
 import io.belay.coordination.server.CoordinatorLog;
-import io.belay.coordination.server.CoordinatorReserve;
+import io.belay.coordination.server.CoordinatorQuorumMonitor;
 import io.belay.driver.LinkConfig;
 import io.belay.fanout.LiveLogWriter;
 import io.belay.journal.ChronicleJournal;
@@ -30,23 +30,23 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeScheduling;
 import io.belay.node.operators.CommandRegistry;
 import io.belay.node.operators.OperatorSocket;
+import io.belay.node.status.AgentHeartbeats;
 import io.belay.node.status.ColdTierFile;
 import io.belay.node.status.ColdTierFileCache;
-import io.belay.node.status.ForceTimes;
-import io.belay.node.status.KeptForReaders;
-import io.belay.node.status.LastSecond;
+import io.belay.node.status.FsyncTimes;
 import io.belay.node.status.MarketRoles;
-import io.belay.node.status.NewMapping;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeMarkFile;
-import io.belay.node.status.NodePulse;
 import io.belay.node.status.NodeTotals;
 import io.belay.node.status.OwnerTotals;
+import io.belay.node.status.ReaderRetentionFile;
+import io.belay.node.status.SecondTimer;
+import io.belay.node.status.StatusFileMapper;
 import io.belay.replication.JournalFrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerAgent;
 import io.belay.replication.Replication;
-import io.belay.replication.log.OwnDisk;
+import io.belay.replication.log.LocalDiskMonitor;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
 import io.belay.transport.AeronStreams;
@@ -56,7 +56,7 @@ import io.belay.transport.RemoteNode;
 import io.belay.wake.AdaptiveIdleStrategy;
 import io.belay.wake.Backoffs;
 import io.belay.wake.CoordinatorIdleStrategy;
-import io.belay.wake.HeldWait;
+import io.belay.wake.EarlyAckWait;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import io.belay.wake.YieldAfterWork;
@@ -82,7 +82,7 @@ public final class NodeWiring implements AutoCloseable
     /** A long park, because each wake-up preempts another thread, and snapshots are rare. */
     private static final long SNAPSHOT_PARK_MAX_NS = 100_000_000;
 
-    private static final long LEAVE_LOOK_NS = 1_000_000;
+    private static final long SHUTDOWN_POLL_INTERVAL_NS = 1_000_000;
 
     private final NodeConfig config;
     private final long instance;
@@ -93,24 +93,24 @@ public final class NodeWiring implements AutoCloseable
     private final NodeStreams streams;
     private final InboundStream reportRequests;
     private final ChronicleJournal journal;
-    private final ForceTimes forces;
+    private final FsyncTimes fsyncTimes;
     private final LiveLogWriter live;
     private final JournalFrameSink sink;
     private final NodeErrors errors;
-    private final NodeFailures failures;
+    private final NodeFailureHandler failures;
     private final NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private final SnapshotStore snapshots;
     private final Replication replication;
-    private final Long2ObjectHashMap<MarketGauges> shownMarkets = new Long2ObjectHashMap<>();
-    private final LastSecond ownerSecond = new LastSecond(nanoClock);
-    private final LastSecond journalSecond = new LastSecond(nanoClock);
+    private final Long2ObjectHashMap<MarketGauges> marketGauges = new Long2ObjectHashMap<>();
+    private final SecondTimer ownerSecond = new SecondTimer(nanoClock);
+    private final SecondTimer journalSecond = new SecondTimer(nanoClock);
     private final OwnerTotals ownerTotals = new OwnerTotals();
-    private final SilentOwners silentOwners;
+    private final OwnerLivenessMonitor ownerLiveness;
     private final List<Runnable> ownerGauges = new ArrayList<>();
     private final List<Runnable> journalGauges = new ArrayList<>();
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private final List<Agent> readerAgents = new ArrayList<>();
-    private FileReports files;
+    private FileReporter files;
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
 
@@ -121,9 +121,9 @@ public final class NodeWiring implements AutoCloseable
         final AeronStreams aeronStreams,
         final LinkDriver links,
         final ChronicleJournal journal,
-        final ForceTimes forces,
+        final FsyncTimes fsyncTimes,
         final NodeErrors errors,
-        final NodeFailures failures)
+        final NodeFailureHandler failures)
     {
         this.config = config;
         this.instance = instance;
@@ -131,7 +131,7 @@ public final class NodeWiring implements AutoCloseable
         this.aeronStreams = aeronStreams;
         this.links = links;
         this.journal = journal;
-        this.forces = forces;
+        this.fsyncTimes = fsyncTimes;
         this.errors = errors;
         this.failures = failures;
         sleepers = NodeSleepers.of(config, aeronStreams.aeron().context().aeronDirectoryName());
@@ -145,17 +145,17 @@ public final class NodeWiring implements AutoCloseable
         replication = new Replication(
             ownerConfig(), instance, nanoClock, new HybridLogicalClock(SystemEpochClock.INSTANCE), journal, sink, streams,
             errors);
-        silentOwners = new SilentOwners(replication.journal()::heardCount, replication.owner()::hasAnnouncedStop,
+        ownerLiveness = new OwnerLivenessMonitor(replication.journal()::heartbeatCount, replication.owner()::hasAnnouncedStop,
             journalSecond, config.replicaTimeoutNs(), errors);
         snapshots = FileSnapshotStore.open(config.snapshots(), errors);
-        replication.keepSnapshots(
+        replication.enableSnapshots(
             snapshots, SystemEpochClock.INSTANCE, journal.newHolder("snapshots")::holdFrom, this::onNewestSnapshot);
     }
 
     /** Called on the snapshot agent's thread, and also before that thread starts. */
     private void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
     {
-        final boolean isOlder = shownMarkets.get(marketId).showSnapshot(snapshot);
+        final boolean isOlder = marketGauges.get(marketId).publishSnapshot(snapshot);
         if (null != files)
         {
             files.onChange(marketId, isOlder ? FileFate.GIVEN_UP : FileFate.REPLACED);
@@ -169,11 +169,11 @@ public final class NodeWiring implements AutoCloseable
         final Path file = LiveLogWriter.file(
             Path.of(aeronStreams.aeron().context().aeronDirectoryName()), config.self().id());
 
-        return new LiveLogWriter(NewMapping.of(file.toFile(), LiveLogWriter.length(markets)), config.self().id(),
+        return new LiveLogWriter(StatusFileMapper.create(file.toFile(), LiveLogWriter.length(markets)), config.self().id(),
             config.self().name(), instance, config.journal().directory(), markets);
     }
 
-    private Runnable readersOf(final Sleeper sleeper)
+    private Runnable readerNotifier(final Sleeper sleeper)
     {
         final Sleeper.Route route = LiveLogWriter.route(instance);
         sleeper.writes(route);
@@ -185,10 +185,10 @@ public final class NodeWiring implements AutoCloseable
      * Returns an action that wakes a reader before the commit, so that it is already running when the commit arrives. This is
      * done only for a single reader, because several would take the CPUs that the commit needs.
      */
-    private Runnable loneReaderOf(final Sleeper sleeper)
+    private Runnable singleReaderNotifier(final Sleeper sleeper)
     {
         final Sleeper.Route all = LiveLogWriter.route(instance);
-        final Sleeper.Route awake = LiveLogWriter.routeToAwake(instance);
+        final Sleeper.Route awake = LiveLogWriter.nearCommitRoute(instance);
         sleeper.writes(awake);
 
         return () ->
@@ -217,19 +217,19 @@ public final class NodeWiring implements AutoCloseable
     /** Opens the streams and starts the threads. Once all agents are listening, makes the node discoverable by clients. */
     public void run(
         final NodeGauges gauges,
-        final NodePulse pulse,
-        final NodeLink link,
+        final AgentHeartbeats heartbeats,
+        final LinkMonitor link,
         final NodeMarkFile mark,
-        final NodeHistory history)
+        final NodeEventLog eventLog)
     {
         connect();
         ownerGauges.add(() ->
         {
-            ownerSecond.look();
+            ownerSecond.update();
             ownerTotals.begin();
         });
-        journalGauges.add(journalSecond::look);
-        journalGauges.add(silentOwners::look);
+        journalGauges.add(journalSecond::update);
+        journalGauges.add(ownerLiveness::poll);
         wireArbiter(gauges);
         final NodeTotals totals =
             new NodeTotals(aeronStreams.aeron().context().aeronDirectoryName(), config.self().id(), instance);
@@ -237,7 +237,7 @@ public final class NodeWiring implements AutoCloseable
         totals.set(NodeTotals.ENCRYPTION_REQUIRED, LinkConfig.Mode.SEALED == config.link().mode() ? 1 : 0);
         gauges.addTo(totals);
         gauges.coldTier(config.hasColdTier());
-        final MarketEvents events = new MarketEvents(history, totals, others(), nanoClock);
+        final MarketEvents events = new MarketEvents(eventLog, totals, nodeAndCoordinatorNames(), nanoClock);
         replication.owner().events(events);
         final MarketTable table = wireMarkets(events);
         replication.open();
@@ -248,16 +248,16 @@ public final class NodeWiring implements AutoCloseable
 
         ownerGauges.add(() ->
         {
-            pulse.ownerBeats();
+            heartbeats.onOwnerHeartbeat();
             gauges.link(link, ownerSecond);
             gauges.owner(replication.owner(), ownerTotals, ownerSecond, errors);
         });
-        final WaitingJournal waiting = new WaitingJournal(journal, errors);
+        final DiskWaitReporter diskWait = new DiskWaitReporter(journal, errors);
         journalGauges.add(() ->
         {
-            pulse.journalBeats();
-            live.beat();
-            gauges.journal(journal, waiting.look(), sink, forces, journalSecond, replication.journal());
+            heartbeats.onJournalHeartbeat();
+            live.heartbeat();
+            gauges.journal(journal, diskWait.poll(), sink, fsyncTimes, journalSecond, replication.journal());
             if (sink.isFailed())
             {
                 failures.onJournalFailed();
@@ -267,22 +267,22 @@ public final class NodeWiring implements AutoCloseable
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
-        final CommandRegistry commands = wireCommands(history);
-        startAll(new ReportDesk(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
-            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), history);
+        final CommandRegistry commands = wireCommands(eventLog);
+        startAll(new NodeReportAgent(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
+            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), eventLog);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
             this::warn));
-        showOthers();
+        publishPeerAddresses();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
     }
 
-    private CommandRegistry wireCommands(final NodeHistory history)
+    private CommandRegistry wireCommands(final NodeEventLog eventLog)
     {
         final Long2ObjectHashMap<String> names = marketNames();
         final CommandRegistry commands = new CommandRegistry(config.operators(), config.directory(),
-            (command, decision) -> history.onRequest(names.get(command.marketId()), command.inWords(), decision), this::warn);
+            (command, decision) -> eventLog.onRequest(names.get(command.marketId()), command.describe(), decision), this::warn);
         replication.owner().authoriser(commands);
 
         return commands;
@@ -302,18 +302,18 @@ public final class NodeWiring implements AutoCloseable
     }
 
     /** Starts a graceful shutdown, and waits until it completes or times out. The node keeps working in the meantime. */
-    public void leave(final long timeoutNs)
+    public void shutDownGracefully(final long timeoutNs)
     {
-        replication.owner().leave();
+        replication.owner().beginShutdown();
         final long startNs = nanoClock.nanoTime();
-        while (!replication.owner().hasLeft() && !failures.hasFailed() && nanoClock.nanoTime() - startNs < timeoutNs)
+        while (!replication.owner().isShutdownComplete() && !failures.hasFailed() && nanoClock.nanoTime() - startNs < timeoutNs)
         {
-            LockSupport.parkNanos(LEAVE_LOOK_NS);
+            LockSupport.parkNanos(SHUTDOWN_POLL_INTERVAL_NS);
         }
     }
 
     /** Publishes the client addresses of the other nodes, so that clients know them by the time they discover this node. */
-    private void showOthers()
+    private void publishPeerAddresses()
     {
         for (final NodeConfig.NodeAddress node : config.nodes().values())
         {
@@ -332,7 +332,7 @@ public final class NodeWiring implements AutoCloseable
             names.put(node.id(), node.name());
             if (node.id() != config.self().id())
             {
-                silentOwners.add(node.id(), node.name());
+                ownerLiveness.add(node.id(), node.name());
             }
         }
 
@@ -344,18 +344,18 @@ public final class NodeWiring implements AutoCloseable
         if (null != config.group())
         {
             final Long2ObjectHashMap<String> names = marketNames();
-            final CoordinatorLosses losses = new CoordinatorLosses(errors);
+            final CoordinatorLossReporter losses = new CoordinatorLossReporter(errors);
             final CoordinatorLog log = new CoordinatorLog(config.group(), aeronStreams.aeron().context().aeronDirectoryName(),
                 config.self().endpoint(), losses);
             closeables.push(log);
-            final CoordinatorArbiter asking =
+            final CoordinatorArbiter coordinatorArbiter =
                 new CoordinatorArbiter(config.self().id(), log, nanoClock, names::get, snapshots::list);
-            files = asking.files();
-            replication.arbiter(asking);
-            arbiterIdle = new CoordinatorIdleStrategy(asking::isAsking);
-            final CoordinatorReserve reserve = new CoordinatorReserve(config.group(), log, nanoClock);
-            arbiter = new GaugedAgent(new CompositeAgent(asking, reserve), nanoClock,
-                List.of(() -> gauges.coordinators(losses.number(log.leader()), reserve.away())));
+            files = coordinatorArbiter.files();
+            replication.arbiter(coordinatorArbiter);
+            arbiterIdle = new CoordinatorIdleStrategy(coordinatorArbiter::isRequestPending);
+            final CoordinatorQuorumMonitor quorumMonitor = new CoordinatorQuorumMonitor(config.group(), log, nanoClock);
+            arbiter = new GaugedAgent(new CompositeAgent(coordinatorArbiter, quorumMonitor), nanoClock,
+                List.of(() -> gauges.coordinators(losses.leaderCounterValue(log.leader()), quorumMonitor.unreachableMask())));
         }
     }
 
@@ -366,31 +366,31 @@ public final class NodeWiring implements AutoCloseable
             config.self().id(),
             instance,
             roles.stream().map((role) -> role.effective().name()).toList(),
-            others());
+            nodeAndCoordinatorNames());
         live.wakeByMarket(sleepers.owner());
-        final Runnable onNearMark = loneReaderOf(sleepers.owner());
-        final Runnable onOwnerMark = readersOf(sleepers.owner());
-        final Runnable onReplicaMark = readersOf(sleepers.journal());
+        final Runnable onNearMark = singleReaderNotifier(sleepers.owner());
+        final Runnable onOwnerMark = readerNotifier(sleepers.owner());
+        final Runnable onReplicaMark = readerNotifier(sleepers.journal());
         int row = 0;
         for (final MarketRoles role : roles)
         {
             final MarketDefinition market = role.effective();
             requirePeers(market);
             final Replication.Views views = replication.addMarket(market);
-            final MarketGauges shown = new MarketGauges(
+            final MarketGauges gauge = new MarketGauges(
                 table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond);
-            replication.marks(market.marketId()).mirror(live.mirror(row++, onNearMark, onOwnerMark, onReplicaMark));
-            shownMarkets.put(market.marketId(), shown);
+            replication.watermarks(market.marketId()).mirror(live.mirror(row++, onNearMark, onOwnerMark, onReplicaMark));
+            marketGauges.put(market.marketId(), gauge);
             events.add(role.configured(), views.owner());
-            ownerGauges.add(() -> shown.refreshOwner(ownerTotals));
-            journalGauges.add(() -> shown.refreshReplica(silentOwners));
+            ownerGauges.add(() -> gauge.refreshOwner(ownerTotals));
+            journalGauges.add(() -> gauge.refreshReplica(ownerLiveness));
         }
 
         return table;
     }
 
     /** Returns the names of the nodes and coordinators by id, for status output. Coordinators have negative ids. */
-    private Map<Integer, String> others()
+    private Map<Integer, String> nodeAndCoordinatorNames()
     {
         final Map<Integer, String> names = new LinkedHashMap<>();
         config.nodes().values().forEach((node) -> names.put(node.id(), node.name()));
@@ -412,16 +412,16 @@ public final class NodeWiring implements AutoCloseable
         }
     }
 
-    private void startAll(final ReportDesk reports, final NodeHistory history)
+    private void startAll(final NodeReportAgent reports, final NodeEventLog eventLog)
     {
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
-        final Agent gaugedOwner = new GaugedAgent(gatheringOwner(), nanoClock, ownerGauges);
+        final Agent gaugedOwner = new GaugedAgent(ownerWithGroupCommit(), nanoClock, ownerGauges);
         final Agent snapshots = snapshotsAndReaders();
         final AgentThreads threads = new AgentThreads(failures::onAgentError);
         failures.watch(threads);
         closeables.push(threads);
         // A command unparks this thread.
-        threads.start(new HistoryAgent(history), new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));
+        threads.start(new EventLogAgent(eventLog), new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));
         threads.start(reports, reports.idleStrategy());
         threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
@@ -432,9 +432,9 @@ public final class NodeWiring implements AutoCloseable
 
         if (NodeConfig.Threading.SHARED == config.threading())
         {
-            final OneThread both = oneThread(gaugedOwner, gaugedJournal);
+            final SharedThreadAgent both = oneThread(gaugedOwner, gaugedJournal);
             threads.start(both, idleStrategy(sleepers.owner()), config.scheduling().cpuOf(NodeScheduling.OWNER));
-            threads.start(both.standIn(), both.standIn());
+            threads.start(both.fallback(), both.fallback());
         }
         else
         {
@@ -443,18 +443,19 @@ public final class NodeWiring implements AutoCloseable
         }
     }
 
-    private OneThread oneThread(final Agent owner, final Agent journalAgent)
+    private SharedThreadAgent oneThread(final Agent owner, final Agent journalAgent)
     {
         final Runnable yielding = YieldingIdleStrategy.INSTANCE::idle;
 
-        return new OneThread(
+        return new SharedThreadAgent(
             owner,
             replication.owner()::requestCount,
-            new HeldWait(
-                journalAgent, replication.journal()::ownHeldCount, replication.owner()::standbyHeldCount, yielding, nanoClock),
-            new NodeNetwork(sleepers, links.lent(), links.mtuBytes(config)),
+            new EarlyAckWait(
+                journalAgent, replication.journal()::localEarlyAckCount, replication.owner()::standbyEarlyAckCount, yielding,
+                nanoClock),
+            new NodeNetwork(sleepers, links.invokedDriver(), links.mtuBytes(config)),
             new YieldAfterWork(nanoClock, yielding),
-            config.heartbeatIntervalNs() / OwnDisk.LOOKS_A_BEAT);
+            config.heartbeatIntervalNs() / LocalDiskMonitor.CHECKS_PER_HEARTBEAT);
     }
 
     /** Must be called before housekeeping starts, so that retention does not delete files that readers still need. */
@@ -465,9 +466,9 @@ public final class NodeWiring implements AutoCloseable
         if (0 != config.readersKeepBytes())
         {
             final String directory = aeronStreams.aeron().context().aeronDirectoryName();
-            agents.add(new ReaderHolds(
-                Path.of(directory), new KeptForReaders(directory, config.self().id(), instance),
-                Set.copyOf(shownMarkets.keySet()), journal, config, nanoClock, errors::note));
+            agents.add(new ReaderRetentionAgent(
+                Path.of(directory), new ReaderRetentionFile(directory, config.self().id(), instance),
+                Set.copyOf(marketGauges.keySet()), journal, config, nanoClock, errors::note));
         }
 
         return new CompositeAgent(agents)
@@ -510,13 +511,13 @@ public final class NodeWiring implements AutoCloseable
         });
     }
 
-    private Agent gatheringOwner()
+    private Agent ownerWithGroupCommit()
     {
         final OwnerAgent owner = replication.owner();
-        final LongSupplier ownSyncs = NodeConfig.Threading.SHARED == config.threading() ? forces::count : () -> 0;
+        final LongSupplier localFsyncs = NodeConfig.Threading.SHARED == config.threading() ? fsyncTimes::count : () -> 0;
 
-        return 0 == config.gatherNs() ? owner : new GatheringAgent(
-            owner, new OwnerIntake(owner, sleepers.owner(), ownSyncs), YieldingIdleStrategy.INSTANCE::idle, nanoClock,
+        return 0 == config.gatherNs() ? owner : new GroupCommitAgent(
+            owner, new OwnerAppendSource(owner, sleepers.owner(), localFsyncs), YieldingIdleStrategy.INSTANCE::idle, nanoClock,
             config.gatherNs());
     }
 

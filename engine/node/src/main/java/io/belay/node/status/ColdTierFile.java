@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 import io.belay.files.cold.ColdTierStatus;
-import io.belay.journal.Permission;
+import io.belay.journal.ReadPermission;
 
 /**
  * The result of reading a node's {@link ColdTierStatus} file. The text is not parsed here, so a node can forward it cheaply.
@@ -58,7 +58,7 @@ public record ColdTierFile(Kind kind, String text)
         }
         catch (final AccessDeniedException ex)
         {
-            return unreadable(Permission.refusal(file));
+            return unreadable(ReadPermission.deniedMessage(file));
         }
         catch (final IOException ex)
         {

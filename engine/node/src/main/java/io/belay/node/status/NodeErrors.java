@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.Notice;
-import io.belay.replication.log.TroubleHandler;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
@@ -15,13 +15,13 @@ import org.agrona.concurrent.errors.DistinctErrorLog;
  * Records a node's distinct errors in a log that other processes can read, and prints each to standard error. An error is printed
  * only once, until its condition ends or a few hundred other errors have been printed.
  */
-public final class NodeErrors implements TroubleHandler
+public final class NodeErrors implements ClearableErrorHandler
 {
-    private static final int SAID_MAX = 256;
+    private static final int PRINTED_MAX = 256;
 
     private final DistinctErrorLog log;
     private final PrintStream out;
-    private final Set<String> said = new HashSet<>();
+    private final Set<String> printed = new HashSet<>();
     private final AtomicLong count = new AtomicLong();
 
     public NodeErrors(final AtomicBuffer buffer, final EpochClock clock, final PrintStream out)
@@ -36,14 +36,14 @@ public final class NodeErrors implements TroubleHandler
         count.addAndGet(error instanceof Notice ? 0 : 1);
         log.record(error);
         final String text = null == error.getMessage() ? error.toString() : error.getMessage();
-        synchronized (said)
+        synchronized (printed)
         {
-            if (SAID_MAX == said.size())
+            if (PRINTED_MAX == printed.size())
             {
-                said.clear(); // Repeating an old error is better than suppressing a new one.
+                printed.clear(); // Repeating an old error is better than suppressing a new one.
             }
 
-            if (said.add(text))
+            if (printed.add(text))
             {
                 out.println("belay: " + text);
             }
@@ -52,11 +52,11 @@ public final class NodeErrors implements TroubleHandler
 
     /** Logs that an error condition has ended. If the error recurs, it is printed again. */
     @Override
-    public void onEnd(final Throwable error, final String text)
+    public void onCleared(final Throwable error, final String text)
     {
-        synchronized (said)
+        synchronized (printed)
         {
-            said.remove(error.getMessage());
+            printed.remove(error.getMessage());
             out.println("belay: " + text);
         }
     }

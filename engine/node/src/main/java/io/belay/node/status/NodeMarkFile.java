@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.journal.Permission;
+import io.belay.journal.ReadPermission;
 import io.belay.node.ConfigException;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
@@ -69,7 +69,7 @@ public final class NodeMarkFile implements AutoCloseable
         final long nowMs)
     {
         final Path unfinished = directory.resolve(FILE_NAME + ".new");
-        final NodeMarkFile mark = new NodeMarkFile(NewMapping.of(unfinished.toFile(), ERRORS_OFFSET + ERRORS_LENGTH));
+        final NodeMarkFile mark = new NodeMarkFile(StatusFileMapper.create(unfinished.toFile(), ERRORS_OFFSET + ERRORS_LENGTH));
         final byte[] text = (nodeName + "\n" + aeronDirectory).getBytes(UTF_8);
         mark.buffer.putLong(PID_OFFSET, ProcessHandle.current().pid(), LITTLE_ENDIAN);
         mark.buffer.putLong(START_OFFSET, nowMs, LITTLE_ENDIAN);
@@ -102,7 +102,7 @@ public final class NodeMarkFile implements AutoCloseable
     public static NodeMarkFile open(final Path directory)
     {
         final File file = directory.resolve(FILE_NAME).toFile();
-        Permission.require(file.toPath());
+        ReadPermission.require(file.toPath());
         if (!file.exists())
         {
             throw new ConfigException("no node has run in " + directory + ": there is no " + FILE_NAME);
@@ -140,7 +140,7 @@ public final class NodeMarkFile implements AutoCloseable
     /**
      * Marks the node as closed by resetting its activity time. If this process reopens the journal, the node appears as starting.
      */
-    public void leave()
+    public void markClosed()
     {
         touch(startMs());
     }

@@ -36,19 +36,19 @@ public final class NodeTotals
     /** 1 if the node is configured with {@code belay.link=sealed}. */
     public static final int ENCRYPTION_REQUIRED = 4;
     public static final int ACKS = 8;
-    public static final int SYNCS = 32;
+    public static final int FSYNCS = 32;
     /** The first of the slots that count refused appends, which are indexed by refusal code. */
     public static final int REFUSALS = 64;
 
-    private static final int PLACES = 128;
-    private static final int LENGTH = (1 + PLACES) * Long.BYTES;
+    private static final int SLOTS = 128;
+    private static final int LENGTH = (1 + SLOTS) * Long.BYTES;
 
     private final UnsafeBuffer buffer;
 
     /** Creates the file, replacing that of an earlier run. */
     public NodeTotals(final String aeronDirectory, final int nodeId, final long instance)
     {
-        buffer = new UnsafeBuffer(NewMapping.of(file(aeronDirectory, nodeId).toFile(), LENGTH));
+        buffer = new UnsafeBuffer(StatusFileMapper.create(file(aeronDirectory, nodeId).toFile(), LENGTH));
         set(VERSION, ProductVersion.encoded());
         buffer.putLongRelease(0, instance);
     }
@@ -58,14 +58,14 @@ public final class NodeTotals
         return Path.of(aeronDirectory, "belay-node-" + nodeId + ".totals");
     }
 
-    public void set(final int place, final long value)
+    public void set(final int slot, final long value)
     {
-        buffer.putLongRelease((1 + place) * Long.BYTES, value);
+        buffer.putLongRelease((1 + slot) * Long.BYTES, value);
     }
 
-    public void add(final int place, final long value)
+    public void add(final int slot, final long value)
     {
-        set(place, buffer.getLong((1 + place) * Long.BYTES) + value);
+        set(slot, buffer.getLong((1 + slot) * Long.BYTES) + value);
     }
 
     /**
@@ -99,17 +99,17 @@ public final class NodeTotals
             }
 
             final UnsafeBuffer buffer = new UnsafeBuffer(mapping);
-            final long[] values = new long[PLACES];
-            Arrays.setAll(values, (place) -> buffer.getLongVolatile((1 + place) * Long.BYTES));
-            for (final int histogram : new int[]{ ACKS, SYNCS })
+            final long[] values = new long[SLOTS];
+            Arrays.setAll(values, (slot) -> buffer.getLongVolatile((1 + slot) * Long.BYTES));
+            for (final int histogram : new int[]{ ACKS, FSYNCS })
             {
                 values[histogram + COUNT] = buffer.getLongVolatile((1 + histogram + COUNT) * Long.BYTES);
             }
 
-            final boolean isOwn = mark.instance() == buffer.getLongVolatile(0);
+            final boolean isCurrentRun = mark.instance() == buffer.getLongVolatile(0);
             IoUtil.unmap(mapping);
 
-            return isOwn ? values : null;
+            return isCurrentRun ? values : null;
         }
     }
 }

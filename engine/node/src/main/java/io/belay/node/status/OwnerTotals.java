@@ -10,14 +10,14 @@ public final class OwnerTotals
 {
     private final TimeBuckets outcomeTimes = new TimeBuckets();
     private long appends;
-    private long held;
+    private long earlyAcks;
     private long durable;
     private long unknown;
 
     public void begin()
     {
         appends = 0;
-        held = 0;
+        earlyAcks = 0;
         durable = 0;
         unknown = 0;
     }
@@ -25,7 +25,7 @@ public final class OwnerTotals
     public void add(final OwnerView market)
     {
         appends += market.appendCount();
-        held += market.heldCount();
+        earlyAcks += market.earlyAckCount();
         durable += market.durableCount();
         unknown += market.unknownCount();
     }
@@ -35,9 +35,9 @@ public final class OwnerTotals
         return appends;
     }
 
-    public long held()
+    public long earlyAcks()
     {
-        return held;
+        return earlyAcks;
     }
 
     public long durable()

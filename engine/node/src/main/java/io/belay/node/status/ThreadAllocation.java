@@ -9,7 +9,7 @@ import java.lang.management.ThreadMXBean;
 public final class ThreadAllocation
 {
     private final com.sun.management.ThreadMXBean threads;
-    private Thread counted;
+    private Thread measuredThread;
     private long bytes;
 
     public ThreadAllocation()
@@ -25,8 +25,8 @@ public final class ThreadAllocation
      */
     public long bytes()
     {
-        counted = null == counted ? Thread.currentThread() : counted;
-        if (null != threads && Thread.currentThread().equals(counted))
+        measuredThread = null == measuredThread ? Thread.currentThread() : measuredThread;
+        if (null != threads && Thread.currentThread().equals(measuredThread))
         {
             bytes = Math.max(0, threads.getCurrentThreadAllocatedBytes());
         }

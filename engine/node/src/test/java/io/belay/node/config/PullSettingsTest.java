@@ -13,7 +13,7 @@ import java.util.Properties;
 
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
-import io.belay.files.pull.PullConfig;
+import io.belay.files.pull.DownloadConfig;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class PullSettingsTest
     @TempDir
     private Path directory;
 
-    private static PullConfig read(final Map<String, String> values)
+    private static DownloadConfig read(final Map<String, String> values)
     {
         final Properties properties = new Properties();
         values.forEach((key, value) -> properties.put("belay.files.pull." + key, value));
@@ -45,8 +45,8 @@ class PullSettingsTest
     @Test
     void shouldReadEachSetting()
     {
-        assertEquals(PullConfig.DEFAULT, read(Map.of()));
-        assertEquals(new PullConfig(8, 10, 5, 2_000_000, 3_000_000_000L),
+        assertEquals(DownloadConfig.DEFAULT, read(Map.of()));
+        assertEquals(new DownloadConfig(8, 10, 5, 2_000_000, 3_000_000_000L),
             read(Map.of("workers", "8", "queue", "10", "attempts", "5", "backoff", "2ms", "timeout", "3s")));
     }
 

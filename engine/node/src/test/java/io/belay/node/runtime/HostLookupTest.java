@@ -29,16 +29,16 @@ class HostLookupTest
         final CountDownLatch connected = new CountDownLatch(1);
         try (HostLookup host = new HostLookup(NODE, (name) -> await(service), PROMPT_NS, errors::add))
         {
-            assertFalse(host.isAnswered());
-            host.miss();
-            host.miss();
-            host.whenAnswered(connected::countDown);
+            assertFalse(host.awaitResponse());
+            host.markNeeded();
+            host.markNeeded();
+            host.whenResponded(connected::countDown);
             assertEquals(1, connected.getCount());
             assertEquals(1, errors.size(), "one host, one complaint");
 
             service.countDown();
             connected.await();
-            assertTrue(host.isAnswered());
+            assertTrue(host.awaitResponse());
         }
     }
 
@@ -49,13 +49,13 @@ class HostLookupTest
         final CountDownLatch service = new CountDownLatch(1);
         final CountDownLatch done = new CountDownLatch(1);
         final HostLookup host = new HostLookup(NODE, (name) -> await(service), PROMPT_NS, errors::add);
-        host.whenAnswered(() ->
+        host.whenResponded(() ->
         {
             done.countDown();
             throw new IllegalStateException("closed");
         });
         host.close();
-        host.miss();
+        host.markNeeded();
         service.countDown();
         done.await();
         host.close(); // Waits for what the other thread may be saying.
@@ -81,9 +81,9 @@ class HostLookupTest
         final long promptNs = TimeUnit.SECONDS.toNanos(20);
         try (HostLookup host = new HostLookup(NODE, HostLookupTest::refuse, promptNs, errors::add))
         {
-            assertTrue(host.isAnswered());
-            host.miss();
-            host.whenAnswered(connected::countDown);
+            assertTrue(host.awaitResponse());
+            host.markNeeded();
+            host.whenResponded(connected::countDown);
             connected.await();
             assertEquals("belay.node.beta.endpoint=beta.invalid:9002: the host name cannot be resolved; retrying until it can",
                 errors.get(0).getMessage());

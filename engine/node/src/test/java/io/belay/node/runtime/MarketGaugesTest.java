@@ -16,7 +16,7 @@ import io.belay.client.BelayClient;
 import io.belay.node.Cluster;
 import io.belay.node.Machines;
 import io.belay.node.NodeStatus;
-import io.belay.node.status.ShownMarkets;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
 import io.belay.wire.Epoch;
 import org.junit.jupiter.api.Timeout;
@@ -77,7 +77,7 @@ class MarketGaugesTest
 
     private List<NodeStatus.Market> check(final Cluster cluster, final String node)
     {
-        final List<NodeStatus.Market> rows = ShownMarkets.of(cluster.aeronDirectory(), node);
+        final List<NodeStatus.Market> rows = PublishedMarkets.of(cluster.aeronDirectory(), node);
         rows.stream().filter((row) -> !isPossible(node, row)).forEach((row) -> impossible.add(node + " is " + row.role() + " " +
             row.state() + ": owner=" + row.owner() + " standby=" + row.standby() + " epoch of " + epochOwner(row) + "\n"));
 

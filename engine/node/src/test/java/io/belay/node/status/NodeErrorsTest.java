@@ -49,7 +49,7 @@ class NodeErrorsTest
     void shouldSayThatItIsOverAndThenTheSameOnceMore()
     {
         errors.onError(new IllegalStateException("the standby is silent"));
-        errors.onEnd(new IllegalStateException("the standby is silent"), "the standby is heard now");
+        errors.onCleared(new IllegalStateException("the standby is silent"), "the standby is heard now");
         errors.onError(new IllegalStateException("the standby is silent"));
 
         assertEquals(2, lines("the standby is silent"));

@@ -21,67 +21,67 @@ public final class Admission
     private final ServedMarket market;
     private final MarketLog log;
     private final ClientIncarnations incarnations;
-    private final AppendAnswers answers;
+    private final OutcomeSender outcomes;
     private final CeilingWait ceiling;
     private final ClientSessions sessions;
     private final Crc32c payloadCrc;
-    private final BooleanSupplier hasRoom;
-    private final WaitingAppends held = new WaitingAppends();
-    private boolean isHeld;
-    private long holdEndNs;
+    private final BooleanSupplier hasFreeSpace;
+    private final PausedAppends queued = new PausedAppends();
+    private boolean isPaused;
+    private long pauseDeadlineNs;
 
     /**
-     * @param hasRoom whether the local journal has free space for more frames, beyond those already in flight to it.
+     * @param hasFreeSpace whether the local journal has free space for more frames, beyond those already in flight to it.
      */
     Admission(
         final ServedMarket market,
         final MarketLog log,
         final ClientIncarnations incarnations,
-        final AppendAnswers answers,
+        final OutcomeSender outcomes,
         final CeilingWait ceiling,
         final ClientSessions sessions,
         final Crc32c payloadCrc,
-        final BooleanSupplier hasRoom)
+        final BooleanSupplier hasFreeSpace)
     {
         this.market = market;
         this.log = log;
         this.incarnations = incarnations;
-        this.answers = answers;
+        this.outcomes = outcomes;
         this.ceiling = ceiling;
         this.sessions = sessions;
         this.payloadCrc = payloadCrc;
-        this.hasRoom = hasRoom;
+        this.hasFreeSpace = hasFreeSpace;
     }
 
-    /** Pauses appends for a planned change. They are queued until {@link #release} is called or the deadline passes. */
-    public void hold(final long untilNs)
+    /** Pauses appends for a planned change. They are queued until {@link #resume} is called or the deadline passes. */
+    public void pause(final long untilNs)
     {
-        isHeld = true;
-        holdEndNs = untilNs;
+        isPaused = true;
+        pauseDeadlineNs = untilNs;
     }
 
-    public void release()
+    public void resume()
     {
-        isHeld = false;
+        isPaused = false;
     }
 
     /** Returns whether appends are paused, without checking whether the deadline has passed. */
-    public boolean isHeld()
+    public boolean isPaused()
     {
-        return isHeld;
+        return isPaused;
     }
 
-    public boolean isHeld(final long nowNs)
+    public boolean isPaused(final long nowNs)
     {
-        isHeld = isHeld && nowNs - holdEndNs < 0;
+        isPaused = isPaused && nowNs - pauseDeadlineNs < 0;
 
-        return isHeld;
+        return isPaused;
     }
 
     /** Returns whether no append is queued. */
     public boolean isIdle()
     {
-        return held.isEmpty();
+        return queued.isEmpty();
     }
 
     /**
@@ -92,25 +92,25 @@ public final class Admission
      */
     RefusalCode append(final Append append, final long nowNs)
     {
-        if (!append.session.isInTurn(log.marketId(), append.refusalsSeen))
+        if (!append.session.isInOrder(log.marketId(), append.refusalsSeen))
         {
-            return whyNotInTurn(append);
+            return outOfOrderCode(append);
         }
 
-        final boolean isWaiting = (isHeld && isHeld(nowNs)) || !held.isEmpty();
-        final RefusalCode code = isWaiting ? null : number(append, nowNs);
-        if (!isWaiting && (RefusalCode.NULL_VAL != code || !ceiling.isAsked(nowNs)))
+        final boolean isWaiting = (isPaused && isPaused(nowNs)) || !queued.isEmpty();
+        final RefusalCode code = isWaiting ? null : admit(append, nowNs);
+        if (!isWaiting && (RefusalCode.NULL_VAL != code || !ceiling.wasRequestedAt(nowNs)))
         {
             return code;
         }
 
-        if (!held.add(append))
+        if (!queued.add(append))
         {
             return RefusalCode.WINDOW_FULL;
         }
 
-        append.session.took(log.marketId());
-        market.unsettle();
+        append.session.onAppendAccepted(log.marketId());
+        market.activate();
 
         return null;
     }
@@ -123,20 +123,21 @@ public final class Admission
     {
         final Append first = run.first;
         final ClientSession session = first.session;
-        final boolean isOpen = OwnerState.LIVE == market.state() && !isHeld(nowNs) && isIdle() && hasRoom.getAsBoolean();
-        if (!isOpen || !session.isInTurn(run.marketId, first.refusalsSeen) || !areAllNew(first) ||
+        final boolean isOpen = OwnerState.LIVE == market.state() && !isPaused(nowNs) && isIdle() && hasFreeSpace.getAsBoolean();
+        if (!isOpen || !session.isInOrder(run.marketId, first.refusalsSeen) || !areAllNew(first) ||
             null != incarnations.admit(session, first.incarnation, null, nowNs))
         {
             return false;
         }
 
-        final long window = Math.min(config.clientWindowMax() - session.inFlight(run.marketId), answers.pending().room());
+        final long window =
+            Math.min(config.clientWindowMax() - session.inFlight(run.marketId), outcomes.pending().remainingCapacity());
         final int count = run.countFitting(window, config.frameLengthMax(), log.batchLengthMax());
         if (count < 2 || !log.batch(run, count))
         {
             return false;
         }
-        answers.await(run, count, nowNs);
+        outcomes.register(run, count, nowNs);
 
         return true;
     }
@@ -159,23 +160,23 @@ public final class Admission
     {
         int count = 0;
         Append first;
-        while (null != (first = held.first()) && !isHeld(nowNs))
+        while (null != (first = queued.first()) && !isPaused(nowNs))
         {
             final ClientSession session = first.session;
-            final boolean isInTurn = session.isInTurn(log.marketId(), first.refusalsSeen);
+            final boolean isInOrder = session.isInOrder(log.marketId(), first.refusalsSeen);
             final RefusalCode code =
-                session.isClosed() ? null : !isInTurn ? whyNotInTurn(first) : number(first, nowNs);
+                session.isClosed() ? null : !isInOrder ? outOfOrderCode(first) : admit(first, nowNs);
             if (RefusalCode.NULL_VAL == code)
             {
                 return count;
             }
 
-            held.removeFirst();
-            session.answered(log.marketId());
+            queued.removeFirst();
+            session.onAppendCompleted(log.marketId());
             count++;
             if (null != code)
             {
-                sessions.answer(
+                sessions.sendNotDurable(
                     session, OutcomeKind.REFUSED, code, log.marketId(), first.clientSequence, nowNs);
             }
         }
@@ -183,22 +184,22 @@ public final class Admission
         return count;
     }
 
-    private RefusalCode number(final Append append, final long nowNs)
+    private RefusalCode admit(final Append append, final long nowNs)
     {
         if (OwnerState.LIVE != market.state())
         {
-            return whyNotLive();
+            return notLiveCode();
         }
 
         final ClientSession session = append.session;
         final ClientWindows clients = log.history().clients();
         final Remembered before = clients.find(session.clientId, append.clientSequence);
-        final RefusalCode refusal = incarnations.admit(session, append.incarnation, whyNotNext(append, before), nowNs);
+        final RefusalCode refusal = incarnations.admit(session, append.incarnation, checkSequence(append, before), nowNs);
         if (null != refusal)
         {
             if (RefusalCode.SEQUENCE_USED == refusal)
             {
-                session.usedByAnother(append.clientSequence);
+                session.markUsedByAnother(append.clientSequence);
             }
 
             return refusal;
@@ -209,16 +210,16 @@ public final class Admission
             Remembered.FORGOTTEN == before ? clients.find(session.clientId, append.clientSequence) : before;
         if (Remembered.NEW != remembered)
         {
-            return notNew(remembered, append, nowNs);
+            return handleDuplicate(remembered, append, nowNs);
         }
 
-        if (!hasRoom.getAsBoolean())
+        if (!hasFreeSpace.getAsBoolean())
         {
             // Refuse before writing: once the frame has a txid, its outcome could only be UNKNOWN.
             return RefusalCode.JOURNAL_UNAVAILABLE;
         }
 
-        return answers.isFull() ? RefusalCode.WINDOW_FULL : write(append, nowNs);
+        return outcomes.isFull() ? RefusalCode.WINDOW_FULL : write(append, nowNs);
     }
 
     private RefusalCode write(final Append append, final long nowNs)
@@ -227,10 +228,10 @@ public final class Admission
             append.session.clientId, append.clientSequence, append.buffer, append.offset, append.length))
         {
             case CLOCK_CEILING -> ceiling.await(nowNs);
-            case NO_ROOM -> RefusalCode.NULL_VAL;
+            case BACK_PRESSURED -> RefusalCode.NULL_VAL;
             case WRITTEN ->
             {
-                answers.await(append);
+                outcomes.register(append);
                 yield null;
             }
         };
@@ -246,14 +247,15 @@ public final class Admission
      * If the client requires ordering, an append is never written after one with a higher sequence. Such an append was delayed in
      * transit, and the client has abandoned it.
      */
-    private RefusalCode whyNotNext(final Append append, final Remembered remembered)
+    private RefusalCode checkSequence(final Append append, final Remembered remembered)
     {
         final ClientSession session = append.session;
         final boolean isLate = Remembered.NEW == remembered && ClientSession.ANY_ORDER != append.refusalsSeen &&
             append.clientSequence < log.history().clients().lastSequence(session.clientId);
-        final boolean isOfAnother = session.isUsedByAnother(append.clientSequence) || (Remembered.KNOWN == remembered &&
-            Attempt.OWN_AGAIN == append.attempt && !incarnations.isFoundOf(session, append.incarnation));
-        if (Attempt.FIRST != append.attempt && !isOfAnother)
+        final boolean isFromOtherIncarnation = session.isUsedByAnother(append.clientSequence) ||
+            (Remembered.KNOWN == remembered &&
+            Attempt.SAME_PROCESS_RETRY == append.attempt && !incarnations.isFoundFrameFrom(session, append.incarnation));
+        if (Attempt.FIRST != append.attempt && !isFromOtherIncarnation)
         {
             return isLate ? RefusalCode.OUT_OF_TURN : null;
         }
@@ -267,7 +269,7 @@ public final class Admission
     }
 
     /** Handles an append that was, or may have been, written before. Such an append is never written again. */
-    private RefusalCode notNew(final Remembered remembered, final Append append, final long nowNs)
+    private RefusalCode handleDuplicate(final Remembered remembered, final Append append, final long nowNs)
     {
         if (Remembered.KNOWN != remembered)
         {
@@ -280,7 +282,7 @@ public final class Admission
             return RefusalCode.OTHER_CONTENT;
         }
 
-        return answers.repeat(append.session, append.clientSequence, clients.foundTxid(), clients.foundEpoch(), nowNs) ?
+        return outcomes.onRetry(append.session, append.clientSequence, clients.foundTxid(), clients.foundEpoch(), nowNs) ?
             null : RefusalCode.NULL_VAL;
     }
 
@@ -288,34 +290,34 @@ public final class Admission
      * Returns the refusal code for an append that was sent before its client learnt of an earlier refusal. If the market is not
      * live, that reason takes precedence.
      */
-    private RefusalCode whyNotInTurn(final Append append)
+    private RefusalCode outOfOrderCode(final Append append)
     {
         if (Attempt.FIRST == append.attempt &&
             isKnown(log.history().clients().find(append.session.clientId, append.clientSequence)))
         {
-            append.session.usedByAnother(append.clientSequence); // A retry could not detect this conflict, so record it now.
+            append.session.markUsedByAnother(append.clientSequence); // A retry could not detect this conflict, so record it now.
         }
 
-        return OwnerState.LIVE == market.state() ? RefusalCode.OUT_OF_TURN : whyNotLive();
+        return OwnerState.LIVE == market.state() ? RefusalCode.OUT_OF_TURN : notLiveCode();
     }
 
     /**
      * Returns the refusal code for a client whose window is full. If the window cannot drain because the market is not live, that
      * reason takes precedence.
      */
-    RefusalCode whyFull(final long nowNs)
+    RefusalCode windowFullCode(final long nowNs)
     {
-        return OwnerState.LIVE == market.state() || isHeld(nowNs) ? RefusalCode.WINDOW_FULL : whyNotLive();
+        return OwnerState.LIVE == market.state() || isPaused(nowNs) ? RefusalCode.WINDOW_FULL : notLiveCode();
     }
 
-    private RefusalCode whyNotLive()
+    private RefusalCode notLiveCode()
     {
         if (!market.isOwner())
         {
             return RefusalCode.NOT_OWNER;
         }
 
-        return market.isOwnRefusing() || !hasRoom.getAsBoolean() ?
+        return market.isLocalJournalRejecting() || !hasFreeSpace.getAsBoolean() ?
             RefusalCode.JOURNAL_UNAVAILABLE : RefusalCode.NO_QUORUM;
     }
 
@@ -325,8 +327,8 @@ public final class Admission
         list.accept(this);
         list.accept(market);
         list.accept(incarnations);
-        list.accept(held);
-        answers.listHotObjects(list);
+        list.accept(queued);
+        outcomes.listHotObjects(list);
         log.listHotObjects(list);
     }
 }

@@ -27,7 +27,7 @@ final class AppendQueue
     private int tail;
     private int length;
 
-    boolean hasRoom(final int bytes)
+    boolean hasCapacity(final int bytes)
     {
         return length + bytes <= FrameBatch.LENGTH_MAX;
     }

@@ -29,7 +29,8 @@ final class AppendQueues
     /** Returns the queue for the next bytes of a session, or null while earlier appends of its source must wait. */
     AppendQueue queueFor(final ClientSession session, final int bytes)
     {
-        final boolean continues = !collecting.isEmpty() && collecting.sourceId() == session.sourceId && collecting.hasRoom(bytes);
+        final boolean continues = !collecting.isEmpty() && collecting.sourceId() == session.sourceId &&
+            collecting.hasCapacity(bytes);
 
         return continues || flush(session.sourceId) ? collecting : null;
     }

@@ -31,14 +31,14 @@ final class AppendRun implements FrameRun
     /**
      * Starts an empty run with the fields of the given append. The length prefix of the first payload is at {@code headerOffset}.
      */
-    void begin(final long ofMarketId, final Append like, final DirectBuffer payloads, final int headerOffset)
+    void begin(final long runMarketId, final Append template, final DirectBuffer payloads, final int headerOffset)
     {
-        marketId = ofMarketId;
+        marketId = runMarketId;
         count = 0;
-        first.session = like.session;
-        first.clientSequence = like.clientSequence;
-        first.incarnation = like.incarnation;
-        first.refusalsSeen = like.refusalsSeen;
+        first.session = template.session;
+        first.clientSequence = template.clientSequence;
+        first.incarnation = template.incarnation;
+        first.refusalsSeen = template.refusalsSeen;
         first.attempt = Attempt.FIRST;
         first.buffer = payloads;
         moveTo(headerOffset);

@@ -10,12 +10,12 @@ enum Attempt
     /** The append has not been sent before, so its sequence must be unused. */
     FIRST,
     /** A retry of an append that the same process may have sent before. */
-    OWN_AGAIN,
+    SAME_PROCESS_RETRY,
     /** A retry of an append that this or an earlier process of the client may have sent before. */
-    ANY_AGAIN;
+    ANY_PROCESS_RETRY;
 
     /** The value of the send time field that marks a retry of the process's own append. */
-    static final long OWN = -1;
+    static final long SAME_PROCESS_MARKER = -1;
 
     /** Classifies an append. A client that requires ordering retries only its own appends. */
     static Attempt of(final AppendDecoder append)
@@ -25,6 +25,7 @@ enum Attempt
             return FIRST;
         }
 
-        return OWN == append.sendTimeNs() || ClientSession.ANY_ORDER != append.refusalsSeen() ? OWN_AGAIN : ANY_AGAIN;
+        return SAME_PROCESS_MARKER == append.sendTimeNs() ||
+            ClientSession.ANY_ORDER != append.refusalsSeen() ? SAME_PROCESS_RETRY : ANY_PROCESS_RETRY;
     }
 }

@@ -9,17 +9,17 @@ import io.belay.sbe.client.RefusalCode;
  */
 final class CeilingWait
 {
-    private static final long WAIT_NS = 1_000_000_000L;
-    private static final long EPISODE_NS = 100_000_000L;
+    private static final long TIMEOUT_NS = 1_000_000_000L;
+    private static final long RESET_AFTER_NS = 100_000_000L;
 
     private final MarketLog log;
-    private long sinceNs;
-    private long askedNs;
+    private long blockedSinceNs;
+    private long lastRequestNs;
 
     CeilingWait(final MarketLog log, final long nowNs)
     {
         this.log = log;
-        askedNs = nowNs - EPISODE_NS;
+        lastRequestNs = nowNs - RESET_AFTER_NS;
     }
 
     /**
@@ -28,23 +28,23 @@ final class CeilingWait
      */
     RefusalCode await(final long nowNs)
     {
-        if (nowNs - askedNs > EPISODE_NS)
+        if (nowNs - lastRequestNs > RESET_AFTER_NS)
         {
-            sinceNs = nowNs;
+            blockedSinceNs = nowNs;
         }
 
-        askedNs = nowNs;
+        lastRequestNs = nowNs;
         log.awaitCeiling();
 
-        return nowNs - sinceNs > WAIT_NS ? RefusalCode.CLOCK_CEILING : RefusalCode.NULL_VAL;
+        return nowNs - blockedSinceNs > TIMEOUT_NS ? RefusalCode.CLOCK_CEILING : RefusalCode.NULL_VAL;
     }
 
     /**
      * Returns whether {@link #await} was called at exactly this time, which means that the current append is blocked by the
      * ceiling.
      */
-    boolean isAsked(final long nowNs)
+    boolean wasRequestedAt(final long nowNs)
     {
-        return nowNs == askedNs;
+        return nowNs == lastRequestNs;
     }
 }

@@ -27,15 +27,15 @@ public final class ClientIncarnations
      */
     private static final long CONNECT_NS = 60_000_000L;
     /** The correlation id of an unsolicited response. */
-    private static final long UNASKED = 0;
+    private static final long UNSOLICITED = 0;
 
     private final ServedMarket market;
     private final MarketLog log;
     private final CeilingWait ceiling;
     private final ClientSessions sessions;
-    private final Openers openers = new Openers();
-    private long lastGiven;
-    private boolean isAnyUntold;
+    private final MarketSessions openSessions = new MarketSessions();
+    private long lastAssigned;
+    private boolean hasPendingNotifications;
 
     ClientIncarnations(
         final ServedMarket market, final MarketLog log, final CeilingWait ceiling, final ClientSessions sessions)
@@ -50,34 +50,34 @@ public final class ClientIncarnations
      * Opens the market for a session, with the incarnation that the client claims, or with a new one if it claims 0. Returns
      * false if the response is back pressured.
      */
-    boolean open(final ClientSession session, final long correlationId, final long stated)
+    boolean open(final ClientSession session, final long correlationId, final long claimed)
     {
         if (!market.isOwner())
         {
-            return answer(session, RefusalCode.NOT_OWNER, correlationId, stated);
+            return respond(session, RefusalCode.NOT_OWNER, correlationId, claimed);
         }
 
         final boolean isLive = OwnerState.LIVE == market.state();
-        final long known = Math.max(0, session.life(log.marketId()));
-        if (0 != stated)
+        final long known = Math.max(0, session.incarnation(log.marketId()));
+        if (0 != claimed)
         {
-            final long present = log.history().clients().incarnation(session.clientId);
-            final boolean isReplaced = isLive && stated < present && present != known;
+            final long current = log.history().clients().incarnation(session.clientId);
+            final boolean isReplaced = isLive && claimed < current && current != known;
 
             if (isReplaced)
             {
-                return answer(session, RefusalCode.CLIENT_REPLACED, correlationId, stated);
+                return respond(session, RefusalCode.CLIENT_REPLACED, correlationId, claimed);
             }
 
-            if (known < stated)
+            if (known < claimed)
             {
-                leaveEarlierSessions(session, stated);
+                fenceEarlierSessions(session, claimed);
             }
 
-            return tell(session, correlationId, Math.max(stated, known));
+            return notifyClient(session, correlationId, Math.max(claimed, known));
         }
 
-        return give(session, correlationId, 0 == known && isLive ? next(session.clientId) : known);
+        return assign(session, correlationId, 0 == known && isLive ? next(session.clientId) : known);
     }
 
     /**
@@ -86,10 +86,11 @@ public final class ClientIncarnations
      */
     public void onLive()
     {
-        isAnyUntold = false;
+        hasPendingNotifications = false;
         for (final ClientSession session : sessions.inOrder())
         {
-            isAnyUntold |= 0 == session.life(log.marketId()) && !give(session, UNASKED, next(session.clientId));
+            hasPendingNotifications |= 0 == session.incarnation(log.marketId()) &&
+                !assign(session, UNSOLICITED, next(session.clientId));
         }
     }
 
@@ -98,16 +99,16 @@ public final class ClientIncarnations
      *
      * @return the time by which all of those clients should have connected.
      */
-    public long announce(final int nodeId, final String nodeName, final long nowNs)
+    public long announceNextOwner(final int nodeId, final String nodeName, final long nowNs)
     {
         long readyNs = nowNs;
         for (final ClientSession session : sessions.all())
         {
-            final long number = session.life(log.marketId());
+            final long number = session.incarnation(log.marketId());
             if (number > 0 && !session.isConnectingTo(nodeId, nowNs) && sessions.publisher().marketOpened(
-                session, RefusalCode.NONE, UNASKED, market, log, number, nodeId, nodeName))
+                session, RefusalCode.NONE, UNSOLICITED, market, log, number, nodeId, nodeName))
             {
-                session.connectsTo(nodeId, nowNs);
+                session.onNextOwnerAnnounced(nodeId, nowNs);
             }
 
             final long connectedNs = session.connectingSinceNs() + CONNECT_NS;
@@ -120,35 +121,35 @@ public final class ClientIncarnations
     /** Returns whether any connected client has opened the market at this node. */
     public boolean isOpen()
     {
-        return openers.isAny();
+        return openSessions.hasOpenSession();
     }
 
     /** Retries the notifications of {@link #onLive} that were back pressured. Called periodically. */
-    public void beat()
+    public void doPeriodicWork()
     {
-        if (isAnyUntold && OwnerState.LIVE == market.state())
+        if (hasPendingNotifications && OwnerState.LIVE == market.state())
         {
             onLive();
         }
     }
 
-    private boolean give(final ClientSession session, final long correlationId, final long number)
+    private boolean assign(final ClientSession session, final long correlationId, final long number)
     {
-        final boolean isTold = tell(session, correlationId, number);
-        lastGiven = isTold ? Math.max(lastGiven, number) : lastGiven;
+        final boolean isNotified = notifyClient(session, correlationId, number);
+        lastAssigned = isNotified ? Math.max(lastAssigned, number) : lastAssigned;
 
-        return isTold;
+        return isNotified;
     }
 
-    private boolean tell(final ClientSession session, final long correlationId, final long number)
+    private boolean notifyClient(final ClientSession session, final long correlationId, final long number)
     {
-        if (!answer(session, RefusalCode.NONE, correlationId, number) && session.stream.isConnected())
+        if (!respond(session, RefusalCode.NONE, correlationId, number) && session.stream.isConnected())
         {
             return false;
         }
 
-        session.life(log.marketId(), number);
-        openers.add(session);
+        session.incarnation(log.marketId(), number);
+        openSessions.add(session);
 
         return true;
     }
@@ -157,18 +158,18 @@ public final class ClientIncarnations
      * Fences the other sessions of the same incarnation. A process uses one session per node, and appends that are still in
      * transit on an earlier session must not be written after those of the new session.
      */
-    private void leaveEarlierSessions(final ClientSession session, final long number)
+    private void fenceEarlierSessions(final ClientSession session, final long number)
     {
         for (final ClientSession other : sessions.all())
         {
-            if (other != session && other.clientId == session.clientId && number == other.life(log.marketId()))
+            if (other != session && other.clientId == session.clientId && number == other.incarnation(log.marketId()))
             {
-                other.leave(log.marketId());
+                other.fence(log.marketId());
             }
         }
     }
 
-    private boolean answer(
+    private boolean respond(
         final ClientSession session, final RefusalCode code, final long correlationId, final long incarnation)
     {
         return sessions.publisher().marketOpened(
@@ -177,7 +178,7 @@ public final class ClientIncarnations
 
     private long next(final long clientId)
     {
-        final long next = Math.max(lastGiven + 1, log.history().clients().nextIncarnation(clientId));
+        final long next = Math.max(lastAssigned + 1, log.history().clients().nextIncarnation(clientId));
 
         return Math.max(next, Incarnation.first(market.epoch()));
     }
@@ -185,68 +186,69 @@ public final class ClientIncarnations
     /**
      * Checks whether an incarnation may append, and writes its ClientSession entry before its first append.
      *
-     * @param stated    the incarnation that the client claims, or 0 if it has none yet.
-     * @param otherwise the refusal to return if the incarnation itself is acceptable, or null.
+     * @param claimed    the incarnation that the client claims, or 0 if it has none yet.
+     * @param otherRefusal the refusal to return if the incarnation itself is acceptable, or null.
      * @return null if the append may proceed; otherwise the reason for refusing it, or {@link RefusalCode#NULL_VAL} if the caller
      *         must try again later.
      */
     RefusalCode admit(
-        final ClientSession session, final long stated, final RefusalCode otherwise, final long nowNs)
+        final ClientSession session, final long claimed, final RefusalCode otherRefusal, final long nowNs)
     {
-        if (session.hasLeft(log.marketId()))
+        if (session.isFenced(log.marketId()))
         {
             return RefusalCode.CLIENT_REPLACED;
         }
 
-        long incarnation = stated;
-        if (0 == stated)
+        long incarnation = claimed;
+        if (0 == claimed)
         {
-            final long known = session.life(log.marketId());
-            if (0 == known && !give(session, UNASKED, next(session.clientId)))
+            final long known = session.incarnation(log.marketId());
+            if (0 == known && !assign(session, UNSOLICITED, next(session.clientId)))
             {
                 return RefusalCode.NULL_VAL;
             }
 
-            incarnation = ClientSession.NO_LIFE == known ? 0 : session.life(log.marketId());
+            incarnation = ClientSession.NOT_OPENED == known ? 0 : session.incarnation(log.marketId());
         }
 
         final ClientWindows clients = log.history().clients();
-        final long present = clients.incarnation(session.clientId);
-        final boolean isOlder = incarnation < present;
-        if (isOlder && present != session.life(log.marketId())) // Otherwise two owners have each assigned this process a number.
+        final long current = clients.incarnation(session.clientId);
+        final boolean isOlder = incarnation < current;
+        // Otherwise two owners have each assigned this process a number.
+        if (isOlder && current != session.incarnation(log.marketId()))
         {
             return RefusalCode.CLIENT_REPLACED;
         }
 
-        if (RefusalCode.SEQUENCE_USED == otherwise && ClientSession.NO_LIFE != session.life(log.marketId()) &&
-            !tell(session, UNASKED, session.life(log.marketId())))
+        if (RefusalCode.SEQUENCE_USED == otherRefusal && ClientSession.NOT_OPENED != session.incarnation(log.marketId()) &&
+            !notifyClient(session, UNSOLICITED, session.incarnation(log.marketId())))
         {
             return RefusalCode.NULL_VAL; // The client must learn its last used sequence before the refusal.
         }
 
-        if (null != otherwise)
+        if (null != otherRefusal)
         {
-            return otherwise;
+            return otherRefusal;
         }
 
-        return isOlder || incarnation == present ? null : enter(session, incarnation, clients, nowNs);
+        return isOlder || incarnation == current ? null : writeSessionEntry(session, incarnation, clients, nowNs);
     }
 
     /**
      * Returns whether the frame last found in the deduplication table may have been appended by the session's process. The
      * process may have two numbers, assigned by different owners.
      */
-    boolean isFoundOf(final ClientSession session, final long stated)
+    boolean isFoundFrameFrom(final ClientSession session, final long claimed)
     {
-        final long maker = log.history().clients().foundIncarnation();
+        final long author = log.history().clients().foundIncarnation();
 
-        return session.isNewClient || maker == stated || maker == Math.max(0, session.life(log.marketId()));
+        return session.isNewClient || author == claimed || author == Math.max(0, session.incarnation(log.marketId()));
     }
 
-    private RefusalCode enter(
+    private RefusalCode writeSessionEntry(
         final ClientSession session, final long incarnation, final ClientWindows clients, final long nowNs)
     {
-        if (incarnation > lastGiven &&
+        if (incarnation > lastAssigned &&
             Epoch.counter(incarnation) - Epoch.counter(market.epoch()) > EPOCHS_AHEAD_MAX)
         {
             return RefusalCode.BAD_REQUEST;
@@ -262,7 +264,7 @@ public final class ClientIncarnations
         return switch (log.clientSession(session.clientId, incarnation))
         {
             case WRITTEN -> null;
-            case NO_ROOM -> RefusalCode.NULL_VAL;
+            case BACK_PRESSURED -> RefusalCode.NULL_VAL;
             case CLOCK_CEILING -> ceiling.await(nowNs);
         };
     }

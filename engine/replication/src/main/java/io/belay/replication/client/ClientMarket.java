@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 public final class ClientMarket
 {
     public final Admission admission;
-    public final AppendAnswers answers;
+    public final OutcomeSender outcomes;
     public final ClientIncarnations incarnations;
     final ServedMarket market;
 
@@ -22,13 +22,13 @@ public final class ClientMarket
         final PendingAppends pending,
         final OwnerNode node,
         final ClientSessions sessions,
-        final BooleanSupplier hasRoom)
+        final BooleanSupplier hasFreeSpace)
     {
         this.market = market;
         final CeilingWait ceiling = new CeilingWait(log, node.nanoTime());
         incarnations = new ClientIncarnations(market, log, ceiling, sessions);
-        answers = new AppendAnswers(market, log, pending, sessions);
-        admission = new Admission(market, log, incarnations, answers, ceiling, sessions, node.payloadCrc(), hasRoom);
+        outcomes = new OutcomeSender(market, log, pending, sessions);
+        admission = new Admission(market, log, incarnations, outcomes, ceiling, sessions, node.payloadCrc(), hasFreeSpace);
     }
 
     /** See {@link io.belay.journal.HeapLayout}. */

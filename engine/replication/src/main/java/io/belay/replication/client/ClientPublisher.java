@@ -1,7 +1,5 @@
 package io.belay.replication.client;
 
-import io.belay.sbe.client.SessionFeaturesEncoder;
-import io.belay.wire.Features;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.BooleanType;
@@ -15,8 +13,10 @@ import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.OutcomeRangeEncoder;
 import io.belay.sbe.client.RefusalCode;
 import io.belay.sbe.client.SessionClosedEncoder;
+import io.belay.sbe.client.SessionFeaturesEncoder;
 import io.belay.sbe.client.SessionOpenedEncoder;
 import io.belay.transport.OutboundStream;
+import io.belay.wire.Features;
 import org.agrona.ExpandableArrayBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ public final class ClientPublisher
 
     private static final int RANGE_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeRangeEncoder.BLOCK_LENGTH;
     private static final int OUTCOME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeEncoder.BLOCK_LENGTH;
-    private static final int HELD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + HeldEncoder.BLOCK_LENGTH;
+    private static final int EARLY_ACK_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + HeldEncoder.BLOCK_LENGTH;
     /**
      * Maximum length in bytes of a command's response text. The text may quote a name of any length, and the smallest stream
      * carries messages of up to 8 KiB.
@@ -42,21 +42,21 @@ public final class ClientPublisher
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final OutcomeEncoder outcome = new OutcomeEncoder();
     private final OutcomeRangeEncoder range = new OutcomeRangeEncoder();
-    private final HeldEncoder held = new HeldEncoder();
+    private final HeldEncoder earlyAck = new HeldEncoder();
     private final SessionOpenedEncoder sessionOpened = new SessionOpenedEncoder();
     private final CommandAnswerEncoder commandAnswer = new CommandAnswerEncoder();
     private final MarketOpenedEncoder marketOpened = new MarketOpenedEncoder();
     private final SessionClosedEncoder sessionClosed = new SessionClosedEncoder();
 
-    boolean held(final ClientSession session, final long marketId, final PendingAppends pending, final long position)
+    boolean earlyAck(final ClientSession session, final long marketId, final PendingAppends pending, final long position)
     {
         final OutboundStream stream = session.stream;
-        if (!stream.claim(HELD_LENGTH))
+        if (!stream.claim(EARLY_ACK_LENGTH))
         {
             return false;
         }
 
-        held.wrapAndApplyHeader(stream.buffer(), stream.offset(), header)
+        earlyAck.wrapAndApplyHeader(stream.buffer(), stream.offset(), header)
             .marketId(marketId)
             .clientSequence(pending.clientSequence(position))
             .epoch(pending.epoch(position))
@@ -109,7 +109,7 @@ public final class ClientPublisher
      * Sends DURABLE for the retry of a committed append. The outcome has no timestamp, because the deduplication table does not
      * store it.
      */
-    boolean repeated(
+    boolean durableRetry(
         final ClientSession session,
         final int w,
         final long marketId,
@@ -274,7 +274,7 @@ public final class ClientPublisher
         final String ownerName,
         final String standbyName)
     {
-        final byte[] words = text.getBytes(StandardCharsets.UTF_8);
+        final byte[] textBytes = text.getBytes(StandardCharsets.UTF_8);
         commandAnswer.wrapAndApplyHeader(staging, 0, header)
             .code(code)
             .correlationId(correlationId)
@@ -282,7 +282,7 @@ public final class ClientPublisher
             .epoch(epoch)
             .durationNs(durationNs)
             .w((short)w)
-            .putText(words, 0, Math.min(words.length, TEXT_LENGTH_MAX))
+            .putText(textBytes, 0, Math.min(textBytes.length, TEXT_LENGTH_MAX))
             .ownerName(ownerName)
             .standbyName(standbyName);
 

@@ -17,15 +17,15 @@ public final class ClientRequests
 {
     private final OwnerNode node;
     private final ClientSessions sessions;
-    private final Consumer<String> onDefect;
+    private final Consumer<String> onInvalidRequest;
     private final Long2ObjectHashMap<ClientMarket> markets = new Long2ObjectHashMap<>();
     private final AppendQueues queues = new AppendQueues(this::drain);
 
-    public ClientRequests(final OwnerNode node, final ClientSessions sessions, final Consumer<String> onDefect)
+    public ClientRequests(final OwnerNode node, final ClientSessions sessions, final Consumer<String> onInvalidRequest)
     {
         this.node = node;
         this.sessions = sessions;
-        this.onDefect = onDefect;
+        this.onInvalidRequest = onInvalidRequest;
     }
 
     public void add(final long marketId, final ClientMarket market)
@@ -42,7 +42,7 @@ public final class ClientRequests
         final ClientSession session = sessions.get(sessionId);
         if (null == session)
         {
-            onDefect.accept(
+            onInvalidRequest.accept(
                 "a client used an unknown session: the session was closed, or was opened before this node restarted");
         }
 
@@ -55,15 +55,15 @@ public final class ClientRequests
      *
      * @param refusal the reason for refusing the session, or {@link RefusalCode#NONE}.
      */
-    public void onOpenSession(final SessionRequest asked, final RefusalCode refusal)
+    public void onOpenSession(final SessionRequest request, final RefusalCode refusal)
     {
         try
         {
-            sessions.open(asked, refusal, node.nanoTime());
+            sessions.open(request, refusal, node.nanoTime());
         }
         catch (final RuntimeException ex)
         {
-            node.report("client " + asked.name() + " was rejected, because this node cannot respond to it: " + ex.getMessage(),
+            node.report("client " + request.name() + " was rejected, because this node cannot respond to it: " + ex.getMessage(),
                 ex);
         }
     }
@@ -87,22 +87,22 @@ public final class ClientRequests
 
         if (MarketId.NONE == marketId && Features.PROBE_NAME.equals(name))
         {
-            return answered(session, sessions.publisher().features(session));
+            return isHandled(session, sessions.publisher().features(session));
         }
 
         final ClientMarket market = markets.get(marketId);
         if (null == market || !name.equals(market.market.name()))
         {
-            return answered(session, sessions.publisher().noMarket(session,
+            return isHandled(session, sessions.publisher().noMarket(session,
                 null == market ? RefusalCode.UNKNOWN_MARKET : RefusalCode.BAD_REQUEST, correlationId, marketId));
         }
 
-        market.answers.held().openedBy(session);
+        market.outcomes.earlyAcks().onMarketOpened(session);
 
-        return answered(session, market.incarnations.open(session, correlationId, incarnation));
+        return isHandled(session, market.incarnations.open(session, correlationId, incarnation));
     }
 
-    private static boolean answered(final ClientSession session, final boolean isSent)
+    private static boolean isHandled(final ClientSession session, final boolean isSent)
     {
         return isSent || !session.stream.isConnected();
     }
@@ -213,7 +213,7 @@ public final class ClientRequests
 
         if (null != refusal)
         {
-            sessions.answer(session, OutcomeKind.REFUSED, refusal, marketId, append.clientSequence, nowNs);
+            sessions.sendNotDurable(session, OutcomeKind.REFUSED, refusal, marketId, append.clientSequence, nowNs);
         }
 
         return true;
@@ -233,7 +233,7 @@ public final class ClientRequests
         }
 
         return append.session.inFlight(marketId) >= node.config().clientWindowMax() ?
-            market.admission.whyFull(nowNs) : market.admission.append(append, nowNs);
+            market.admission.windowFullCode(nowNs) : market.admission.append(append, nowNs);
     }
 
     /**
@@ -254,7 +254,7 @@ public final class ClientRequests
         final ClientSession session = session(sessionId);
         if (null != session)
         {
-            session.wantsHeld = true;
+            session.wantsEarlyAcks = true;
         }
     }
 

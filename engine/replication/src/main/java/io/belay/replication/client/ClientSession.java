@@ -14,7 +14,7 @@ import org.agrona.collections.MutableInteger;
 public final class ClientSession
 {
     /** The incarnation of a session that has not opened the market. */
-    static final long NO_LIFE = -1;
+    static final long NOT_OPENED = -1;
 
     /** The refusal count sent by a client that does not require its appends to be written in order. */
     static final long ANY_ORDER = AppendDecoder.refusalsSeenNullValue();
@@ -34,15 +34,15 @@ public final class ClientSession
     /** Whether the client runs on another machine. */
     public final boolean isRemote;
     /** The number of appends in flight over all sessions. */
-    private final MutableInteger awaited;
-    final OwedOutcomes owed = new OwedOutcomes();
+    private final MutableInteger totalInFlight;
+    final UnsentOutcomes unsentOutcomes = new UnsentOutcomes();
     private final Long2LongCounterMap inFlight = new Long2LongCounterMap(0);
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
-    private final Long2LongHashMap lives = new Long2LongHashMap(NO_LIFE);
-    private final LongHashSet left = new LongHashSet();
+    private final Long2LongHashMap incarnations = new Long2LongHashMap(NOT_OPENED);
+    private final LongHashSet fencedMarkets = new LongHashSet();
     private final LongHashSet usedByOthers = new LongHashSet();
     /** Whether the client has requested early acknowledgements. */
-    boolean wantsHeld;
+    boolean wantsEarlyAcks;
     /** Whether the client has requested batches, and therefore supports outcome ranges. */
     boolean usesBatches;
     boolean isStuck;
@@ -59,9 +59,9 @@ public final class ClientSession
         final OutboundStream stream,
         final int sourceId,
         final boolean isRemote,
-        final MutableInteger awaited)
+        final MutableInteger totalInFlight)
     {
-        this.awaited = awaited;
+        this.totalInFlight = totalInFlight;
         this.id = id;
         this.clientId = clientId;
         this.isNewClient = isNewClient;
@@ -80,7 +80,7 @@ public final class ClientSession
         return inFlight.get(marketId);
     }
 
-    void took(final long marketId)
+    void onAppendAccepted(final long marketId)
     {
         addInFlight(marketId, 1);
     }
@@ -88,39 +88,39 @@ public final class ClientSession
     void addInFlight(final long marketId, final int count)
     {
         inFlight.addAndGet(marketId, count);
-        awaited.addAndGet(count);
+        totalInFlight.addAndGet(count);
     }
 
-    void answered(final long marketId)
+    void onAppendCompleted(final long marketId)
     {
         addInFlight(marketId, -1);
     }
 
     /** Counts an outcome other than DURABLE that is sent to the client. */
-    void refused(final long marketId)
+    void countRefusal(final long marketId)
     {
         refusals.incrementAndGet(marketId);
     }
 
     /** Returns whether the client had seen all its refusals when it sent an append, or does not require ordering. */
-    boolean isInTurn(final long marketId, final long refusalsSeen)
+    boolean isInOrder(final long marketId, final long refusalsSeen)
     {
         return ANY_ORDER == refusalsSeen || refusalsSeen == refusals.get(marketId);
     }
 
-    /** Returns the client's incarnation in a market, 0 if none has been assigned yet, or {@link #NO_LIFE}. */
-    long life(final long marketId)
+    /** Returns the client's incarnation in a market, 0 if none has been assigned yet, or {@link #NOT_OPENED}. */
+    long incarnation(final long marketId)
     {
-        return lives.get(marketId);
+        return incarnations.get(marketId);
     }
 
-    void life(final long marketId, final long number)
+    void incarnation(final long marketId, final long number)
     {
-        lives.put(marketId, number);
+        incarnations.put(marketId, number);
     }
 
     /** Records that the client was told to connect to the next owner of one of its markets. */
-    void connectsTo(final int nodeId, final long nowNs)
+    void onNextOwnerAnnounced(final int nodeId, final long nowNs)
     {
         nextOwnerNodeId = nodeId;
         nextOwnerNs = nowNs;
@@ -141,21 +141,21 @@ public final class ClientSession
      * Fences this session in a market, because its process has reopened the market in a newer session and abandoned the appends
      * that are still in transit here.
      */
-    void leave(final long marketId)
+    void fence(final long marketId)
     {
-        left.add(marketId);
+        fencedMarkets.add(marketId);
     }
 
-    boolean hasLeft(final long marketId)
+    boolean isFenced(final long marketId)
     {
-        return !left.isEmpty() && left.contains(marketId);
+        return !fencedMarkets.isEmpty() && fencedMarkets.contains(marketId);
     }
 
     /**
      * Records that an earlier incarnation of the client has used a sequence, so that all retries with that sequence are refused
      * too.
      */
-    void usedByAnother(final long clientSequence)
+    void markUsedByAnother(final long clientSequence)
     {
         if (ClientWindows.WINDOW == usedByOthers.size())
         {

@@ -29,13 +29,13 @@ public final class ClientSessions
     private final IntFunction<OutboundStream> streams;
     private final Long2ObjectHashMap<ClientSession> byId = new Long2ObjectHashMap<>();
     private final List<Opening> openings = new ArrayList<>();
-    private final List<ClientSession> indebted = new ArrayList<>();
+    private final List<ClientSession> backPressured = new ArrayList<>();
     private final ClientPublisher publisher = new ClientPublisher();
     private final ErrorHandler errorHandler;
     private Function<String, OutboundStream> remoteStreams;
     private LongConsumer onClosed = (sessionId) -> { };
     private long nextId;
-    private final MutableInteger awaited = new MutableInteger();
+    private final MutableInteger totalInFlight = new MutableInteger();
     private final long[] refusedCounts = new long[RefusalCode.values().length];
     private long refusedCount;
 
@@ -74,9 +74,9 @@ public final class ClientSessions
         return byId.size();
     }
 
-    public int awaitedCount()
+    public int inFlightCount()
     {
-        return awaited.get();
+        return totalInFlight.get();
     }
 
     public long refusedCount()
@@ -106,7 +106,7 @@ public final class ClientSessions
     }
 
     /** Opens or refuses a session. The response is sent by {@link #step}, once the client's response stream is connected. */
-    void open(final SessionRequest asked, final RefusalCode refusal, final long nowNs)
+    void open(final SessionRequest request, final RefusalCode refusal, final long nowNs)
     {
         if (openings.size() >= SESSION_COUNT_MAX)
         {
@@ -116,35 +116,36 @@ public final class ClientSessions
         final RefusalCode code =
             RefusalCode.NONE == refusal && byId.size() >= SESSION_COUNT_MAX ? RefusalCode.SESSIONS_EXHAUSTED : refusal;
         final OutboundStream stream =
-            asked.isRemote() ? remoteStreams.apply(asked.endpoint()) : streams.apply(asked.responseStreamId());
+            request.isRemote() ? remoteStreams.apply(request.endpoint()) : streams.apply(request.responseStreamId());
         final long id = nextId++ & Long.MAX_VALUE;
         final ClientSession session = new ClientSession(
-            id, 0 == asked.clientId() ? id : asked.clientId(), asked.isNewClient() || 0 == asked.clientId(), asked.name(),
-            stream, asked.sourceId(), asked.isRemote(), awaited);
+            id, 0 == request.clientId() ? id : request.clientId(), request.isNewClient() ||
+            0 == request.clientId(), request.name(),
+            stream, request.sourceId(), request.isRemote(), totalInFlight);
         if (RefusalCode.NONE == code)
         {
             byId.put(id, session);
         }
 
-        openings.add(new Opening(session, asked.correlationId(), code, nowNs + OPEN_TIMEOUT_NS));
+        openings.add(new Opening(session, request.correlationId(), code, nowNs + OPEN_TIMEOUT_NS));
     }
 
     /** Sends pending responses and outcomes to the clients whose streams have connected or are able to accept them again. */
     public int step(final long nowNs)
     {
-        return (openings.isEmpty() ? 0 : stepOpenings(nowNs)) + (indebted.isEmpty() ? 0 : settle(nowNs));
+        return (openings.isEmpty() ? 0 : stepOpenings(nowNs)) + (backPressured.isEmpty() ? 0 : sendUnsentOutcomes(nowNs));
     }
 
-    private int settle(final long nowNs)
+    private int sendUnsentOutcomes(final long nowNs)
     {
         int work = 0;
-        for (int i = indebted.size() - 1; i >= 0; i--)
+        for (int i = backPressured.size() - 1; i >= 0; i--)
         {
-            final ClientSession session = indebted.get(i);
-            work += session.isClosed() ? 0 : session.owed.send(session, publisher, nowNs);
-            if (session.isClosed() || session.owed.isEmpty())
+            final ClientSession session = backPressured.get(i);
+            work += session.isClosed() ? 0 : session.unsentOutcomes.send(session, publisher, nowNs);
+            if (session.isClosed() || session.unsentOutcomes.isEmpty())
             {
-                indebted.remove(i);
+                backPressured.remove(i);
             }
         }
 
@@ -158,14 +159,14 @@ public final class ClientSessions
         {
             final Opening opening = openings.get(i);
             final ClientSession session = opening.session;
-            final boolean isAnswered = !session.isClosed() && publisher.sessionOpened(
+            final boolean isSent = !session.isClosed() && publisher.sessionOpened(
                 session.stream, opening.code, opening.correlationId, session.id, session.clientId, config);
 
-            if (isAnswered || session.isClosed() || nowNs - opening.deadlineNs > 0)
+            if (isSent || session.isClosed() || nowNs - opening.deadlineNs > 0)
             {
                 openings.remove(i);
                 work++;
-                if (!isAnswered || RefusalCode.NONE != opening.code)
+                if (!isSent || RefusalCode.NONE != opening.code)
                 {
                     close(session);
                 }
@@ -202,7 +203,7 @@ public final class ClientSessions
      *
      * @return true if the client was disconnected.
      */
-    boolean cutOffWhenStuck(final ClientSession session, final long nowNs)
+    boolean disconnectIfStuck(final ClientSession session, final long nowNs)
     {
         if (!session.isStuck)
         {
@@ -222,12 +223,12 @@ public final class ClientSessions
         return true;
     }
 
-    public void closeAll(final boolean isToBeSaid)
+    public void closeAll(final boolean shouldNotify)
     {
         for (final ClientSession session : new ArrayList<>(byId.values()))
         {
             // Otherwise the media driver may have died and the stream may be closed.
-            if (isToBeSaid && session.stream.isConnected())
+            if (shouldNotify && session.stream.isConnected())
             {
                 publisher.sessionClosed(session, RefusalCode.CLOSING);
             }
@@ -240,7 +241,7 @@ public final class ClientSessions
      * Sends a REFUSED or UNKNOWN outcome, or buffers it if the client's stream is back pressured. A client is disconnected if its
      * buffered outcomes would exceed its window.
      */
-    void answer(
+    void sendNotDurable(
         final ClientSession session,
         final OutcomeKind kind,
         final RefusalCode code,
@@ -250,7 +251,7 @@ public final class ClientSessions
     {
         if (RefusalCode.UNKNOWN_MARKET != code)
         {
-            session.refused(marketId); // Not for unknown markets, or a client could fill the map with arbitrary ids.
+            session.countRefusal(marketId); // Not for unknown markets, or a client could fill the map with arbitrary ids.
         }
 
         if (OutcomeKind.REFUSED == kind)
@@ -259,24 +260,24 @@ public final class ClientSessions
             refusedCounts[code.value()]++;
         }
 
-        if (session.isClosed() || (session.owed.isEmpty() &&
+        if (session.isClosed() || (session.unsentOutcomes.isEmpty() &&
             publisher.notDurable(session, kind, code, marketId, clientSequence, nowNs)))
         {
             return;
         }
 
-        if (session.owed.size() >= config.clientWindowMax())
+        if (session.unsentOutcomes.size() >= config.clientWindowMax())
         {
             close(session);
 
             return;
         }
 
-        if (session.owed.isEmpty())
+        if (session.unsentOutcomes.isEmpty())
         {
-            indebted.add(session);
+            backPressured.add(session);
         }
 
-        session.owed.add(kind, code, marketId, clientSequence);
+        session.unsentOutcomes.add(kind, code, marketId, clientSequence);
     }
 }

@@ -46,7 +46,7 @@ public final class PendingAppends implements WrittenEntries
     }
 
     /** Returns how many more frames may be pending; negative if control entries exceed the limit. */
-    int room()
+    int remainingCapacity()
     {
         return limit - size;
     }
@@ -72,24 +72,24 @@ public final class PendingAppends implements WrittenEntries
         return firstPosition + size - 1;
     }
 
-    private long get(final long position, final int place)
+    private long get(final long position, final int column)
     {
         assert position >= firstPosition && position <= lastPosition() :
             "position " + position + " is outside the pending range " + firstPosition + " to " + lastPosition();
 
-        return rows[((int)position & mask) * ROW_LENGTH + place];
+        return rows[((int)position & mask) * ROW_LENGTH + column];
     }
 
-    private void set(final long position, final int place, final long value)
+    private void set(final long position, final int column, final long value)
     {
-        rows[((int)position & mask) * ROW_LENGTH + place] = value;
+        rows[((int)position & mask) * ROW_LENGTH + column] = value;
     }
 
     /**
      * Returns the index of a pending position, and throws for any other position: its index would alias another entry, whose
      * outcome would then go to the wrong client.
      */
-    private int heldIndex(final long position)
+    private int checkedIndex(final long position)
     {
         if (position < firstPosition || position > lastPosition())
         {
@@ -135,7 +135,7 @@ public final class PendingAppends implements WrittenEntries
     void assign(
         final long position, final ClientSession session, final long clientSequence, final long arrivalNs, final int length)
     {
-        sessions[heldIndex(position)] = session;
+        sessions[checkedIndex(position)] = session;
         set(position, CLIENT_SEQUENCE, clientSequence);
         set(position, OWNER_TIME_NS, arrivalNs);
         set(position, BYTES_BEFORE, bytes);
@@ -182,9 +182,9 @@ public final class PendingAppends implements WrittenEntries
     }
 
     /** Redirects the outcome of an entry to the session that has retried it. */
-    void repeat(final long position, final ClientSession session)
+    void reassign(final long position, final ClientSession session)
     {
-        sessions[heldIndex(position)] = session;
+        sessions[checkedIndex(position)] = session;
         set(position, REPEATED, 1);
     }
 
@@ -193,52 +193,52 @@ public final class PendingAppends implements WrittenEntries
         return 0 != get(position, REPEATED);
     }
 
-    public void noteJournal(final long fromPosition, final long toPosition, final long timeNs)
+    public void recordJournalAckTime(final long fromPosition, final long toPosition, final long timeNs)
     {
-        note(JOURNAL_TIME_NS, fromPosition, toPosition, timeNs);
+        recordTime(JOURNAL_TIME_NS, fromPosition, toPosition, timeNs);
     }
 
-    public void noteStandby(final long fromPosition, final long toPosition, final long timeNs)
+    public void recordStandbyAckTime(final long fromPosition, final long toPosition, final long timeNs)
     {
-        note(STANDBY_TIME_NS, fromPosition, toPosition, timeNs);
+        recordTime(STANDBY_TIME_NS, fromPosition, toPosition, timeNs);
     }
 
-    private void note(final int place, final long fromPosition, final long toPosition, final long timeNs)
+    private void recordTime(final int column, final long fromPosition, final long toPosition, final long timeNs)
     {
         final long end = Math.min(toPosition, lastPosition());
         for (long position = Math.max(fromPosition, firstPosition); position <= end; position++)
         {
-            set(position, place, timeNs);
+            set(position, column, timeNs);
         }
     }
 
     void removeFirst()
     {
-        sessions[heldIndex(firstPosition)] = null;
+        sessions[checkedIndex(firstPosition)] = null;
         firstPosition++;
         size--;
     }
 
     void removeLast()
     {
-        sessions[heldIndex(lastPosition())] = null;
+        sessions[checkedIndex(lastPosition())] = null;
         bytes = get(lastPosition(), BYTES_BEFORE);
         size--;
     }
 
     /** Returns the payload bytes of the pending entries after a position. */
-    public long bytesBehind(final long position)
+    public long bytesAfter(final long position)
     {
-        return isBehind(position) ? bytes - get(Math.max(position + 1, firstPosition), BYTES_BEFORE) : 0;
+        return hasEntriesAfter(position) ? bytes - get(Math.max(position + 1, firstPosition), BYTES_BEFORE) : 0;
     }
 
     /** Returns the age of the oldest pending entry after a position, or 0 if there is none. */
-    public long ageBehindNs(final long position, final long nowNs)
+    public long ageAfterNs(final long position, final long nowNs)
     {
-        return isBehind(position) ? Math.max(0, nowNs - ownerTimeNs(Math.max(position + 1, firstPosition))) : 0;
+        return hasEntriesAfter(position) ? Math.max(0, nowNs - ownerTimeNs(Math.max(position + 1, firstPosition))) : 0;
     }
 
-    private boolean isBehind(final long position)
+    private boolean hasEntriesAfter(final long position)
     {
         return size > 0 && position < lastPosition();
     }

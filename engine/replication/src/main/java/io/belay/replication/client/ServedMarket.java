@@ -23,10 +23,10 @@ public interface ServedMarket
     String ownerName();
 
     /** Returns whether the local journal rejected the most recent request. */
-    boolean isOwnRefusing();
+    boolean isLocalJournalRejecting();
 
     /** Marks the market as having pending work, so that it is polled in every duty cycle until it is idle again. */
-    void unsettle();
+    void activate();
 
     /** Returns whether this node owns the market or is becoming its owner. */
     default boolean isOwner()

@@ -3,7 +3,7 @@
  * {@code ClientRequests}.
  * <p>
  * {@code Admission} makes appends idempotent: a retry is not written again, because the log's deduplication table records the
- * most recent sequences of each client. {@code AppendAnswers} sends outcomes in log order as entries are committed. REFUSED means
+ * most recent sequences of each client. {@code OutcomeSender} sends outcomes in log order as entries are committed. REFUSED means
  * that this attempt was not written, UNKNOWN that the owner cannot tell whether the frame will survive, and DURABLE that the
  * frame is fsynced at W replicas.
  * <p>

@@ -47,15 +47,15 @@ public final class CatchUp
     private static final class Item
     {
         final StandbyFeed feed;
-        final FedMarket market;
+        final ReplicatedMarket market;
         final MarketLog log;
         final long fromSequence;
         long nextPosition;
         long endSequence;
         long endPosition;
-        long retiredPosition;
-        long retiredTxid;
-        int tooLong;
+        long lastDeletedPosition;
+        long lastDeletedTxid;
+        int oversizedLength;
         boolean located;
 
         Item(final StandbyFeed feed, final long fromSequence, final long commonPosition)
@@ -87,9 +87,9 @@ public final class CatchUp
      * Starts the catch-up of a feed. Reading begins with the entry at the common point, because the Match message needs its txid,
      * and continues to the market's last entry.
      */
-    void join(final StandbyFeed feed, final long commonPosition)
+    void add(final StandbyFeed feed, final long commonPosition)
     {
-        leave(feed);
+        remove(feed);
         final long marketId = feed.market().log().marketId();
         final long fromSequence = journal.sequenceNotAfter(marketId, Math.max(1, commonPosition));
         final Item item = new Item(feed, fromSequence, commonPosition);
@@ -123,7 +123,7 @@ public final class CatchUp
         return null == item || !item.located ? 0 : item.nextPosition - 1;
     }
 
-    void leave(final StandbyFeed feed)
+    void remove(final StandbyFeed feed)
     {
         items.remove(feed.market().log().marketId());
         waiting.removeIf((item) -> item.feed.equals(feed));
@@ -157,21 +157,21 @@ public final class CatchUp
         }
 
         findMissing();
-        failed.forEach(this::tellWhy);
+        failed.forEach(this::reportFailure);
         failed.clear();
 
         return count;
     }
 
-    private void tellWhy(final Item item)
+    private void reportFailure(final Item item)
     {
-        if (item.tooLong > 0)
+        if (item.oversizedLength > 0)
         {
-            item.feed.onCatchUpFailed(ReplicaWords.tooLong(item.tooLong, publisher.entryLengthMax()), null);
+            item.feed.onCatchUpFailed(ReplicaErrorMessages.tooLong(item.oversizedLength, publisher.entryLengthMax()), null);
         }
         else
         {
-            item.feed.onRetired(item.nextPosition, item.retiredPosition, item.retiredTxid);
+            item.feed.onEntriesDeleted(item.nextPosition, item.lastDeletedPosition, item.lastDeletedTxid);
         }
     }
 
@@ -213,13 +213,13 @@ public final class CatchUp
     private boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
     {
         isInEntry = true;
-        final boolean isTaken = take(buffer, offset, length);
+        final boolean isConsumed = process(buffer, offset, length);
         isInEntry = false;
 
-        return isTaken;
+        return isConsumed;
     }
 
-    private boolean take(final DirectBuffer buffer, final int offset, final int length)
+    private boolean process(final DirectBuffer buffer, final int offset, final int length)
     {
         final Item item = items.get(Entry.marketId(buffer, offset));
         if (null == item || Entry.position(buffer, offset) < item.nextPosition ||
@@ -234,7 +234,7 @@ public final class CatchUp
             final long txid = Entry.txidBefore(buffer, offset);
             if (item.located || before > item.nextPosition)
             {
-                miss(item, before, txid);
+                failAtGap(item, before, txid);
 
                 return true;
             }
@@ -251,7 +251,7 @@ public final class CatchUp
         if (item.located && length > publisher.entryLengthMax())
         {
             items.remove(item.log.marketId());
-            item.tooLong = length;
+            item.oversizedLength = length;
             failed.add(item);
 
             return true;
@@ -286,9 +286,9 @@ public final class CatchUp
             return item.located;
         }
 
-        final boolean hasRoom =
+        final boolean isWithinLimits =
             sentBytes < SEND_BYTES && item.nextPosition - item.feed.slot().ackedPosition <= UNACKED_MAX;
-        if (!hasRoom || !publisher.resend(buffer, offset, length))
+        if (!isWithinLimits || !publisher.resend(buffer, offset, length))
         {
             return false;
         }
@@ -302,16 +302,16 @@ public final class CatchUp
      * Fails a catch-up at a gap. Entries that are not superseded are stored in position order, so an entry that was not found
      * before a later one is not in the journal.
      */
-    private void miss(final Item item, final long retiredPosition, final long retiredTxid)
+    private void failAtGap(final Item item, final long lastDeletedPosition, final long lastDeletedTxid)
     {
         items.remove(item.log.marketId());
-        fail(item, retiredPosition, retiredTxid);
+        fail(item, lastDeletedPosition, lastDeletedTxid);
     }
 
-    private void fail(final Item item, final long retiredPosition, final long retiredTxid)
+    private void fail(final Item item, final long lastDeletedPosition, final long lastDeletedTxid)
     {
-        item.retiredPosition = retiredPosition;
-        item.retiredTxid = retiredTxid;
+        item.lastDeletedPosition = lastDeletedPosition;
+        item.lastDeletedTxid = lastDeletedTxid;
         failed.add(item);
     }
 
@@ -333,7 +333,7 @@ public final class CatchUp
             {
                 done.add(item);
             }
-            else if (0 == item.endSequence && item.market.own().ackedPosition >= item.log.lastPosition())
+            else if (0 == item.endSequence && item.market.local().ackedPosition >= item.log.lastPosition())
             {
                 item.endSequence = journal.durableSequence();
                 item.endPosition = item.log.lastPosition();

@@ -18,16 +18,16 @@ public final class OwnerLink
     final CatchUp catchUp;
     final List<StandbyFeed> feeds = new ArrayList<>();
     /** The message that was reported when the standby became unresponsive, or null while it is reachable. */
-    String silence;
+    String unresponsiveMessage;
     /** Whether the last heartbeat was back pressured and must be retried. */
     boolean isHeartbeatPending;
 
     private volatile boolean hasAnnouncedStop;
     private long announcedStopNs;
-    private long lastHeardNs;
+    private long lastActivityNs;
     private long standbyInstance;
     private boolean alive;
-    private boolean awaited = true;
+    private boolean awaitsFirstHeartbeat = true;
     private int nextHeartbeatMarket;
 
     public OwnerLink(
@@ -75,13 +75,13 @@ public final class OwnerLink
      * Records a heartbeat from the standby. Returns true if the standby was not considered alive or has a new incarnation; its
      * sessions must then be reopened.
      */
-    boolean heard(final long instance, final long nowNs)
+    boolean onHeartbeat(final long instance, final long nowNs)
     {
         final boolean isNew = !alive || instance != standbyInstance;
         standbyInstance = instance;
-        lastHeardNs = nowNs;
+        lastActivityNs = nowNs;
         alive = true;
-        awaited = false;
+        awaitsFirstHeartbeat = false;
 
         return isNew;
     }
@@ -90,26 +90,26 @@ public final class OwnerLink
      * Records an acknowledgement, entry or status received in a session. Any of them proves that the standby is alive, even if
      * its heartbeats are queued behind them.
      */
-    public void heardInSession(final long nowNs)
+    public void onSessionActivity(final long nowNs)
     {
-        lastHeardNs = nowNs;
+        lastActivityNs = nowNs;
     }
 
     /**
      * Returns true, at most once, if the standby is needed but has sent no heartbeat within the timeout since this node started.
      */
-    boolean isMissed(final long nowNs, final long startNs, final long timeoutNs)
+    boolean isFirstHeartbeatOverdue(final long nowNs, final long startNs, final long timeoutNs)
     {
-        final boolean isMissed = awaited && !feeds.isEmpty() && nowNs - startNs > timeoutNs;
-        awaited = awaited && !isMissed;
+        final boolean isFirstHeartbeatOverdue = awaitsFirstHeartbeat && !feeds.isEmpty() && nowNs - startNs > timeoutNs;
+        awaitsFirstHeartbeat = awaitsFirstHeartbeat && !isFirstHeartbeatOverdue;
 
-        return isMissed;
+        return isFirstHeartbeatOverdue;
     }
 
     /** Marks the standby as unresponsive and returns true, if it was alive and has timed out. */
     boolean expire(final long nowNs, final long timeoutNs)
     {
-        if (alive && nowNs - lastHeardNs > timeoutNs)
+        if (alive && nowNs - lastActivityNs > timeoutNs)
         {
             alive = false;
 
@@ -124,19 +124,19 @@ public final class OwnerLink
     {
         final int count = Math.min(countMax, feeds.size());
         final int first = nextHeartbeatMarket < feeds.size() ? nextHeartbeatMarket : 0;
-        long heldWishes = 0;
+        long earlyAckMask = 0;
         for (int i = 0; i < count; i++)
         {
-            heldWishes |= feeds.get((first + i) % feeds.size()).market().isHeldWanted() ? 1L << i : 0;
+            earlyAckMask |= feeds.get((first + i) % feeds.size()).market().isEarlyAckWanted() ? 1L << i : 0;
         }
 
-        publisher.beginHeartbeat(count, heldWishes);
+        publisher.beginHeartbeat(count, earlyAckMask);
         int index = nextHeartbeatMarket;
         for (int i = 0; i < count; i++)
         {
             index = index >= feeds.size() ? 0 : index;
             final StandbyFeed feed = feeds.get(index++);
-            publisher.heartbeatMarket(feed.market().log(), feed.slot().session, feed.promisedPosition());
+            publisher.heartbeatMarket(feed.market().log(), feed.slot().session, feed.sentPosition());
         }
 
         isHeartbeatPending = !publisher.endHeartbeat();

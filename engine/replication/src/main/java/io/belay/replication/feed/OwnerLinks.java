@@ -55,18 +55,18 @@ public final class OwnerLinks
     }
 
     /**
-     * Returns a node other than {@code silentNodeId} that is reachable and not shutting down. If there is none, returns
-     * {@code otherwiseNodeId} if it has a link, and {@link MarketDefinition#NOBODY} if not.
+     * Returns a node other than {@code excludedNodeId} that is reachable and not shutting down. If there is none, returns
+     * {@code fallbackNodeId} if it has a link, and {@link MarketDefinition#NOBODY} if not.
      */
-    public int reachableBeside(final int silentNodeId, final IntPredicate isLeaving, final int otherwiseNodeId)
+    public int reachableOtherThan(final int excludedNodeId, final IntPredicate isShuttingDown, final int fallbackNodeId)
     {
         return links.stream()
-            .filter((link) -> link.isAlive() && link.standbyNodeId != silentNodeId && !isLeaving.test(link.standbyNodeId))
+            .filter((link) -> link.isAlive() && link.standbyNodeId != excludedNodeId && !isShuttingDown.test(link.standbyNodeId))
             .mapToInt((link) -> link.standbyNodeId)
-            .findFirst().orElse(null == to(otherwiseNodeId) ? MarketDefinition.NOBODY : otherwiseNodeId);
+            .findFirst().orElse(null == to(fallbackNodeId) ? MarketDefinition.NOBODY : fallbackNodeId);
     }
 
-    public void beat(final long nowNs)
+    public void doPeriodicWork(final long nowNs)
     {
         for (int i = links.size() - 1; i >= 0; i--)
         {
@@ -79,14 +79,14 @@ public final class OwnerLinks
             heartbeat(link);
             if (link.expire(nowNs, node.config().replicaTimeoutNs()))
             {
-                link.silence = "standby " + link.standbyName + " is unresponsive";
-                loseStandby(link, nowNs, link.silence);
+                link.unresponsiveMessage = "standby " + link.standbyName + " is unresponsive";
+                loseStandby(link, nowNs, link.unresponsiveMessage);
             }
-            else if (link.isMissed(nowNs, startNs, node.config().replicaTimeoutNs()))
+            else if (link.isFirstHeartbeatOverdue(nowNs, startNs, node.config().replicaTimeoutNs()))
             {
-                link.silence = "standby " + link.standbyName +
+                link.unresponsiveMessage = "standby " + link.standbyName +
                     " has not responded yet; until it does, markets that need it accept no appends";
-                node.reportCondition(link.silence, true); // Not an error, because nodes may be started in any order.
+                node.reportCondition(link.unresponsiveMessage, true); // Not an error, because nodes may be started in any order.
             }
         }
     }
@@ -109,16 +109,16 @@ public final class OwnerLinks
         link.heartbeat(node.disk().isStalled() ? 0 : HEARTBEAT_MARKETS_MAX);
     }
 
-    private void loseStandby(final OwnerLink link, final long nowNs, final String why)
+    private void loseStandby(final OwnerLink link, final long nowNs, final String reason)
     {
         if (!link.feeds.isEmpty())
         {
-            node.reportCondition(why, link.hasAnnouncedStop());
+            node.reportCondition(reason, link.hasAnnouncedStop());
         }
 
         for (int i = link.feeds.size() - 1; i >= 0; i--)
         {
-            link.feeds.get(i).market().onStandbyLost(nowNs, why);
+            link.feeds.get(i).market().onStandbyLost(nowNs, reason);
         }
     }
 
@@ -133,7 +133,7 @@ public final class OwnerLinks
 
         link.entries.allowBatches(Features.has(features, Features.WAL_BATCH));
         final boolean wasAlive = link.isAlive();
-        final boolean isNew = link.heard(replicaInstance, nowNs);
+        final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);
         if (isNew)
         {
             if (wasAlive)
@@ -141,21 +141,21 @@ public final class OwnerLinks
                 loseStandby(link, nowNs, "standby " + link.standbyName + " has restarted");
             }
 
-            endSilence(link);
-            link.feeds.forEach((feed) -> feed.market().onStandbyHeard());
+            reportReachable(link);
+            link.feeds.forEach((feed) -> feed.market().onStandbyReachable());
         }
 
         link.expireAnnouncedStop(isNew, nowNs, node.config().replicaTimeoutNs());
     }
 
-    private void endSilence(final OwnerLink link)
+    private void reportReachable(final OwnerLink link)
     {
-        if (null != link.silence && !link.feeds.isEmpty())
+        if (null != link.unresponsiveMessage && !link.feeds.isEmpty())
         {
-            node.reportEnd(link.silence, "standby " + link.standbyName + " is reachable now");
+            node.reportCleared(link.unresponsiveMessage, "standby " + link.standbyName + " is reachable now");
         }
 
-        link.silence = null;
+        link.unresponsiveMessage = null;
     }
 
     /** Sends standbys the entries that they lack. Returns the amount of work done. */

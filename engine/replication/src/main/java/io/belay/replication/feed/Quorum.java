@@ -1,7 +1,7 @@
 package io.belay.replication.feed;
 
 import io.belay.journal.Watermarks;
-import io.belay.replication.client.AppendAnswers;
+import io.belay.replication.client.OutcomeSender;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.Term;
 import io.belay.sbe.wal.ResponseCode;
@@ -16,28 +16,28 @@ import java.util.function.Consumer;
  */
 public final class Quorum
 {
-    private final FedMarket market;
+    private final ReplicatedMarket market;
     private final MarketLog log;
-    private final Watermarks marks;
-    private final AppendAnswers answers;
-    private final ReplicaSlot own;
+    private final Watermarks watermarks;
+    private final OutcomeSender outcomes;
+    private final ReplicaSlot local;
     private StandbyFeed standby;
     private int w;
     private boolean isEstablished;
 
-    public Quorum(final FedMarket market, final ReplicaSlot own, final AppendAnswers answers)
+    public Quorum(final ReplicatedMarket market, final ReplicaSlot local, final OutcomeSender outcomes)
     {
         this.market = market;
-        this.own = own;
-        this.answers = answers;
+        this.local = local;
+        this.outcomes = outcomes;
         log = market.log();
-        marks = market.place().marks();
+        watermarks = market.sharedState().watermarks();
     }
 
     /** Returns the slot of the local journal, which is treated as an ordinary replica. */
-    public ReplicaSlot own()
+    public ReplicaSlot local()
     {
-        return own;
+        return local;
     }
 
     /** Returns the feed of the standby, or of the node that is catching up to become the standby; null if there is none. */
@@ -47,7 +47,7 @@ public final class Quorum
     }
 
     /** Ends the current feed, and starts replicating over the given link unless it is null. */
-    public void feed(final OwnerLink link, final long nowNs, final long retryIntervalNs)
+    public void replicateTo(final OwnerLink link, final long nowNs, final long retryIntervalNs)
     {
         if (null != standby)
         {
@@ -60,7 +60,7 @@ public final class Quorum
     /** Returns the slot of a node, or null if the node is not a replica. */
     public ReplicaSlot ofNode(final int nodeId)
     {
-        return nodeId == own.nodeId ? own : null != standby && nodeId == standby.slot().nodeId ? standby.slot() : null;
+        return nodeId == local.nodeId ? local : null != standby && nodeId == standby.slot().nodeId ? standby.slot() : null;
     }
 
     /** Begins a term. Nothing is committed until its EpochStart is fsynced at the replicas that the term requires (rule R3). */
@@ -68,7 +68,7 @@ public final class Quorum
     {
         w = term.establishingW();
         isEstablished = false;
-        answers.begin(term.w());
+        outcomes.begin(term.w());
     }
 
     public void establish(final Term term, final long nowNs)
@@ -84,27 +84,27 @@ public final class Quorum
     /** Returns the highest position that is fsynced at all replicas that the current term requires. */
     public long committedPosition()
     {
-        return committedPosition(w, own, null == standby ? null : standby.slot());
+        return committedPosition(w, local, null == standby ? null : standby.slot());
     }
 
     /**
      * Returns the highest position that is fsynced at W replicas with distinct journal ids, or 0 if there is none. The standby
      * may be null.
      */
-    static long committedPosition(final int w, final ReplicaSlot own, final ReplicaSlot standby)
+    static long committedPosition(final int w, final ReplicaSlot local, final ReplicaSlot standby)
     {
-        final long ownPosition = own.isMatched() ? own.ackedPosition : 0;
+        final long localPosition = local.isMatched() ? local.ackedPosition : 0;
         if (1 == w)
         {
-            return ownPosition; // At W=1 only the local journal counts, never a standby that is catching up (rule R11).
+            return localPosition; // At W=1 only the local journal counts, never a standby that is catching up (rule R11).
         }
 
-        if (null == standby || !standby.isMatched() || standby.journalId == own.journalId)
+        if (null == standby || !standby.isMatched() || standby.journalId == local.journalId)
         {
             return 0;
         }
 
-        return Math.min(ownPosition, standby.ackedPosition);
+        return Math.min(localPosition, standby.ackedPosition);
     }
 
     /**
@@ -127,13 +127,15 @@ public final class Quorum
 
         if (ResponseCode.OK != code)
         {
-            if (slot != own && standby.isPulling())
+            if (slot != local && standby.isFetchingTail())
             {
-                market.notes().seekSnapshot(); // Retention may have deleted those entries since the last request.
+                // Retention may have deleted those entries since the last request.
+                market.sharedStateWriter().triggerSnapshotRequest();
             }
 
             market.reject(
-                slot, ResponseCode.BAD_FRAME == code ? ReplicaWords.CANNOT_READ : ReplicaWords.CANNOT_STORE, null);
+                slot, ResponseCode.BAD_FRAME == code ? ReplicaErrorMessages.CANNOT_READ : ReplicaErrorMessages.CANNOT_STORE,
+                null);
         }
         else if (slot.isMatched() && position > log.lastPosition())
         {
@@ -142,19 +144,19 @@ public final class Quorum
         }
         else if (slot.isMatched())
         {
-            count(slot, position, nowNs);
+            recordAck(slot, position, nowNs);
         }
     }
 
     /** Handles an early acknowledgement: the replica has appended entries, but has not fsynced them yet. */
-    public void onHeld(final long epoch, final long position, final long journalId, final long session)
+    public void onEarlyAck(final long epoch, final long position, final long journalId, final long session)
     {
         final ReplicaSlot slot = ofSession(session);
         if (null != slot && slot.isMatched() && slot.epoch == epoch && slot.journalId == journalId &&
             position <= log.lastPosition())
         {
-            slot.heldPosition = Math.max(slot.heldPosition, position);
-            tellHeld();
+            slot.earlyAckedPosition = Math.max(slot.earlyAckedPosition, position);
+            sendEarlyAcks();
         }
     }
 
@@ -162,31 +164,31 @@ public final class Quorum
      * Sends clients the early acknowledgements for entries that both replicas have received. None are sent at W=1, where a single
      * crash could lose the entry.
      */
-    private void tellHeld()
+    private void sendEarlyAcks()
     {
-        if (isEstablished && 2 == w && null != standby && standby.slot().journalId != own.journalId)
+        if (isEstablished && 2 == w && null != standby && standby.slot().journalId != local.journalId)
         {
-            answers.held().tell(Math.min(heldBy(own), heldBy(standby.slot())));
+            outcomes.earlyAcks().sendUpTo(Math.min(receivedPosition(local), receivedPosition(standby.slot())));
         }
     }
 
-    private static long heldBy(final ReplicaSlot slot)
+    private static long receivedPosition(final ReplicaSlot slot)
     {
-        return slot.isMatched() ? Math.max(slot.heldPosition, slot.ackedPosition) : 0;
+        return slot.isMatched() ? Math.max(slot.earlyAckedPosition, slot.ackedPosition) : 0;
     }
 
     /** Returns the slot with the given session, or null. */
     private ReplicaSlot ofSession(final long session)
     {
-        return 0 == session ? null : session == own.session ? own :
+        return 0 == session ? null : session == local.session ? local :
             null != standby && session == standby.slot().session ? standby.slot() : null;
     }
 
-    private void count(final ReplicaSlot slot, final long position, final long nowNs)
+    private void recordAck(final ReplicaSlot slot, final long position, final long nowNs)
     {
-        if (slot != own)
+        if (slot != local)
         {
-            standby.link().heardInSession(nowNs);
+            standby.link().onSessionActivity(nowNs);
         }
 
         if (position <= slot.ackedPosition)
@@ -194,23 +196,23 @@ public final class Quorum
             return;
         }
 
-        if (slot == own)
+        if (slot == local)
         {
-            answers.pending().noteJournal(slot.ackedPosition + 1, position, nowNs);
+            outcomes.pending().recordJournalAckTime(slot.ackedPosition + 1, position, nowNs);
         }
         else if (log.isWrittenTo(standby.link().entries))
         {
-            answers.pending().noteStandby(slot.ackedPosition + 1, position, nowNs);
+            outcomes.pending().recordStandbyAckTime(slot.ackedPosition + 1, position, nowNs);
         }
 
         slot.ackedPosition = position;
         advance(nowNs);
-        marks.stored(position);
+        watermarks.onReplicaStored(position);
 
         // Without early acknowledgements from a replica there is nothing to add: the committed entries already have outcomes.
-        if (0 != own.heldPosition || (null != standby && 0 != standby.slot().heldPosition))
+        if (0 != local.earlyAckedPosition || (null != standby && 0 != standby.slot().earlyAckedPosition))
         {
-            tellHeld();
+            sendEarlyAcks();
         }
     }
 
@@ -219,15 +221,15 @@ public final class Quorum
         if (isEstablished)
         {
             final long committed = committedPosition();
-            assert committed <= own.ackedPosition :
-                "position " + committed + " is committed, but the local journal has acknowledged only " + own.ackedPosition;
+            assert committed <= local.ackedPosition :
+                "position " + committed + " is committed, but the local journal has acknowledged only " + local.ackedPosition;
             log.onCommitted(committed);
             if (committed > log.epochStartPosition()) // By then the local journal has recorded that the epoch is established.
             {
-                marks.commit(committed);
+                watermarks.commit(committed);
             }
 
-            answers.advance(committed, nowNs);
+            outcomes.advance(committed, nowNs);
         }
     }
 
@@ -235,9 +237,9 @@ public final class Quorum
     public void listHotObjects(final Consumer<Object> list)
     {
         list.accept(this);
-        list.accept(own);
-        marks.listHotObjects(list);
-        answers.outcomeTimes().listHotObjects(list);
+        list.accept(local);
+        watermarks.listHotObjects(list);
+        outcomes.outcomeTimes().listHotObjects(list);
         if (null != standby)
         {
             list.accept(standby);

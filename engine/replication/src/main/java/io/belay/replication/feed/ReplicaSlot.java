@@ -15,16 +15,16 @@ public final class ReplicaSlot
     public long session;
     public long epoch;
     public long journalId;
-    long statedPosition;
-    long statedTxid;
+    long reportedPosition;
+    long reportedTxid;
     public long ackedPosition;
     /** The highest position that the replica has acknowledged early in this session. */
-    long heldPosition;
+    long earlyAckedPosition;
     public long retryTimeNs;
     /** Whether the replica's journal belongs to another cluster. */
     public boolean isForeign;
-    private long refusalTimeNs;
-    private long refusalWaitNs;
+    private long lastRejectionNs;
+    private long backoffNs;
 
     public enum State
     {
@@ -64,7 +64,7 @@ public final class ReplicaSlot
 
     public void opening(final long session, final long epoch, final long retryTimeNs)
     {
-        heldPosition = 0;
+        earlyAckedPosition = 0;
         state = State.OPENING;
         this.session = session;
         this.epoch = epoch;
@@ -72,17 +72,17 @@ public final class ReplicaSlot
         ackedPosition = 0;
     }
 
-    public void stated(final long journalId, final long position)
+    public void onStatus(final long journalId, final long position)
     {
         if (State.OPENING != state)
         {
-            throw cannotBecome(State.STATED);
+            throw illegalTransition(State.STATED);
         }
 
         state = State.STATED;
         isForeign = false;
         this.journalId = journalId;
-        statedPosition = position;
+        reportedPosition = position;
     }
 
     /**
@@ -91,11 +91,11 @@ public final class ReplicaSlot
      */
     public long retryTimeNs(final long nowNs, final long waitMaxNs)
     {
-        final boolean isAgain = refusalWaitNs > 0 && nowNs - refusalTimeNs < 2 * waitMaxNs;
-        refusalWaitNs = isAgain ? Math.min(2 * refusalWaitNs, waitMaxNs) : waitMaxNs / 16;
-        refusalTimeNs = nowNs;
+        final boolean isRepeated = backoffNs > 0 && nowNs - lastRejectionNs < 2 * waitMaxNs;
+        backoffNs = isRepeated ? Math.min(2 * backoffNs, waitMaxNs) : waitMaxNs / 16;
+        lastRejectionNs = nowNs;
 
-        return nowNs + refusalWaitNs;
+        return nowNs + backoffNs;
     }
 
     /**
@@ -106,13 +106,13 @@ public final class ReplicaSlot
     {
         if (State.STATED != state && State.MATCHED != state)
         {
-            throw cannotBecome(State.MATCHED);
+            throw illegalTransition(State.MATCHED);
         }
 
         state = State.MATCHED;
     }
 
-    private IllegalStateException cannotBecome(final State next)
+    private IllegalStateException illegalTransition(final State next)
     {
         return new IllegalStateException("node " + nodeId + " in session " + session + ": " + state + " cannot become " + next);
     }

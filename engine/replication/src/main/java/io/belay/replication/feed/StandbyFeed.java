@@ -13,32 +13,32 @@ import org.agrona.DirectBuffer;
  */
 public final class StandbyFeed
 {
-    private final FedMarket market;
+    private final ReplicatedMarket market;
     private final MarketLog log;
     private final OwnerLink link;
     private final ReplicaSlot slot;
-    private final TailPull tailPull;
-    private Supply supply = Supply.LACKING;
+    private final TailFetcher tailFetcher;
+    private CatchUpState catchUpState = CatchUpState.NOT_STARTED;
     private long matchedPosition;
 
     /** The replica's progress in catching up with the local log. */
-    private enum Supply
+    private enum CatchUpState
     {
         /** The logs have not been compared yet, or nothing is being sent. */
-        LACKING,
+        NOT_STARTED,
         /** The missing entries are being sent. */
         CATCHING_UP,
         /** All missing entries are in the stream, ahead of any entry that is written later. */
         CAUGHT_UP
     }
 
-    public StandbyFeed(final FedMarket market, final OwnerLink link, final long nowNs, final long retryIntervalNs)
+    public StandbyFeed(final ReplicatedMarket market, final OwnerLink link, final long nowNs, final long retryIntervalNs)
     {
         this.market = market;
         this.link = link;
         log = market.log();
         slot = new ReplicaSlot(link.standbyNodeId, nowNs);
-        tailPull = new TailPull(market, link, slot, retryIntervalNs);
+        tailFetcher = new TailFetcher(market, link, slot, retryIntervalNs);
         link.feeds.add(this);
     }
 
@@ -52,7 +52,7 @@ public final class StandbyFeed
         return link;
     }
 
-    FedMarket market()
+    ReplicatedMarket market()
     {
         return market;
     }
@@ -60,28 +60,28 @@ public final class StandbyFeed
     /** Stops replicating and detaches the feed from its link. */
     public void end()
     {
-        lose(Long.MAX_VALUE);
+        endSession(Long.MAX_VALUE);
         link.feeds.remove(this);
     }
 
     /** Returns whether the replica has every entry written so far, or will receive it before any new entry. */
     public boolean isReady()
     {
-        return Supply.CAUGHT_UP == supply && slot.isMatched();
+        return CatchUpState.CAUGHT_UP == catchUpState && slot.isMatched();
     }
 
     /**
      * Returns the position up to which all entries have been sent in this session, or 0 if there is none. Heartbeats carry this
      * position, so that the replica can detect lost messages, including a lost Match.
      */
-    long promisedPosition()
+    long sentPosition()
     {
         if (!slot.isMatched())
         {
             return 0;
         }
 
-        if (Supply.CATCHING_UP == supply)
+        if (CatchUpState.CATCHING_UP == catchUpState)
         {
             return link.catchUp.sentPosition(this);
         }
@@ -90,9 +90,9 @@ public final class StandbyFeed
     }
 
     /** Returns whether entries that the local journal lacks are being fetched from the replica. */
-    public boolean isPulling()
+    public boolean isFetchingTail()
     {
-        return tailPull.isOpen();
+        return tailFetcher.isOpen();
     }
 
     /**
@@ -101,16 +101,16 @@ public final class StandbyFeed
      */
     public long lagEntries()
     {
-        return switch (supply)
+        return switch (catchUpState)
         {
-            case LACKING -> Long.MAX_VALUE;
+            case NOT_STARTED -> Long.MAX_VALUE;
             case CATCHING_UP -> slot.isMatched() ? link.catchUp.remaining(this) : Long.MAX_VALUE;
             case CAUGHT_UP -> 0;
         };
     }
 
     /** Returns whether the replica has fsynced all entries up to a position. */
-    public boolean isLevelWith(final long position)
+    public boolean hasAcked(final long position)
     {
         return slot.isMatched() && slot.ackedPosition >= position;
     }
@@ -132,27 +132,27 @@ public final class StandbyFeed
 
     private int match(final long nowNs)
     {
-        if (Supply.CATCHING_UP == supply)
+        if (CatchUpState.CATCHING_UP == catchUpState)
         {
             return 0;
         }
 
         final MarketHistory history = log.history();
         final long last = history.lastPosition();
-        final long common = CommonPoint.position(history.chain(), last, slot.chain, slot.statedPosition);
-        if (common == last && slot.statedPosition > last && market.isBetweenTerms())
+        final long common = CommonPoint.position(history.chain(), last, slot.chain, slot.reportedPosition);
+        if (common == last && slot.reportedPosition > last && market.isBetweenTerms())
         {
-            return market.mayTakeFrom(slot.chain, nowNs) ? tailPull.drive(nowNs) : 0;
+            return market.mayRestoreFrom(slot.chain, nowNs) ? tailFetcher.drive(nowNs) : 0;
         }
 
-        if (0 == slot.statedPosition && last > 0 && market.isBetweenTerms() && !market.mayBegin(nowNs))
+        if (0 == slot.reportedPosition && last > 0 && market.isBetweenTerms() && !market.mayBegin(nowNs))
         {
             return 0; // Catching up from a possibly outdated log would erase the evidence that the replica was empty.
         }
 
-        if (market.isBetweenTerms() && !isAllHeld())
+        if (market.isBetweenTerms() && !hasAllAcknowledged())
         {
-            market.reject(slot, ReplicaWords.NO_HOLDER, null);
+            market.reject(slot, ReplicaErrorMessages.NO_COMPLETE_REPLICA, null);
 
             return 1;
         }
@@ -160,7 +160,7 @@ public final class StandbyFeed
         if (common == last)
         {
             final boolean isMatched = onCommonPoint(common, history.lastTxid());
-            supply = isMatched ? Supply.CAUGHT_UP : Supply.LACKING;
+            catchUpState = isMatched ? CatchUpState.CAUGHT_UP : CatchUpState.NOT_STARTED;
 
             return isMatched ? 1 : 0;
         }
@@ -170,8 +170,8 @@ public final class StandbyFeed
             return 0;
         }
 
-        supply = Supply.CATCHING_UP;
-        link.catchUp.join(this, common);
+        catchUpState = CatchUpState.CATCHING_UP;
+        link.catchUp.add(this, common);
 
         return 1;
     }
@@ -180,11 +180,11 @@ public final class StandbyFeed
      * Returns whether every acknowledged entry is in the local journal, or in the standby's journal, from which the tail has
      * already been fetched. That holds if either journal was a replica in the newest epoch.
      */
-    private boolean isAllHeld()
+    private boolean hasAllAcknowledged()
     {
         final EpochChain chain = log.chain();
 
-        return chain.isEmpty() || chain.isNewestHeldBy(market.own().journalId) || chain.isNewestHeldBy(slot.journalId);
+        return chain.isEmpty() || chain.isNewestHeldBy(market.local().journalId) || chain.isNewestHeldBy(slot.journalId);
     }
 
     /** Matches the standby at the common point, once its txid is known. Returns false if the Match is back pressured. */
@@ -197,14 +197,14 @@ public final class StandbyFeed
 
         slot.matched();
         matchedPosition = commonPosition;
-        market.notes().heldElsewhere(commonPosition);
+        market.sharedStateWriter().onReplicaMatched(commonPosition);
 
         return true;
     }
 
     void onCaughtUp()
     {
-        supply = Supply.CAUGHT_UP;
+        catchUpState = CatchUpState.CAUGHT_UP;
     }
 
     /**
@@ -212,57 +212,58 @@ public final class StandbyFeed
      * that position, it lacks only control entries, and a summary of them is offered to it. Otherwise it needs an application
      * snapshot.
      */
-    void onRetired(final long lackedPosition, final long position, final long txid)
+    void onEntriesDeleted(final long missingPosition, final long position, final long txid)
     {
-        if (txid <= slot.statedTxid)
+        if (txid <= slot.reportedTxid)
         {
-            market.notes().retired(SnapshotHead.ofEntries(log.history(), position, txid, market.own().journalId));
+            market.sharedStateWriter()
+                .setDeletedEntriesSummary(SnapshotHead.ofEntries(log.history(), position, txid, market.local().journalId));
         }
 
-        onCatchUpFailed("position " + lackedPosition + " is no longer stored, and the standby cannot continue without it", null);
+        onCatchUpFailed("position " + missingPosition + " is no longer stored, and the standby cannot continue without it", null);
     }
 
-    void onCatchUpFailed(final String why, final RuntimeException cause)
+    void onCatchUpFailed(final String reason, final RuntimeException cause)
     {
-        market.reject(slot, "catch-up needs entries that the local journal cannot supply: " + why, cause);
+        market.reject(slot, "catch-up needs entries that the local journal cannot supply: " + reason, cause);
     }
 
     /** Handles an entry fetched from the standby. Returns false under back pressure. */
     public boolean onTailEntry(final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
-        if (!tailPull.isOpen())
+        if (!tailFetcher.isOpen())
         {
             return true;
         }
 
-        final boolean isTaken = tailPull.onEntry(buffer, offset, length, nowNs);
-        if (log.lastPosition() >= slot.statedPosition)
+        final boolean isConsumed = tailFetcher.onEntry(buffer, offset, length, nowNs);
+        if (log.lastPosition() >= slot.reportedPosition)
         {
-            lose(nowNs); // One status may not cover the whole log, so request another; match once nothing remains.
+            endSession(nowNs); // One status may not cover the whole log, so request another; match once nothing remains.
         }
 
-        return isTaken;
+        return isConsumed;
     }
 
-    public void stated(final Statement said)
+    public void onStatus(final ReplicaStatus status)
     {
-        slot.stated(said.journalId, said.position);
-        slot.statedTxid = said.txid;
+        slot.onStatus(status.journalId, status.position);
+        slot.reportedTxid = status.txid;
         slot.chain.clear();
-        for (int i = 0; i < said.chain.size(); i++)
+        for (int i = 0; i < status.chain.size(); i++)
         {
-            slot.chain.addFrom(said.chain, i);
+            slot.chain.addFrom(status.chain, i);
         }
 
-        supply = Supply.LACKING;
-        tailPull.close();
+        catchUpState = CatchUpState.NOT_STARTED;
+        tailFetcher.close();
     }
 
-    public void lose(final long retryTimeNs)
+    public void endSession(final long retryTimeNs)
     {
         slot.close(retryTimeNs);
-        supply = Supply.LACKING;
-        tailPull.close();
-        link.catchUp.leave(this);
+        catchUpState = CatchUpState.NOT_STARTED;
+        tailFetcher.close();
+        link.catchUp.remove(this);
     }
 }

@@ -57,7 +57,7 @@ public final class WalPublisher
     }
 
     /** Returns the maximum length of an entry that this owner may write. */
-    public int ownEntryLengthMax()
+    public int localEntryLengthMax()
     {
         return node.config().frameLengthMax() + Entry.FRAME_BYTES_OFFSET;
     }
@@ -68,7 +68,7 @@ public final class WalPublisher
         final long session,
         final long epoch,
         final Claim claim,
-        final long ownJournalId)
+        final long localJournalId)
     {
         final EpochChain chain = log.chain();
         marketOpen.wrapAndApplyHeader(staging, 0, header)
@@ -78,11 +78,11 @@ public final class WalPublisher
             .lastPosition(log.lastPosition())
             .lastTxid(log.lastTxid())
             .committedTxid(log.committedTxid())
-            .ownerJournalId(ownJournalId)
+            .ownerJournalId(localJournalId)
             .ownerInstance(node.instance())
             .ownerNodeId(node.id())
             .replicaNodeId(replicaNodeId)
-            .entryLengthMax(ownEntryLengthMax())
+            .entryLengthMax(localEntryLengthMax())
             .claim(claim)
             .originJournalId(CommonPoint.origin(chain));
 
@@ -130,9 +130,9 @@ public final class WalPublisher
      * Begins a heartbeat, to which {@link #heartbeatMarket} must then add each market. The first element is a pseudo-market that
      * tells the replica that this owner accepts several acknowledgements in one message. Earlier versions ignore that element.
      *
-     * @param heldWishes one bit per market, lowest bit first, that is set if replicas should send early acknowledgements.
+     * @param earlyAckMask one bit per market, lowest bit first, that is set if replicas should send early acknowledgements.
      */
-    void beginHeartbeat(final int marketCount, final long heldWishes)
+    void beginHeartbeat(final int marketCount, final long earlyAckMask)
     {
         heartbeat.wrapAndApplyHeader(staging, 0, header)
             .ownerInstance(node.instance())
@@ -142,18 +142,18 @@ public final class WalPublisher
             .marketId(MarketId.NONE)
             .session(0)
             .epoch(Epoch.NONE)
-            .position(heldWishes)
+            .position(earlyAckMask)
             .txid(Features.PROBE_TXID)
             .committedTxid(0);
     }
 
-    void heartbeatMarket(final MarketLog log, final long session, final long promisedPosition)
+    void heartbeatMarket(final MarketLog log, final long session, final long sentPosition)
     {
         heartbeatMarkets.next()
             .marketId(log.marketId())
             .session(session)
             .epoch(log.epoch())
-            .position(promisedPosition)
+            .position(sentPosition)
             .txid(log.lastTxid())
             .committedTxid(log.committedTxid());
     }

@@ -9,16 +9,16 @@ import io.belay.journal.EpochChain;
 public interface Arbiter
 {
     /** An arbiter that never grants the permit. */
-    Arbiter NOBODY = new Arbiter()
+    Arbiter NONE = new Arbiter()
     {
         @Override
-        public boolean mayGoAlone(final long marketId, final long journalId, final EpochChain chain)
+        public boolean tryAcquirePermit(final long marketId, final long journalId, final EpochChain chain)
         {
             return false;
         }
 
         @Override
-        public void needsNone(final long marketId, final long journalId, final EpochChain chain)
+        public void releasePermit(final long marketId, final long journalId, final EpochChain chain)
         {
             // No permit was granted.
         }
@@ -32,7 +32,7 @@ public interface Arbiter
      * @param chain     the epoch chain of the local journal, with at least one established epoch.
      * @return whether this node holds the permit and may use it now.
      */
-    boolean mayGoAlone(long marketId, long journalId, EpochChain chain);
+    boolean tryAcquirePermit(long marketId, long journalId, EpochChain chain);
 
     /**
      * Releases the permit, if this node holds it. Called when the market has two replicas, or when this node follows another
@@ -42,5 +42,5 @@ public interface Arbiter
      * @param journalId the id of the local journal.
      * @param chain     the epoch chain of the local journal, whose newest established epoch has W=2.
      */
-    void needsNone(long marketId, long journalId, EpochChain chain);
+    void releasePermit(long marketId, long journalId, EpochChain chain);
 }

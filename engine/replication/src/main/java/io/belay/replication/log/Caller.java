@@ -13,7 +13,7 @@ public record Caller(String user, long uid, long pid)
     public static final Caller UNKNOWN = new Caller("", NO_ID, NO_ID);
 
     /** Returns a phrase such as {@code alice (pid 4711)}. */
-    public String inWords()
+    public String describe()
     {
         return user.isEmpty() ? "an unidentified caller" : user + " (pid " + (NO_ID == pid ? "unknown" : pid) + ")";
     }

@@ -18,7 +18,7 @@ final class CeilingLease
      * Idle markets renew less often, because renewals are their only writes. A larger window would allow still fewer, but would
      * push the next owner's timestamps further ahead.
      */
-    static final long QUIET_RENEWAL_MS = 2_000;
+    static final long IDLE_RENEWAL_MS = 2_000;
 
     private long committedMs;
     private long proposedMs;
@@ -45,11 +45,11 @@ final class CeilingLease
      * Returns the ceiling to propose for an idle market. It is rounded down so that the ceilings of all idle markets expire
      * together, and their renewals share one fsync.
      */
-    static long nextWhileQuiet(final long nowMs)
+    static long nextWhileIdle(final long nowMs)
     {
         final long ceilingMs = next(nowMs);
 
-        return ceilingMs - ceilingMs % QUIET_RENEWAL_MS;
+        return ceilingMs - ceilingMs % IDLE_RENEWAL_MS;
     }
 
     void propose(final long position, final long ceilingMs)
@@ -81,9 +81,9 @@ final class CeilingLease
     }
 
     /** Returns whether an open but idle market should renew its ceiling. An active market renews before this becomes true. */
-    boolean isDueWhileQuiet(final long nowMs)
+    boolean isDueWhileIdle(final long nowMs)
     {
-        return 0 == proposedPosition && committedMs - nowMs <= WINDOW_MS - QUIET_RENEWAL_MS;
+        return 0 == proposedPosition && committedMs - nowMs <= WINDOW_MS - IDLE_RENEWAL_MS;
     }
 
     /** Returns the highest timestamp that may be issued, or {@link Hlc#NONE} if no ceiling is committed. */

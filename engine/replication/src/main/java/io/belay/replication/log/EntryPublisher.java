@@ -148,7 +148,7 @@ public final class EntryPublisher
             .w((short)term.w())
             .alone(term.alone())
             .lossAccepted(term.lossAccepted() ? BooleanType.T : BooleanType.F)
-            .vouched(term.vouched() ? BooleanType.T : BooleanType.F);
+            .vouched(term.wipeConfirmed() ? BooleanType.T : BooleanType.F);
 
         final int first = chain.firstStated();
         final EpochStartEncoder.ChainEncoder element = epochStart.chainCount(chain.size() - first);

@@ -1,8 +1,8 @@
 package io.belay.replication.log;
 
 import io.belay.clock.Hlc;
+import io.belay.journal.EpochAllocator;
 import io.belay.journal.EpochChain;
-import io.belay.journal.EpochNumbers;
 import io.belay.journal.Journal;
 import io.belay.journal.MarketHistory;
 import io.belay.replication.MarketDefinition;
@@ -33,20 +33,21 @@ public final class ForcedEpoch
         final Journal journal, final long marketId, final int nodeId, final long highestEpoch, final long nowMs)
     {
         final MarketHistory history = journal.markets().get(marketId);
-        final EpochNumbers epochs = new EpochNumbers(nodeId, Math.max(highestEpoch, history.highestEpoch()), journal.journalId());
-        epochs.leapFar();
+        final EpochAllocator epochs =
+            new EpochAllocator(nodeId, Math.max(highestEpoch, history.highestEpoch()), journal.journalId());
+        epochs.skipFarAhead();
         epochs.next();
 
         final EntryNumbers numbers = new EntryNumbers();
         numbers.marketId = marketId;
-        numbers.epoch = epochs.present();
+        numbers.epoch = epochs.current();
         numbers.position = history.lastPosition() + 1;
         numbers.txid = history.lastTxid() + 1;
         numbers.committedTxid = history.lastTxid();
         final long ms = Math.max(nowMs, Math.max(history.ceilingMs(), Hlc.millis(history.lastHlc())) + 1);
         numbers.hlc = Hlc.of(ms, 0);
         final EntryPublisher entries = new EntryPublisher(nodeId);
-        final Term term = Term.solo(Claim.FORCED, partner(history.chain(), nodeId));
+        final Term term = Term.degraded(Claim.FORCED, partner(history.chain(), nodeId));
         append(journal, entries.epochStart(numbers, term, history, ms, journal.journalId(), 0));
 
         numbers.position++;

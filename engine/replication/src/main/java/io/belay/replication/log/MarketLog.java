@@ -42,7 +42,7 @@ public final class MarketLog
     {
         WRITTEN,
         /** The stream is back pressured. */
-        NO_ROOM,
+        BACK_PRESSURED,
         /** The next timestamp would exceed the committed ceiling. */
         CLOCK_CEILING
     }
@@ -144,10 +144,10 @@ public final class MarketLog
             return Outcome.CLOCK_CEILING;
         }
 
-        number(hlc, history.lastTxid() + 1);
+        prepareNext(hlc, history.lastTxid() + 1);
         if (!entries.frame(next, clientId, clientSequence, source, offset, length))
         {
-            return Outcome.NO_ROOM;
+            return Outcome.BACK_PRESSURED;
         }
 
         history.onFrame(
@@ -168,7 +168,7 @@ public final class MarketLog
     public boolean batch(final FrameRun run, final int count)
     {
         final long firstHlc = node.clock().nextRange(count, lease.bound());
-        final FrameBatch batch = firstHlc < 0 ? null : entries.batch(number(firstHlc, lastTxid() + 1), run, count);
+        final FrameBatch batch = firstHlc < 0 ? null : entries.batch(prepareNext(firstHlc, lastTxid() + 1), run, count);
         if (null == batch)
         {
             return false;
@@ -187,13 +187,13 @@ public final class MarketLog
     /**
      * Writes the term's EpochStart, which also proposes the epoch's first clock ceiling. Returns false if the caller must retry.
      */
-    public boolean startEpoch(final Term term, final long ownJournalId, final long standbyJournalId)
+    public boolean startEpoch(final Term term, final long localJournalId, final long standbyJournalId)
     {
         inheritClock();
         final long hlc = node.clock().next();
         final long ceilingMs = CeilingLease.next(node.clock().nowMs());
-        if (hlc < 0 || !take(entries.epochStart(
-            number(hlc, history.lastTxid() + 1), term, history, ceilingMs, ownJournalId, standbyJournalId)))
+        if (hlc < 0 || !recordControlEntry(entries.epochStart(
+            prepareNext(hlc, history.lastTxid() + 1), term, history, ceilingMs, localJournalId, standbyJournalId)))
         {
             return false;
         }
@@ -227,11 +227,12 @@ public final class MarketLog
      * Writes EpochEstablished, once the EpochStart is durable. This commits all frames that the epoch has inherited. Returns
      * false if the caller must retry.
      */
-    public boolean establish(final long ownJournalId, final long standbyJournalId)
+    public boolean establish(final long localJournalId, final long standbyJournalId)
     {
         lease.onCommitted(epochStartPosition);
-        final long hlc = stampControl();
-        if (hlc < 0 || !take(entries.established(number(hlc, history.lastTxid()), ownJournalId, standbyJournalId)))
+        final long hlc = nextControlTimestamp();
+        if (hlc < 0 ||
+            !recordControlEntry(entries.established(prepareNext(hlc, history.lastTxid()), localJournalId, standbyJournalId)))
         {
             return false;
         }
@@ -256,9 +257,9 @@ public final class MarketLog
      * @param nowMs the time of the node's hybrid logical clock. Markets share an fsync if they pass the same value.
      * @return whether an entry was written.
      */
-    public boolean renewQuietCeiling(final long nowMs)
+    public boolean renewIdleCeiling(final long nowMs)
     {
-        return lease.isDueWhileQuiet(nowMs) && raiseCeiling(CeilingLease.nextWhileQuiet(nowMs));
+        return lease.isDueWhileIdle(nowMs) && raiseCeiling(CeilingLease.nextWhileIdle(nowMs));
     }
 
     /** Proposes a higher ceiling after the clock has reached the current one, unless a proposal is already in flight. */
@@ -277,8 +278,8 @@ public final class MarketLog
 
     private boolean raiseCeiling(final long ceilingMs)
     {
-        final long hlc = stampControl();
-        if (hlc < 0 || !take(entries.ceilingLease(number(hlc, history.lastTxid()), ceilingMs)))
+        final long hlc = nextControlTimestamp();
+        if (hlc < 0 || !recordControlEntry(entries.ceilingLease(prepareNext(hlc, history.lastTxid()), ceilingMs)))
         {
             return false;
         }
@@ -301,28 +302,28 @@ public final class MarketLog
     }
 
     /** Writes a SnapshotMark. Returns false if the caller must retry. */
-    public boolean mark(final StoredSnapshot snapshot)
+    public boolean snapshotMark(final StoredSnapshot snapshot)
     {
-        final long hlc = stampControl();
+        final long hlc = nextControlTimestamp();
 
-        return hlc >= 0 && take(entries.snapshotMark(number(hlc, history.lastTxid()), snapshot));
+        return hlc >= 0 && recordControlEntry(entries.snapshotMark(prepareNext(hlc, history.lastTxid()), snapshot));
     }
 
     /** Writes a ClientSession entry, which fences all earlier incarnations of the client. */
     public Outcome clientSession(final long clientId, final long incarnation)
     {
-        final long hlc = stampControl();
+        final long hlc = nextControlTimestamp();
         if (hlc < 0)
         {
             return Outcome.CLOCK_CEILING;
         }
 
-        return take(entries.clientSession(number(hlc, history.lastTxid()), clientId, incarnation)) ?
-            Outcome.WRITTEN : Outcome.NO_ROOM;
+        return recordControlEntry(entries.clientSession(prepareNext(hlc, history.lastTxid()), clientId, incarnation)) ?
+            Outcome.WRITTEN : Outcome.BACK_PRESSURED;
     }
 
     /** Adds an entry to the history that was fetched from the standby and resent to the local journal. */
-    public void onPulled(final DirectBuffer buffer, final int offset)
+    public void onFetched(final DirectBuffer buffer, final int offset)
     {
         history.onEntry(Entry.templateId(buffer, offset), buffer, offset);
         node.clock().floor(history.lastHlc()); // The timestamp has been issued, however far ahead it is.
@@ -336,15 +337,15 @@ public final class MarketLog
      * Replaces the history with the one that the local journal has reported. An established epoch stays established even if no
      * replica has retained its EpochEstablished entry; in that case only this process knows.
      */
-    public void replace(final MarketHistory stated)
+    public void replace(final MarketHistory reported)
     {
         final int newest = chain().newestEstablished();
         if (newest >= 0)
         {
-            stated.chain().establish(chain().epoch(newest));
+            reported.chain().establish(chain().epoch(newest));
         }
 
-        history = stated;
+        history = reported;
     }
 
     /** Resets the committed txid to what the history records, because other owners may have changed the log. */
@@ -357,7 +358,7 @@ public final class MarketLog
      * Returns a timestamp for a control entry, or a negative value if none is available. If the clock has jumped past the
      * ceiling, the successor of the market's last timestamp is used, since control entries only need increasing timestamps.
      */
-    private long stampControl()
+    private long nextControlTimestamp()
     {
         final long hlc = node.clock().next(lease.bound());
         if (hlc >= 0)
@@ -371,7 +372,7 @@ public final class MarketLog
         return following <= lease.bound() ? following : HybridLogicalClock.CEILING_REACHED;
     }
 
-    private EntryNumbers number(final long hlc, final long txid)
+    private EntryNumbers prepareNext(final long hlc, final long txid)
     {
         assert epoch >= history.lastEpoch() :
             "epoch " + Epoch.toString(epoch) + " writes after epoch " + Epoch.toString(history.lastEpoch());
@@ -390,7 +391,7 @@ public final class MarketLog
     }
 
     /** Records a control entry that the stream has accepted. Returns false if the entry is null, because of back pressure. */
-    private boolean take(final DirectBuffer entry)
+    private boolean recordControlEntry(final DirectBuffer entry)
     {
         if (null == entry)
         {

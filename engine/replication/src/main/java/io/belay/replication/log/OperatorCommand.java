@@ -14,11 +14,12 @@ import io.belay.sbe.client.CommandRequestDecoder;
  * @param marketId       the id of the market, or 0 to promote all markets of a node.
  * @param type           the kind of command.
  * @param isLossAccepted whether {@code --accept-loss} was given.
- * @param isVouched      whether {@code --old-disk-is-wiped} was given.
+ * @param isWipeConfirmed      whether {@code --old-disk-is-wiped} was given.
  * @param nodeName       the node that the command names, or empty.
  */
 public record OperatorCommand(
-    long sessionId, long correlationId, long marketId, Command type, boolean isLossAccepted, boolean isVouched, String nodeName)
+    long sessionId, long correlationId, long marketId, Command type, boolean isLossAccepted, boolean isWipeConfirmed,
+    String nodeName)
 {
     /** Longer than any valid node name. The name is logged, so its length must be bounded. */
     private static final int NAME_LENGTH_MAX = 128;
@@ -35,19 +36,19 @@ public record OperatorCommand(
     /** Returns a map key. A record's own {@code equals} is linked at its first call, which would stall the owner agent. */
     public List<Object> key()
     {
-        return List.of(sessionId, correlationId, marketId, type, isLossAccepted, isVouched, nodeName);
+        return List.of(sessionId, correlationId, marketId, type, isLossAccepted, isWipeConfirmed, nodeName);
     }
 
     /** Returns the command as an operator types it, without the market. */
-    public String inWords()
+    public String describe()
     {
-        final String words = switch (type)
+        final String text = switch (type)
         {
             case PROMOTE -> 0 == marketId ? "promote --all-of " + nodeName : "promote";
             case HANDOVER -> "handover --to " + nodeName;
             default -> "assign --standby " + (nodeName.isEmpty() ? "none" : nodeName);
         };
 
-        return words + (isLossAccepted ? " --accept-loss" : "") + (isVouched ? " --old-disk-is-wiped" : "");
+        return text + (isLossAccepted ? " --accept-loss" : "") + (isWipeConfirmed ? " --old-disk-is-wiped" : "");
     }
 }

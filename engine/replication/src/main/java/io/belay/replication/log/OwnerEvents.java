@@ -11,7 +11,7 @@ public interface OwnerEvents
     };
 
     /** Called when a market changes state. The reason is empty if none is known. */
-    default void onState(final long marketId, final OwnerState state, final String why)
+    default void onState(final long marketId, final OwnerState state, final String reason)
     {
     }
 
@@ -28,7 +28,7 @@ public interface OwnerEvents
         final String command,
         final Caller caller,
         final long marketId,
-        final String ending,
+        final String result,
         final String text,
         final long durationNs)
     {

@@ -14,14 +14,14 @@ public final class OwnerNode
     private final long instance;
     private final NanoClock nanoClock;
     private final HybridLogicalClock clock;
-    private final TroubleHandler errorHandler;
+    private final ClearableErrorHandler errorHandler;
     private final Crc32c payloadCrc = new Crc32c();
-    private final OwnDisk disk;
+    private final LocalDiskMonitor disk;
     private long nextSession;
     /** Shared by all markets, so that it stays in the CPU cache. */
     final EntryNumbers nextEntry = new EntryNumbers();
     /** Grants the degraded-mode permit where either node may request it. Set before markets are added. */
-    public Arbiter arbiter = Arbiter.NOBODY;
+    public Arbiter arbiter = Arbiter.NONE;
     /** Set before the agent starts. */
     public OwnerEvents events = OwnerEvents.NONE;
     /** Set before the agent starts. */
@@ -37,15 +37,15 @@ public final class OwnerNode
         final long instance,
         final NanoClock nanoClock,
         final HybridLogicalClock clock,
-        final MarketShelf shelf,
-        final TroubleHandler errorHandler)
+        final SharedMarketStates sharedStates,
+        final ClearableErrorHandler errorHandler)
     {
         this.config = config;
         this.instance = instance;
         this.nanoClock = nanoClock;
         this.clock = clock;
         this.errorHandler = errorHandler;
-        disk = new OwnDisk(config, shelf);
+        disk = new LocalDiskMonitor(config, sharedStates);
         nextSession = instance;
     }
 
@@ -74,7 +74,7 @@ public final class OwnerNode
         return clock;
     }
 
-    public OwnDisk disk()
+    public LocalDiskMonitor disk()
     {
         return disk;
     }
@@ -105,8 +105,8 @@ public final class OwnerNode
     }
 
     /** Reports that the condition that was reported with the message {@code reported} has cleared. */
-    public void reportEnd(final String reported, final String text)
+    public void reportCleared(final String reported, final String text)
     {
-        errorHandler.onEnd(new ReplicationException(reported, null), text);
+        errorHandler.onCleared(new ReplicationException(reported, null), text);
     }
 }

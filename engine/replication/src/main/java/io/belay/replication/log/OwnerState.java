@@ -35,7 +35,7 @@ public enum OwnerState
         return code;
     }
 
-    public boolean canBecome(final OwnerState next)
+    public boolean canTransitionTo(final OwnerState next)
     {
         return switch (next)
         {

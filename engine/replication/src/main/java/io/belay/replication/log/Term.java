@@ -15,7 +15,7 @@ import io.belay.sbe.wal.Claim;
  * @param releasedNodeId the previous standby, which must durably accept its removal; {@link MarketDefinition#NOBODY} if there is
  *                       none.
  * @param lossAccepted   whether an operator forced the promotion.
- * @param vouched        whether an operator confirmed that the previous standby's disk is wiped.
+ * @param wipeConfirmed        whether an operator confirmed that the previous standby's disk is wiped.
  */
 public record Term(
     Claim claim,
@@ -24,16 +24,16 @@ public record Term(
     Alone alone,
     int releasedNodeId,
     boolean lossAccepted,
-    boolean vouched)
+    boolean wipeConfirmed)
 {
     /** Returns a term at W=2. */
-    public static Term pair(final Claim claim, final int standbyNodeId, final Alone alone)
+    public static Term replicated(final Claim claim, final int standbyNodeId, final Alone alone)
     {
         return new Term(claim, 2, standbyNodeId, alone, MarketDefinition.NOBODY, false, false);
     }
 
     /** Returns a degraded term at W=1, which lasts until the partner has caught up. */
-    public static Term solo(final Claim claim, final int partnerNodeId)
+    public static Term degraded(final Claim claim, final int partnerNodeId)
     {
         return new Term(claim, 1, partnerNodeId, Alone.OWNER, MarketDefinition.NOBODY, Claim.FORCED == claim, false);
     }
@@ -48,15 +48,15 @@ public record Term(
      * Returns a term at W=1 after a hand-over. It is established only once the previous owner has accepted that it is not the
      * standby either.
      */
-    public static Term handedAlone(final int formerNodeId)
+    public static Term degradedAfterHandover(final int previousOwnerNodeId)
     {
-        return new Term(Claim.HANDED, 1, formerNodeId, Alone.OWNER, formerNodeId, false, false);
+        return new Term(Claim.HANDED, 1, previousOwnerNodeId, Alone.OWNER, previousOwnerNodeId, false, false);
     }
 
     /**
      * Returns a term at W=1 that releases an unreachable standby, because an operator has confirmed that its disk will be wiped.
      */
-    public static Term releaseVouched(final int partnerNodeId)
+    public static Term releaseWiped(final int partnerNodeId)
     {
         return new Term(Claim.OWNS, 1, partnerNodeId, Alone.OWNER, MarketDefinition.NOBODY, false, true);
     }
@@ -80,8 +80,8 @@ public record Term(
     }
 
     /** Returns a term with the same placement, claimed as the current owner. */
-    public Term again()
+    public Term renewed()
     {
-        return new Term(Claim.OWNS, w, partnerNodeId, alone, releasedNodeId, false, vouched);
+        return new Term(Claim.OWNS, w, partnerNodeId, alone, releasedNodeId, false, wipeConfirmed);
     }
 }

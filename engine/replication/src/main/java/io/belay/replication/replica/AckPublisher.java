@@ -31,7 +31,7 @@ public final class AckPublisher implements ReplicaOutput
     public static final int ACK_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + WalFrameAckEncoder.BLOCK_LENGTH;
 
     private static final int ACKS_MAX = 64;
-    private static final int HELD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + WalFrameHeldEncoder.BLOCK_LENGTH;
+    private static final int EARLY_ACK_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + WalFrameHeldEncoder.BLOCK_LENGTH;
 
     private final int nodeId;
     private final long replicaInstance;
@@ -39,11 +39,11 @@ public final class AckPublisher implements ReplicaOutput
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WalFrameAckEncoder ack = new WalFrameAckEncoder();
-    private final WalFrameHeldEncoder held = new WalFrameHeldEncoder();
-    private final ReplicaStateEncoder state = new ReplicaStateEncoder();
+    private final WalFrameHeldEncoder earlyAck = new WalFrameHeldEncoder();
+    private final ReplicaStateEncoder status = new ReplicaStateEncoder();
     private final ReplicaHeartbeatEncoder heartbeat = new ReplicaHeartbeatEncoder();
     private final FeatureHeartbeatEncoder featureHeartbeat = new FeatureHeartbeatEncoder();
-    private long ownHeldCount;
+    private long localEarlyAckCount;
 
     /** A node that owns markets, and the batch of acks that is being built for it. */
     private static final class Owner
@@ -53,7 +53,7 @@ public final class AckPublisher implements ReplicaOutput
         private final ReplicaMarket[] markets = new ReplicaMarket[ACKS_MAX];
         private int ackCount;
         /** The owner incarnation that has announced support for batched acks, or 0 if none has. */
-        private long gatheringInstance;
+        private long batchingInstance;
 
         Owner(final OutboundStream stream)
         {
@@ -83,17 +83,17 @@ public final class AckPublisher implements ReplicaOutput
         owners.put(ownerNodeId, new Owner(stream));
         if (nodeId == ownerNodeId)
         {
-            gatherAcks(nodeId, replicaInstance); // The local owner runs the same version.
+            enableAckBatching(nodeId, replicaInstance); // The local owner runs the same version.
         }
     }
 
     @Override
-    public void gatherAcks(final int ownerNodeId, final long ownerInstance)
+    public void enableAckBatching(final int ownerNodeId, final long ownerInstance)
     {
         final Owner owner = owners.get(ownerNodeId);
         if (null != owner)
         {
-            owner.gatheringInstance = ownerInstance;
+            owner.batchingInstance = ownerInstance;
         }
     }
 
@@ -106,7 +106,7 @@ public final class AckPublisher implements ReplicaOutput
             return true;
         }
 
-        if (market.fenceInstance == owner.gatheringInstance)
+        if (market.fenceInstance == owner.batchingInstance)
         {
             if (ACKS_MAX == owner.ackCount && !owner.sendAcks())
             {
@@ -137,33 +137,33 @@ public final class AckPublisher implements ReplicaOutput
             .code(market.ackCode)
             .marketId(market.marketId)
             .epoch(market.sessionEpoch)
-            .position(market.place.durablePosition())
-            .txid(market.place.durableTxid())
+            .position(market.sharedState.durablePosition())
+            .txid(market.sharedState.durableTxid())
             .journalId(journalId)
             .session(market.session);
     }
 
     @Override
-    public void held(final ReplicaMarket market, final long journalId)
+    public void earlyAck(final ReplicaMarket market, final long journalId)
     {
         final Owner owner = owners.get(market.ownerNodeId);
-        if (null != owner && owner.stream.claim(HELD_LENGTH))
+        if (null != owner && owner.stream.claim(EARLY_ACK_LENGTH))
         {
-            held.wrapAndApplyHeader(owner.stream.buffer(), owner.stream.offset(), header)
+            earlyAck.wrapAndApplyHeader(owner.stream.buffer(), owner.stream.offset(), header)
                 .marketId(market.marketId)
                 .epoch(market.sessionEpoch)
                 .position(market.history.lastPosition())
                 .journalId(journalId)
                 .session(market.session);
             owner.stream.commit();
-            ownHeldCount += nodeId == market.ownerNodeId ? 1 : 0;
+            localEarlyAckCount += nodeId == market.ownerNodeId ? 1 : 0;
         }
     }
 
     /** Returns the number of early acknowledgements that have been sent to the local owner. */
-    public long ownHeldCount()
+    public long localEarlyAckCount()
     {
-        return ownHeldCount;
+        return localEarlyAckCount;
     }
 
     @Override
@@ -184,49 +184,49 @@ public final class AckPublisher implements ReplicaOutput
     }
 
     @Override
-    public boolean state(
+    public boolean status(
         final ReplicaMarket market,
         final StateReason reason,
         final ResponseCode code,
         final FrameSink sink)
     {
-        begin(
-            new Answer(market.ownerNodeId, market.marketId, market.sessionEpoch, market.statementSession, code, reason),
+        encodeResponseFields(
+            new ReplicaResponse(market.ownerNodeId, market.marketId, market.sessionEpoch, market.statusSession, code, reason),
             market.fenceEpoch, sink.entryLengthMax());
-        state
-            .position(market.statedPosition())
-            .txid(market.statedTxid())
+        status
+            .position(market.reportedPosition())
+            .txid(market.reportedTxid())
             .journalId(sink.journalId())
             .lastEpoch(market.history.lastEpoch())
-            .durablePosition(market.place.durablePosition())
-            .durableTxid(market.place.durableTxid())
+            .durablePosition(market.sharedState.durablePosition())
+            .durableTxid(market.sharedState.durableTxid())
             .durableEpoch(market.durableEpoch)
             .committedTxid(market.committedTxid())
             .lastHlc(market.history.lastHlc());
 
-        return offerState(market.ownerNodeId, market.history.chain(), market.statedFrom, market.statedTo());
+        return offerState(market.ownerNodeId, market.history.chain(), market.reportedFrom, market.reportedTo());
     }
 
     @Override
-    public boolean refuse(
-        final Answer answer, final long fenceEpoch, final int entryLengthMax, final MarketHistory history)
+    public boolean reject(
+        final ReplicaResponse replicaResponse, final long fenceEpoch, final int entryLengthMax, final MarketHistory history)
     {
         final EpochChain chain = history.chain();
-        begin(answer, fenceEpoch, entryLengthMax);
-        state.position(history.lastPosition()).txid(history.lastTxid());
+        encodeResponseFields(replicaResponse, fenceEpoch, entryLengthMax);
+        status.position(history.lastPosition()).txid(history.lastTxid());
 
-        return offerState(answer.ownerNodeId(), chain, chain.firstStated(), chain.size());
+        return offerState(replicaResponse.ownerNodeId(), chain, chain.firstStated(), chain.size());
     }
 
     /** Encodes the response fields of a replica status, and zeroes the fields that describe the local log. */
-    private void begin(final Answer answer, final long fenceEpoch, final int entryLengthMax)
+    private void encodeResponseFields(final ReplicaResponse replicaResponse, final long fenceEpoch, final int entryLengthMax)
     {
-        state.wrapAndApplyHeader(staging, 0, header)
-            .code(answer.code())
-            .marketId(answer.marketId())
-            .epoch(answer.epoch())
+        status.wrapAndApplyHeader(staging, 0, header)
+            .code(replicaResponse.code())
+            .marketId(replicaResponse.marketId())
+            .epoch(replicaResponse.epoch())
             .journalId(0)
-            .session(answer.session())
+            .session(replicaResponse.session())
             .fenceEpoch(fenceEpoch)
             .lastEpoch(0)
             .durablePosition(0)
@@ -236,7 +236,7 @@ public final class AckPublisher implements ReplicaOutput
             .lastHlc(0)
             .replicaInstance(replicaInstance)
             .replicaNodeId(nodeId)
-            .reason(answer.reason())
+            .reason(replicaResponse.reason())
             .entryLengthMax(entryLengthMax);
     }
 
@@ -253,7 +253,7 @@ public final class AckPublisher implements ReplicaOutput
             return false; // Earlier acks must be sent first.
         }
 
-        final ReplicaStateEncoder.ChainEncoder element = state.chainCount(to - from);
+        final ReplicaStateEncoder.ChainEncoder element = status.chainCount(to - from);
         for (int i = from; i < to; i++)
         {
             element.next()
@@ -264,7 +264,7 @@ public final class AckPublisher implements ReplicaOutput
                 .established(chain.isEstablished(i) ? BooleanType.T : BooleanType.F);
         }
 
-        return owner.stream.offer(staging, 0, state.limit());
+        return owner.stream.offer(staging, 0, status.limit());
     }
 
     @Override

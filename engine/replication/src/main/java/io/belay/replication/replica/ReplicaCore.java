@@ -7,8 +7,8 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.replication.FrameSink;
 import io.belay.replication.MarketDefinition;
-import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.ReplicationException;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.Claim;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
@@ -34,42 +34,42 @@ import java.util.function.BiConsumer;
  */
 public final class ReplicaCore
 {
-    private static final MarketHistory NOTHING = new MarketHistory(0);
+    private static final MarketHistory EMPTY_HISTORY = new MarketHistory(0);
 
     private final int nodeId;
     private final FrameSink sink;
-    private final MarketShelf shelf;
+    private final SharedMarketStates sharedStates;
     private final ReplicaOutput output;
     private final ErrorHandler errorHandler;
     private final Long2ObjectHashMap<ReplicaMarket> markets = new Long2ObjectHashMap<>();
-    private final OwnerCheck ownerCheck;
-    private final OwedAnswers owed;
+    private final OwnerValidator ownerValidator;
+    private final PendingReplicaResponses pendingResponses;
     private final ArrayDeque<ReplicaMarket> dirty = new ArrayDeque<>();
-    private final Int2IntCounterMap heardCounts = new Int2IntCounterMap(0);
-    private final StoredEntries stored;
+    private final Int2IntCounterMap heartbeatCounts = new Int2IntCounterMap(0);
+    private final ReplicaJournalWriter writer;
     private final TailSender tailSender;
     private final Crc32c crc = new Crc32c();
     private final FrameBatch batch = new FrameBatch();
     private final HeapLayout layout = new HeapLayout();
-    private long defectCount;
+    private long malformedMessageCount;
 
     public ReplicaCore(
         final int nodeId,
         final FrameSink sink,
-        final MarketShelf shelf,
+        final SharedMarketStates sharedStates,
         final ReplicaOutput output,
         final ErrorHandler errorHandler)
     {
         this.nodeId = nodeId;
         this.sink = sink;
-        this.shelf = shelf;
+        this.sharedStates = sharedStates;
         this.output = output;
         this.errorHandler = errorHandler;
-        ownerCheck = new OwnerCheck(nodeId, sink);
-        owed = new OwedAnswers(sink, output);
+        ownerValidator = new OwnerValidator(nodeId, sink);
+        pendingResponses = new PendingReplicaResponses(sink, output);
         final BiConsumer<ReplicaMarket, RuntimeException> onFailed =
             (market, cause) -> breakSession(market, ResponseCode.SERVER_INTERNAL, cause);
-        stored = new StoredEntries(sink, errorHandler, onFailed);
+        writer = new ReplicaJournalWriter(sink, errorHandler, onFailed);
         tailSender = new TailSender(sink, output, onFailed);
     }
 
@@ -82,97 +82,102 @@ public final class ReplicaCore
     public ReplicaMarket add(final long marketId, final String name, final int ownerNodeId)
     {
         final ReplicaMarket market = new ReplicaMarket(
-            marketId, name, sink.history(marketId), shelf.place(marketId), ownerNodeId);
+            marketId, name, sink.history(marketId), sharedStates.get(marketId), ownerNodeId);
         markets.put(marketId, market);
         layout.add(market::listHotObjects);
-        market.notes.follow(ownerNodeId, market.fenceEpoch);
-        market.tellEpochs();
+        market.sharedStateWriter.follow(ownerNodeId, market.fenceEpoch);
+        market.publishEpochChain();
 
         return market;
     }
 
-    public long defectCount()
+    public long malformedMessageCount()
     {
-        return defectCount;
+        return malformedMessageCount;
     }
 
-    public void onMarketOpen(final Opening opening)
+    public void onMarketOpen(final MarketOpenRequest marketOpenRequest)
     {
-        final long session = opening.session();
-        final ReplicaMarket market = markets.get(opening.marketId());
+        final long session = marketOpenRequest.session();
+        final ReplicaMarket market = markets.get(marketOpenRequest.marketId());
         if (null == market)
         {
-            output.refuse(
-                answer(opening, ResponseCode.UNKNOWN_MARKET, StateReason.ANSWER), 0, sink.entryLengthMax(), NOTHING);
+            output.reject(
+                response(marketOpenRequest, ResponseCode.UNKNOWN_MARKET, StateReason.ANSWER), 0, sink.entryLengthMax(),
+                EMPTY_HISTORY);
 
             return;
         }
 
-        if (session == market.session && opening.source() == market.source && ReplicaState.BROKEN != market.state())
+        if (session == market.session && marketOpenRequest.source() == market.source && ReplicaState.BROKEN != market.state())
         {
-            owed.state(market, StateReason.ANSWER, ResponseCode.OK, session); // The first response may have been lost.
+            // The first response may have been lost.
+            pendingResponses.queueStatus(market, StateReason.ANSWER, ResponseCode.OK, session);
 
             return;
         }
 
-        final boolean isOwn = nodeId == opening.ownerNodeId();
-        if (!isOwn && CommonPoint.isForeign(CommonPoint.origin(market.history.chain()), opening.originJournalId()))
+        final boolean isLocal = nodeId == marketOpenRequest.ownerNodeId();
+        if (!isLocal &&
+            CommonPoint.isOtherCluster(CommonPoint.origin(market.history.chain()), marketOpenRequest.originJournalId()))
         {
-            market.notes.meetForeign(opening.ownerNodeId());
-            owed.refuse(market, answer(opening, ResponseCode.NOT_STANDBY, StateReason.FOREIGN));
+            market.sharedStateWriter.setForeignNodeId(marketOpenRequest.ownerNodeId());
+            pendingResponses.reject(market, response(marketOpenRequest, ResponseCode.NOT_STANDBY, StateReason.FOREIGN));
 
             return;
         }
 
         if (sink.isFailed())
         {
-            owed.refuse(market, answer(opening, ResponseCode.SERVER_INTERNAL, StateReason.ANSWER));
+            pendingResponses.reject(market, response(marketOpenRequest, ResponseCode.SERVER_INTERNAL, StateReason.ANSWER));
 
             return;
         }
 
-        final StateReason refusal = opening.entryLengthMax() > sink.entryLengthMax() ?
-            StateReason.ENTRY_LENGTH : ownerCheck.whyNot(market, opening);
-        if (null != refusal)
+        final StateReason rejection = marketOpenRequest.entryLengthMax() > sink.entryLengthMax() ?
+            StateReason.ENTRY_LENGTH : ownerValidator.rejectionReason(market, marketOpenRequest);
+        if (null != rejection)
         {
-            owed.refuse(market, answer(opening, ResponseCode.NOT_STANDBY, refusal));
+            pendingResponses.reject(market, response(marketOpenRequest, ResponseCode.NOT_STANDBY, rejection));
         }
         else
         {
-            market.statedFrom = isOwn ? 0 : CommonPoint.statedFrom(market.history.chain(), opening.chain());
-            market.isGivingUp = Claim.FORCED == opening.claim() && !isOwn;
-            follow(market, opening);
+            market.reportedFrom = isLocal ? 0 : CommonPoint.firstIndexToSend(market.history.chain(), marketOpenRequest.chain());
+            market.isLossAccepted = Claim.FORCED == marketOpenRequest.claim() && !isLocal;
+            follow(market, marketOpenRequest);
         }
     }
 
-    private static Answer answer(final Opening opening, final ResponseCode code, final StateReason reason)
+    private static ReplicaResponse response(final MarketOpenRequest marketOpenRequest, final ResponseCode code,
+        final StateReason reason)
     {
-        return new Answer(opening.ownerNodeId(), opening.marketId(), opening.epoch(), opening.session(), code, reason);
+        return new ReplicaResponse(marketOpenRequest.ownerNodeId(), marketOpenRequest.marketId(), marketOpenRequest.epoch(),
+            marketOpenRequest.session(), code, reason);
     }
 
-    private void follow(final ReplicaMarket market, final Opening opening)
+    private void follow(final ReplicaMarket market, final MarketOpenRequest marketOpenRequest)
     {
-        market.raiseFence(opening.epoch(), opening.ownerInstance());
-        market.source = opening.source();
-        market.session = opening.session();
-        market.sessionEpoch = opening.epoch();
-        market.ownerNodeId = opening.ownerNodeId();
-        market.forgetCommitted();
-        market.ackOwed = false;
-        market.isHeldWanted = false;
-        market.become(ReplicaState.OPENED);
-        market.notes.follow(opening.ownerNodeId(), opening.epoch());
-        market.notes.idle(false);
-        market.notes.hear();
-        market.notes.succeededBy(Epoch.NONE);
-        market.notes.meetForeign(MarketDefinition.NOBODY);
-        market.notes.cueSnapshot(market.history);
-        if (nodeId == opening.ownerNodeId())
+        market.raiseFence(marketOpenRequest.epoch(), marketOpenRequest.ownerInstance());
+        market.source = marketOpenRequest.source();
+        market.session = marketOpenRequest.session();
+        market.sessionEpoch = marketOpenRequest.epoch();
+        market.ownerNodeId = marketOpenRequest.ownerNodeId();
+        market.resetOwnerCommittedTxid();
+        market.isAckPending = false;
+        market.isEarlyAckWanted = false;
+        market.transitionTo(ReplicaState.OPENED);
+        market.sharedStateWriter.follow(marketOpenRequest.ownerNodeId(), marketOpenRequest.epoch());
+        market.sharedStateWriter.setIdle(false);
+        market.sharedStateWriter.onHeartbeat();
+        market.sharedStateWriter.setSuccessor(Epoch.NONE);
+        market.sharedStateWriter.setForeignNodeId(MarketDefinition.NOBODY);
+        market.sharedStateWriter.triggerSnapshotRequest(market.history);
+        if (nodeId == marketOpenRequest.ownerNodeId())
         {
-            market.notes.state(opening.session(), market.history.copy());
+            market.sharedStateWriter.publishHistory(marketOpenRequest.session(), market.history.copy());
         }
 
-        owed.state(market, StateReason.ANSWER, ResponseCode.OK, opening.session());
+        pendingResponses.queueStatus(market, StateReason.ANSWER, ResponseCode.OK, marketOpenRequest.session());
     }
 
     public void onMatch(
@@ -198,15 +203,15 @@ public final class ReplicaCore
         }
         else if (commonPosition == history.lastPosition())
         {
-            matched(market);
+            onMatched(market);
         }
-        else if (!market.maySupersedeBehind(commonPosition, commonTxid) && !giveUp(market, commonTxid))
+        else if (!market.maySupersedeAfter(commonPosition, commonTxid) && !acceptLoss(market, commonTxid))
         {
-            diverged(market);
+            onDiverged(market);
         }
-        else if (stored.supersede(market, commonPosition, commonTxid))
+        else if (writer.supersede(market, commonPosition, commonTxid))
         {
-            matched(market);
+            onMatched(market);
         }
     }
 
@@ -214,17 +219,17 @@ public final class ReplicaCore
      * Permits superseding entries that may have been acknowledged, and reports the loss. Returns false, and does neither, unless
      * an operator has accepted the loss.
      */
-    private boolean giveUp(final ReplicaMarket market, final long commonTxid)
+    private boolean acceptLoss(final ReplicaMarket market, final long commonTxid)
     {
-        if (market.isGivingUp)
+        if (market.isLossAccepted)
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +
                 " to " + market.history.lastTxid() + ", up to position " + market.history.lastPosition() +
                 ", are discarded because an operator has accepted the loss; the journal keeps them, marked as superseded", null));
-            market.forgetCommittedBehind(commonTxid);
+            market.truncateCommittedTo(commonTxid);
         }
 
-        return market.isGivingUp;
+        return market.isLossAccepted;
     }
 
     /**
@@ -245,7 +250,7 @@ public final class ReplicaCore
             return;
         }
 
-        final long commonTxid = CommonPoint.txidBehind(
+        final long commonTxid = CommonPoint.firstTxidAfter(
             history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
         if (head.isOfEntries() && commonTxid < head.numbers().txid())
         {
@@ -253,29 +258,29 @@ public final class ReplicaCore
                 " to " + head.numbers().txid() + " have been deleted by retention at the other node: store a snapshot there",
                 null));
         }
-        else if (common < history.lastPosition() && !market.maySupersedeBehind(common, commonTxid))
+        else if (common < history.lastPosition() && !market.maySupersedeAfter(common, commonTxid))
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": a snapshot is ignored because its " +
                 "history has diverged from the local journal; back up both journals before you empty either", null));
         }
-        else if ((!head.isOfEntries() || common == history.lastPosition() || stored.supersede(market, common, commonTxid)) &&
-            stored.goOnBehind(market, head))
+        else if ((!head.isOfEntries() || common == history.lastPosition() || writer.supersede(market, common, commonTxid)) &&
+            writer.rebase(market, head))
         {
-            touch(market);
-            if (market.state().canBecome(ReplicaState.BROKEN))
+            markDirty(market);
+            if (market.state().canTransitionTo(ReplicaState.BROKEN))
             {
-                market.become(ReplicaState.BROKEN);
+                market.transitionTo(ReplicaState.BROKEN);
             }
 
-            market.notes.cueSnapshot(history);
-            owed.state(market, StateReason.GAP, ResponseCode.OK, market.session);
+            market.sharedStateWriter.triggerSnapshotRequest(history);
+            pendingResponses.queueStatus(market, StateReason.GAP, ResponseCode.OK, market.session);
         }
     }
 
-    private void diverged(final ReplicaMarket market)
+    private void onDiverged(final ReplicaMarket market)
     {
-        market.become(ReplicaState.BROKEN);
-        owed.state(market, StateReason.DIVERGED, ResponseCode.NOT_STANDBY, market.session);
+        market.transitionTo(ReplicaState.BROKEN);
+        pendingResponses.queueStatus(market, StateReason.DIVERGED, ResponseCode.NOT_STANDBY, market.session);
     }
 
     /**
@@ -293,7 +298,7 @@ public final class ReplicaCore
 
         if (ReplicaState.BROKEN == market.state())
         {
-            owed.ack(market, ResponseCode.SERVER_INTERNAL); // The owner has missed the earlier error.
+            pendingResponses.queueAck(market, ResponseCode.SERVER_INTERNAL); // The owner has missed the earlier error.
         }
         else if (ReplicaState.OPENED != market.state())
         {
@@ -305,19 +310,20 @@ public final class ReplicaCore
         }
         else
         {
-            diverged(market);
+            onDiverged(market);
         }
     }
 
-    private void matched(final ReplicaMarket market)
+    private void onMatched(final ReplicaMarket market)
     {
-        market.become(ReplicaState.MATCHED);
+        market.transitionTo(ReplicaState.MATCHED);
         if (nodeId != market.ownerNodeId)
         {
-            market.notes.retired(null); // On the owner's node, the owner agent tracks what the standby lacks.
+            // On the owner's node, the owner agent tracks what the standby lacks.
+            market.sharedStateWriter.setDeletedEntriesSummary(null);
         }
 
-        touch(market);
+        markDirty(market);
     }
 
     /** Handles an entry or a batch of frames whose structure has been validated. */
@@ -339,14 +345,14 @@ public final class ReplicaCore
 
         if (!crc.matches(buffer, offset, length))
         {
-            onDefect(source, market.marketId, Defect.WRONG_CRC.name());
+            onMalformedMessage(source, market.marketId, Defect.WRONG_CRC.name());
 
             return;
         }
 
         if (position == expected)
         {
-            take(market, buffer, offset, length);
+            append(market, buffer, offset, length);
         }
         else if (position < expected)
         {
@@ -359,8 +365,8 @@ public final class ReplicaCore
         }
         else
         {
-            market.become(ReplicaState.BROKEN);
-            owed.state(market, StateReason.GAP, ResponseCode.OK, market.session);
+            market.transitionTo(ReplicaState.BROKEN);
+            pendingResponses.queueStatus(market, StateReason.GAP, ResponseCode.OK, market.session);
         }
     }
 
@@ -369,19 +375,19 @@ public final class ReplicaCore
         return FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, offset);
     }
 
-    private void take(final ReplicaMarket market, final DirectBuffer buffer, final int offset, final int length)
+    private void append(final ReplicaMarket market, final DirectBuffer buffer, final int offset, final int length)
     {
         final MarketHistory history = market.history;
         if (!EntryOrder.continues(history, market.sessionEpoch, buffer, offset))
         {
             breakSession(market, ResponseCode.SERVER_INTERNAL, new IllegalStateException(
-                "market " + market.name + EntryOrder.defect(history, buffer, offset)));
+                "market " + market.name + EntryOrder.describeViolation(history, buffer, offset)));
         }
         else if (isBatch(buffer, offset) ?
-            stored.add(market, batch.wrap(buffer, offset)) : stored.add(market, buffer, offset, length))
+            writer.append(market, batch.wrap(buffer, offset)) : writer.append(market, buffer, offset, length))
         {
-            touch(market);
-            owed.held(market);
+            markDirty(market);
+            pendingResponses.queueEarlyAck(market);
         }
     }
 
@@ -389,11 +395,11 @@ public final class ReplicaCore
      * Handles a malformed message, which has a wrong checksum, length or structure. If the message belongs to a market's current
      * session, that session ends with {@code BAD_FRAME}.
      */
-    void onDefect(final long source, final long marketId, final String defect)
+    void onMalformedMessage(final long source, final long marketId, final String defect)
     {
-        defectCount++;
+        malformedMessageCount++;
         final ReplicaMarket market = markets.get(marketId);
-        if (null != market && source == market.source && market.state().canBecome(ReplicaState.BROKEN))
+        if (null != market && source == market.source && market.state().canTransitionTo(ReplicaState.BROKEN))
         {
             breakSession(market, ResponseCode.BAD_FRAME, new IllegalArgumentException(
                 "market " + market.name + ": bad frame after position " + market.history.lastPosition() + ": " +
@@ -410,10 +416,10 @@ public final class ReplicaCore
     void onHandlerFailed(final long source, final long marketId)
     {
         final ReplicaMarket market = markets.get(marketId);
-        if (null != market && source == market.source && market.state().canBecome(ReplicaState.BROKEN))
+        if (null != market && source == market.source && market.state().canTransitionTo(ReplicaState.BROKEN))
         {
-            market.become(ReplicaState.BROKEN);
-            owed.ack(market, ResponseCode.SERVER_INTERNAL);
+            market.transitionTo(ReplicaState.BROKEN);
+            pendingResponses.queueAck(market, ResponseCode.SERVER_INTERNAL);
         }
     }
 
@@ -423,35 +429,35 @@ public final class ReplicaCore
         final ReplicaMarket market = markets.get(marketId);
         if (null != market)
         {
-            owed.refuse(market, new Answer(
+            pendingResponses.reject(market, new ReplicaResponse(
                 ownerNodeId, marketId, epoch, session, ResponseCode.SERVER_INTERNAL, StateReason.ANSWER));
         }
     }
 
     /** Returns the number of heartbeats received from another node, whether or not it owns a market. */
-    public int heardCount(final int otherNodeId)
+    public int heartbeatCount(final int otherNodeId)
     {
-        return heardCounts.get(otherNodeId);
+        return heartbeatCounts.get(otherNodeId);
     }
 
     void onHeartbeat(final long ownerInstance, final int ownerNodeId, final boolean withFeatures)
     {
-        heardCounts.incrementAndGet(ownerNodeId);
+        heartbeatCounts.incrementAndGet(ownerNodeId);
         output.heartbeat(ownerNodeId, sink.journalId(), ownerInstance, withFeatures);
     }
 
-    void onGatheredAcksRead(final long ownerInstance, final int ownerNodeId)
+    void onBatchedAcksSupported(final long ownerInstance, final int ownerNodeId)
     {
-        output.gatherAcks(ownerNodeId, ownerInstance);
+        output.enableAckBatching(ownerNodeId, ownerInstance);
     }
 
     /** Records whether a market's owner wants early acknowledgements, which are sent before the fsync. */
-    void onHeldWish(final long source, final long marketId, final boolean isWanted)
+    void onEarlyAcksWanted(final long source, final long marketId, final boolean isWanted)
     {
         final ReplicaMarket market = markets.get(marketId);
         if (null != market && source == market.source)
         {
-            market.isHeldWanted = isWanted;
+            market.isEarlyAckWanted = isWanted;
         }
     }
 
@@ -476,7 +482,7 @@ public final class ReplicaCore
         if (ownerNodeId != market.ownerNodeId)
         {
             // An owner that resumes after a pause then reopens its session, and learns of the current owner.
-            owed.refuse(market, new Answer(
+            pendingResponses.reject(market, new ReplicaResponse(
                 ownerNodeId, marketId, market.fenceEpoch, session, ResponseCode.NOT_STANDBY, StateReason.NO_SESSION));
 
             return;
@@ -484,13 +490,13 @@ public final class ReplicaCore
 
         if (session == market.session && source == market.source && ReplicaState.IDLE != market.state())
         {
-            market.notes.hear();
-            market.hear(committedTxid, promisedPosition);
-            compare(market, promisedPosition);
+            market.sharedStateWriter.onHeartbeat();
+            market.onHeartbeat(committedTxid, promisedPosition);
+            checkForGap(market, promisedPosition);
         }
         else
         {
-            owed.state(market, StateReason.NO_SESSION, ResponseCode.OK, session);
+            pendingResponses.queueStatus(market, StateReason.NO_SESSION, ResponseCode.OK, session);
         }
     }
 
@@ -498,20 +504,20 @@ public final class ReplicaCore
      * Detects the loss of the last entries, which no later entry reveals as a gap. Also repeats the ack or the gap report, in
      * case it was lost.
      */
-    private void compare(final ReplicaMarket market, final long promisedPosition)
+    private void checkForGap(final ReplicaMarket market, final long promisedPosition)
     {
         if (ReplicaState.MATCHED == market.state() && promisedPosition <= market.history.lastPosition())
         {
-            touch(market);
+            markDirty(market);
         }
         else if (promisedPosition > 0)
         {
             if (ReplicaState.BROKEN != market.state())
             {
-                market.become(ReplicaState.BROKEN);
+                market.transitionTo(ReplicaState.BROKEN);
             }
 
-            owed.state(market, StateReason.GAP, ResponseCode.OK, market.session);
+            pendingResponses.queueStatus(market, StateReason.GAP, ResponseCode.OK, market.session);
         }
     }
 
@@ -521,11 +527,11 @@ public final class ReplicaCore
         {
             if (market.source == source && ReplicaState.IDLE != market.state())
             {
-                market.forgetCommitted();
-                market.become(ReplicaState.IDLE);
-                market.notes.idle(true);
+                market.resetOwnerCommittedTxid();
+                market.transitionTo(ReplicaState.IDLE);
+                market.sharedStateWriter.setIdle(true);
                 market.source = 0;
-                owed.state(market, StateReason.NO_SESSION, ResponseCode.OK, market.session);
+                pendingResponses.queueStatus(market, StateReason.NO_SESSION, ResponseCode.OK, market.session);
             }
         }
     }
@@ -534,9 +540,9 @@ public final class ReplicaCore
      * Sends early acknowledgements for the entries of this poll to the owners that want them, and returns the number of markets.
      * The caller must call {@link #endOfPoll} next.
      */
-    public int tellHeld()
+    public int sendEarlyAcks()
     {
-        return owed.flushHeld();
+        return pendingResponses.flushEarlyAcks();
     }
 
     /**
@@ -551,24 +557,24 @@ public final class ReplicaCore
             return 0;
         }
 
-        final RuntimeException failure = stored.sync();
+        final RuntimeException failure = writer.sync();
         ReplicaMarket market;
         while (null != (market = dirty.pollFirst()))
         {
             market.dirty = false;
             if (null == failure)
             {
-                market.noteDurable();
+                market.onDurable();
             }
 
             if (null == failure && ReplicaState.MATCHED == market.state())
             {
-                owed.ack(market, ResponseCode.OK);
+                pendingResponses.queueAck(market, ResponseCode.OK);
             }
-            else if (null != failure && market.state().canBecome(ReplicaState.BROKEN))
+            else if (null != failure && market.state().canTransitionTo(ReplicaState.BROKEN))
             {
-                market.become(ReplicaState.BROKEN); // Also if just opened: the position in its status is not durable.
-                owed.ack(market, ResponseCode.SERVER_INTERNAL);
+                market.transitionTo(ReplicaState.BROKEN); // Also if just opened: the position in its status is not durable.
+                pendingResponses.queueAck(market, ResponseCode.SERVER_INTERNAL);
             }
         }
 
@@ -578,21 +584,21 @@ public final class ReplicaCore
     /** Sends pending tails, acks and status messages, as far as the streams accept them. */
     public int flush()
     {
-        return tailSender.work() + owed.flush();
+        return tailSender.work() + pendingResponses.flush();
     }
 
     private void breakSession(final ReplicaMarket market, final ResponseCode code, final RuntimeException cause)
     {
         errorHandler.onError(cause);
-        if (market.state().canBecome(ReplicaState.BROKEN)) // A rebase can also fail while there is no session.
+        if (market.state().canTransitionTo(ReplicaState.BROKEN)) // A rebase can also fail while there is no session.
         {
-            market.become(ReplicaState.BROKEN);
+            market.transitionTo(ReplicaState.BROKEN);
         }
 
-        owed.ack(market, code);
+        pendingResponses.queueAck(market, code);
     }
 
-    private void touch(final ReplicaMarket market)
+    private void markDirty(final ReplicaMarket market)
     {
         if (!market.dirty)
         {

@@ -3,7 +3,7 @@ package io.belay.replication.replica;
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
@@ -18,8 +18,8 @@ public final class ReplicaMarket
     public final long marketId;
     final String name;
     public final MarketHistory history;
-    public final MarketShelf.Place place;
-    final MarketShelf.Place.JournalNotes notes;
+    public final SharedMarketStates.SharedState sharedState;
+    final SharedMarketStates.SharedState.JournalAgentWriter sharedStateWriter;
 
     private ReplicaState state = ReplicaState.IDLE;
     /**
@@ -32,42 +32,42 @@ public final class ReplicaMarket
     public long session;
     public long sessionEpoch = Epoch.NONE;
     public int ownerNodeId;
-    int statedFrom;
+    int reportedFrom;
     /** Whether an operator has accepted that this replica discards the entries that the session's owner lacks. */
-    boolean isGivingUp;
+    boolean isLossAccepted;
 
     public long durableEpoch;
-    private long heardCommittedTxid;
-    private long keptCommittedTxid;
+    private long ownerCommittedTxid;
+    private long confirmedCommittedTxid;
     /** Whether the owner is streaming live entries to this replica. Assumed until a heartbeat shows otherwise. */
-    private boolean isFed = true;
+    private boolean isStreaming = true;
 
     /** Whether the session's owner wants early acknowledgements. */
-    boolean isHeldWanted;
-    boolean isHeldOwed;
+    boolean isEarlyAckWanted;
+    boolean isEarlyAckPending;
     boolean dirty;
     boolean queued;
-    boolean ackOwed;
+    boolean isAckPending;
     ResponseCode ackCode = ResponseCode.OK;
-    StateReason statementOwed = StateReason.NULL_VAL;
-    long statementSession;
-    ResponseCode statementCode = ResponseCode.OK;
+    StateReason pendingStatusReason = StateReason.NULL_VAL;
+    long statusSession;
+    ResponseCode statusCode = ResponseCode.OK;
 
     public ReplicaMarket(
         final long marketId,
         final String name,
         final MarketHistory history,
-        final MarketShelf.Place place,
+        final SharedMarketStates.SharedState sharedState,
         final int ownerNodeId)
     {
         this.marketId = marketId;
         this.name = name;
         this.history = history;
-        this.place = place;
-        notes = place.new JournalNotes();
+        this.sharedState = sharedState;
+        sharedStateWriter = sharedState.new JournalAgentWriter();
         this.ownerNodeId = ownerNodeId;
         fenceEpoch = history.highestEpoch();
-        noteDurable();
+        onDurable();
     }
 
     public ReplicaState state()
@@ -75,9 +75,9 @@ public final class ReplicaMarket
         return state;
     }
 
-    void become(final ReplicaState next)
+    void transitionTo(final ReplicaState next)
     {
-        if (!state.canBecome(next))
+        if (!state.canTransitionTo(next))
         {
             throw new IllegalStateException("market " + name + ": " + state + " cannot become " + next);
         }
@@ -99,22 +99,24 @@ public final class ReplicaMarket
     }
 
     /** Publishes a copy of the epoch chain to the other agents. Called when an epoch has been established or superseded. */
-    public void tellEpochs()
+    public void publishEpochChain()
     {
         final EpochChain copy = new EpochChain();
         copy.addFirst(history.chain(), history.chain().size());
         copy.base(history.chain().basePosition(), history.chain().baseTxid());
-        notes.know(copy);
+        sharedStateWriter.publishChain(copy);
     }
 
     /** Records that all appended entries are durable. */
-    void noteDurable()
+    void onDurable()
     {
-        assert keptCommittedTxid <= history.lastTxid() :
-            "market " + name + ": committed txid " + keptCommittedTxid + " is above the last one stored, " + history.lastTxid();
+        assert confirmedCommittedTxid <= history.lastTxid() :
+            "market " + name + ": committed txid " + confirmedCommittedTxid + " is above the last one stored, " +
+            history.lastTxid();
 
         durableEpoch = history.lastEpoch();
-        notes.hold(history.lastPosition(), history.lastTxid(), Math.max(keptCommittedTxid, committedTxid()));
+        sharedStateWriter.publishDurable(history.lastPosition(), history.lastTxid(),
+            Math.max(confirmedCommittedTxid, committedTxid()));
     }
 
     /**
@@ -123,10 +125,10 @@ public final class ReplicaMarket
      * @param committedTxid    the highest txid that the owner knows to be committed.
      * @param promisedPosition the position up to which the owner has sent all entries, or 0 if it is not streaming to this node.
      */
-    void hear(final long committedTxid, final long promisedPosition)
+    void onHeartbeat(final long committedTxid, final long promisedPosition)
     {
-        heardCommittedTxid = Math.max(heardCommittedTxid, committedTxid);
-        isFed = promisedPosition > 0;
+        ownerCommittedTxid = Math.max(ownerCommittedTxid, committedTxid);
+        isStreaming = promisedPosition > 0;
     }
 
     /**
@@ -134,31 +136,31 @@ public final class ReplicaMarket
      */
     public boolean isBehind()
     {
-        return ReplicaState.MATCHED == state && (!isFed || heardCommittedTxid > place.durableTxid());
+        return ReplicaState.MATCHED == state && (!isStreaming || ownerCommittedTxid > sharedState.durableTxid());
     }
 
     /**
      * Discards the owner's committed txid at the end of a session, because that txid is valid only for the prefix that the
      * session matched. The part that was both matched and committed is remembered, so that it is never superseded.
      */
-    void forgetCommitted()
+    void resetOwnerCommittedTxid()
     {
-        keptCommittedTxid = Math.max(keptCommittedTxid, committedTxid());
-        heardCommittedTxid = 0;
+        confirmedCommittedTxid = Math.max(confirmedCommittedTxid, committedTxid());
+        ownerCommittedTxid = 0;
     }
 
-    void forgetCommittedBehind(final long txid)
+    void truncateCommittedTo(final long txid)
     {
-        keptCommittedTxid = Math.min(keptCommittedTxid, txid);
+        confirmedCommittedTxid = Math.min(confirmedCommittedTxid, txid);
     }
 
     /**
      * Returns whether the entries after a common point may be superseded: they must include no frame that is known to be
      * committed, and no established epoch.
      */
-    boolean maySupersedeBehind(final long commonPosition, final long commonTxid)
+    boolean maySupersedeAfter(final long commonPosition, final long commonTxid)
     {
-        return commonTxid >= Math.max(keptCommittedTxid, history.committedTxid()) &&
+        return commonTxid >= Math.max(confirmedCommittedTxid, history.committedTxid()) &&
             !CommonPoint.isEstablishedFrom(history.chain(), commonPosition + 1);
     }
 
@@ -179,26 +181,26 @@ public final class ReplicaMarket
     }
 
     /** Returns the index after the last epoch that fits into one status message. */
-    int statedTo()
+    int reportedTo()
     {
-        return Math.min(history.chain().size(), statedFrom + EpochChain.STATED_COUNT_MAX);
+        return Math.min(history.chain().size(), reportedFrom + EpochChain.STATED_COUNT_MAX);
     }
 
     /**
      * Returns the last position of the epochs in the status message. Later epochs are reported once the owner has reached them.
      */
-    long statedPosition()
+    long reportedPosition()
     {
         final EpochChain chain = history.chain();
 
-        return statedTo() < chain.size() ? chain.position(statedTo()) - 1 : history.lastPosition();
+        return reportedTo() < chain.size() ? chain.position(reportedTo()) - 1 : history.lastPosition();
     }
 
-    long statedTxid()
+    long reportedTxid()
     {
         final EpochChain chain = history.chain();
 
-        return statedTo() < chain.size() ? chain.firstTxid(statedTo()) - 1 : history.lastTxid();
+        return reportedTo() < chain.size() ? chain.firstTxid(reportedTo()) - 1 : history.lastTxid();
     }
 
     /**
@@ -207,18 +209,18 @@ public final class ReplicaMarket
      */
     public long committedTxid()
     {
-        final long heard = ReplicaState.MATCHED == state ? heardCommittedTxid : 0;
+        final long fromOwner = ReplicaState.MATCHED == state ? ownerCommittedTxid : 0;
 
-        return Math.min(Math.max(heard, history.committedTxid()), history.lastTxid());
+        return Math.min(Math.max(fromOwner, history.committedTxid()), history.lastTxid());
     }
 
     /** Lists the objects on the append path; see {@link io.belay.journal.HeapLayout}. */
     void listHotObjects(final Consumer<Object> list)
     {
         list.accept(this);
-        list.accept(notes);
-        list.accept(place);
-        place.marks().listHotObjects(list);
+        list.accept(sharedStateWriter);
+        list.accept(sharedState);
+        sharedState.watermarks().listHotObjects(list);
         history.listHotObjects(list);
     }
 }

@@ -14,7 +14,7 @@ public enum ReplicaState
     /** The session has failed, for example after a gap or a storage error. The owner must open a new one. */
     BROKEN;
 
-    boolean canBecome(final ReplicaState next)
+    boolean canTransitionTo(final ReplicaState next)
     {
         return switch (next)
         {

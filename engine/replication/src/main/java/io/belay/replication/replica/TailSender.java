@@ -32,14 +32,14 @@ final class TailSender
         final long fromPosition;
         final long lastPosition;
         MarketReader reader;
-        boolean isBlocked;
+        boolean isBackPressured;
 
         Request(final ReplicaMarket market, final long fromPosition)
         {
             this.market = market;
             this.fromPosition = fromPosition;
             session = market.session;
-            lastPosition = market.statedPosition();
+            lastPosition = market.reportedPosition();
         }
 
         boolean isWanted()
@@ -52,18 +52,18 @@ final class TailSender
             return null == reader ? fromPosition : reader.nextPosition();
         }
 
-        private MarketReader.Judge.Verdict judge(final DirectBuffer buffer, final int offset)
+        private MarketReader.EntryClassifier.Liveness classify(final DirectBuffer buffer, final int offset)
         {
             return nextPosition() <= lastPosition && market.history.chain().holds(buffer, offset) ?
-                MarketReader.Judge.Verdict.LIVE : MarketReader.Judge.Verdict.DEAD;
+                MarketReader.EntryClassifier.Liveness.LIVE : MarketReader.EntryClassifier.Liveness.DEAD;
         }
 
         @Override
         public boolean onEntry(final DirectBuffer buffer, final int offset, final int length)
         {
-            isBlocked = !output.entry(market.ownerNodeId, buffer, offset, length);
+            isBackPressured = !output.entry(market.ownerNodeId, buffer, offset, length);
 
-            return !isBlocked;
+            return !isBackPressured;
         }
 
         @Override
@@ -75,15 +75,15 @@ final class TailSender
         /** Sends the next entries. Returns whether more remain. */
         boolean work()
         {
-            isBlocked = false;
+            isBackPressured = false;
             if (null == reader)
             {
                 reader = new MarketReader(
-                    sink.newReader(market.marketId, fromPosition), market.marketId, fromPosition, this::judge, this);
+                    sink.newReader(market.marketId, fromPosition), market.marketId, fromPosition, this::classify, this);
             }
 
             final int count = reader.poll(READ_LIMIT);
-            if (0 == count && !isBlocked && nextPosition() <= lastPosition)
+            if (0 == count && !isBackPressured && nextPosition() <= lastPosition)
             {
                 throw missing(market.history.lastPosition(), market.history.lastTxid());
             }
@@ -95,11 +95,12 @@ final class TailSender
          * Returns the error for entries that have been deleted. If they include no frame, also publishes a summary of the deleted
          * control entries, which is enough for an owner that has lost its disk.
          */
-        private ReplicationException missing(final long retiredPosition, final long retiredTxid)
+        private ReplicationException missing(final long lastDeletedPosition, final long lastDeletedTxid)
         {
-            if (0 == retiredTxid)
+            if (0 == lastDeletedTxid)
             {
-                market.notes.retired(SnapshotHead.ofEntries(market.history, retiredPosition, 0, sink.journalId()));
+                market.sharedStateWriter.setDeletedEntriesSummary(
+                    SnapshotHead.ofEntries(market.history, lastDeletedPosition, 0, sink.journalId()));
             }
 
             return new ReplicationException("market " + market.name + ": the owner requests position " +

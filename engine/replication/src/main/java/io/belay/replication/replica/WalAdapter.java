@@ -46,7 +46,7 @@ public final class WalAdapter
         final Defect defect = isBatch ? FrameBatch.check(buffer, offset, length) : MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect)
         {
-            core.onDefect(source, marketIdOf(buffer, offset, length), defect.name());
+            core.onMalformedMessage(source, marketIdOf(buffer, offset, length), defect.name());
 
             return;
         }
@@ -77,7 +77,7 @@ public final class WalAdapter
             case MarketOpenDecoder.TEMPLATE_ID -> onMarketOpen(source, buffer, offset);
             case MatchDecoder.TEMPLATE_ID -> onMatch(source, buffer, offset);
             case TailRequestDecoder.TEMPLATE_ID -> onTailRequest(source, buffer, offset);
-            default -> core.onDefect(source, 0, Defect.UNKNOWN_TEMPLATE.name());
+            default -> core.onMalformedMessage(source, 0, Defect.UNKNOWN_TEMPLATE.name());
         }
     }
 
@@ -116,7 +116,7 @@ public final class WalAdapter
             }
         }
 
-        core.onMarketOpen(new Opening(
+        core.onMarketOpen(new MarketOpenRequest(
             source,
             marketOpen.session(),
             marketOpen.marketId(),
@@ -153,19 +153,19 @@ public final class WalAdapter
         final int ownerNodeId = heartbeat.ownerNodeId();
         final boolean isStandby = ownerNodeId != core.nodeId(); // The owner's journal receives this stream too.
         boolean asksForFeatures = false;
-        long heldWishes = 0;
+        long earlyAckMask = 0;
         for (final HeartbeatDecoder.MarketsDecoder market : heartbeat.markets())
         {
             if (MarketId.NONE == market.marketId())
             {
-                heldWishes = market.position();
+                earlyAckMask = market.position();
                 asksForFeatures = Features.PROBE_TXID == market.txid();
-                core.onGatheredAcksRead(heartbeat.ownerInstance(), ownerNodeId);
+                core.onBatchedAcksSupported(heartbeat.ownerInstance(), ownerNodeId);
                 continue;
             }
 
-            core.onHeldWish(source, market.marketId(), 0 != (heldWishes & 1));
-            heldWishes >>>= 1;
+            core.onEarlyAcksWanted(source, market.marketId(), 0 != (earlyAckMask & 1));
+            earlyAckMask >>>= 1;
             if (isStandby)
             {
                 core.onHeartbeatMarket(

@@ -33,11 +33,11 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         endSequence = journal.durableSequence();
         try
         {
-            reader = MarketReader.open(journal, history.marketId(), positionNotAfter(), this::judge, this);
+            reader = MarketReader.open(journal, history.marketId(), positionNotAfter(), this::classify, this);
         }
         catch (final EntryRetiredException ex)
         {
-            throw retired();
+            throw frameDeleted();
         }
     }
 
@@ -76,7 +76,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         }
         catch (final EntryRetiredException ex)
         {
-            throw retired();
+            throw frameDeleted();
         }
         catch (final CorruptJournalException ex)
         {
@@ -86,16 +86,16 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
 
         if (!isFound && reader.nextSequence() > endSequence)
         {
-            throw retired(); // Waiting for a later frame could block other snapshots forever.
+            throw frameDeleted(); // Waiting for a later frame could block other snapshots forever.
         }
 
         return isFound ? found : null;
     }
 
-    private MarketReader.Judge.Verdict judge(final DirectBuffer buffer, final int offset)
+    private MarketReader.EntryClassifier.Liveness classify(final DirectBuffer buffer, final int offset)
     {
-        return isFound ? MarketReader.Judge.Verdict.UNDECIDED : history.chain().holds(buffer, offset) ?
-            MarketReader.Judge.Verdict.LIVE : MarketReader.Judge.Verdict.DEAD;
+        return isFound ? MarketReader.EntryClassifier.Liveness.UNDECIDED : history.chain().holds(buffer, offset) ?
+            MarketReader.EntryClassifier.Liveness.LIVE : MarketReader.EntryClassifier.Liveness.DEAD;
     }
 
     /** Ignores gaps. If the requested frame is missing, {@link #onEntry} or {@link #find} detects it. */
@@ -115,7 +115,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
 
         if (Entry.txid(buffer, offset) > txid)
         {
-            throw retired();
+            throw frameDeleted();
         }
 
         buffer.getBytes(offset, found, 0, Entry.PREFIX_LENGTH);
@@ -124,7 +124,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         return false;
     }
 
-    private SnapshotException retired()
+    private SnapshotException frameDeleted()
     {
         return new SnapshotException(SnapshotException.Reason.GONE, "the frame with txid " + txid +
             " has been deleted by retention. Take a newer snapshot");

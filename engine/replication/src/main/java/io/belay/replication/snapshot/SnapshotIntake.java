@@ -19,114 +19,115 @@ import org.agrona.DirectBuffer;
  */
 public final class SnapshotIntake
 {
-    private static final int REMEMBERED_MAX = 1_024;
+    private static final int TRACKED_UPLOADS_MAX = 1_024;
 
     private final SnapshotStore store;
     private final SnapshotMarkets markets;
-    private final Predicate<PutAnswer> answers;
-    private final IntakeConfig config;
-    private final List<IncomingPut> puts = new ArrayList<>();
+    private final Predicate<SnapshotUploadResponse> responses;
+    private final SnapshotIntakeConfig config;
+    private final List<IncomingSnapshotUpload> uploads = new ArrayList<>();
 
     public SnapshotIntake(
-        final SnapshotStore store, final SnapshotMarkets markets, final Predicate<PutAnswer> answers, final IntakeConfig config)
+        final SnapshotStore store, final SnapshotMarkets markets, final Predicate<SnapshotUploadResponse> responses,
+        final SnapshotIntakeConfig config)
     {
         this.store = store;
         this.markets = markets;
-        this.answers = answers;
+        this.responses = responses;
         this.config = config;
     }
 
     public void onPut(
         final SnapshotPut part, final DirectBuffer buffer, final int offset, final int length, final long nowNs)
     {
-        final IncomingPut known = find(part);
+        final IncomingSnapshotUpload known = find(part);
         if (null != known && part.correlationId() < known.first.correlationId())
         {
             return; // The part belongs to an attempt that the client has abandoned.
         }
 
         final boolean isNew = null == known || part.correlationId() > known.first.correlationId() ||
-            (PutState.LOST == known.state && 0 == part.offset());
-        final IncomingPut put = isNew ? begin(known, part, length) : known;
-        if (null == put)
+            (SnapshotUploadState.LOST == known.state && 0 == part.offset());
+        final IncomingSnapshotUpload upload = isNew ? begin(known, part, length) : known;
+        if (null == upload)
         {
             return;
         }
 
-        put.heardNs = nowNs;
-        if (PutState.ENDED == put.state || PutState.LOST == put.state)
+        upload.lastActivityNs = nowNs;
+        if (SnapshotUploadState.ENDED == upload.state || SnapshotUploadState.LOST == upload.state)
         {
-            put.oweAgain();
+            upload.repeatResponse();
         }
-        else if (!put.fits(part) || !part.makesSense(length))
+        else if (!upload.matches(part) || !part.isValid(length))
         {
-            put.end(SnapshotCode.BAD_REQUEST, "a part at offset " + part.offset() + " with " + length +
-                " bytes does not fit a snapshot of " + put.first.totalLength() + " bytes");
+            upload.end(SnapshotCode.BAD_REQUEST, "a part at offset " + part.offset() + " with " + length +
+                " bytes does not fit a snapshot of " + upload.first.totalLength() + " bytes");
         }
         else
         {
-            take(put, part, buffer, offset, length);
+            receivePart(upload, part, buffer, offset, length);
         }
     }
 
-    private IncomingPut find(final SnapshotPut part)
+    private IncomingSnapshotUpload find(final SnapshotPut part)
     {
-        return puts.stream().filter((put) -> put.isOf(part)).findFirst().orElse(null);
+        return uploads.stream().filter((upload) -> upload.hasSameClientAndMarket(part)).findFirst().orElse(null);
     }
 
-    private IncomingPut begin(final IncomingPut former, final SnapshotPut part, final int length)
+    private IncomingSnapshotUpload begin(final IncomingSnapshotUpload previous, final SnapshotPut part, final int length)
     {
-        if (null != former)
+        if (null != previous)
         {
-            former.close();
-            puts.remove(former);
+            previous.close();
+            uploads.remove(previous);
         }
-        if (puts.size() == REMEMBERED_MAX)
+        if (uploads.size() == TRACKED_UPLOADS_MAX)
         {
             return null; // The client retries.
         }
 
-        final IncomingPut put = new IncomingPut(part);
-        if (part.makesSense(length) && part.offset() > 0)
+        final IncomingSnapshotUpload upload = new IncomingSnapshotUpload(part);
+        if (part.isValid(length) && part.offset() > 0)
         {
-            put.state = PutState.LOST;
-            put.owe(SnapshotCode.AGAIN);
+            upload.state = SnapshotUploadState.LOST;
+            upload.queueResponse(SnapshotCode.AGAIN);
         }
         else
         {
-            admit(put);
+            admit(upload);
         }
 
-        puts.add(put);
+        uploads.add(upload);
 
-        return put;
+        return upload;
     }
 
-    private void admit(final IncomingPut put)
+    private void admit(final IncomingSnapshotUpload upload)
     {
-        final long openCount = puts.stream().filter((other) -> other.state.isOpen()).count();
-        final SnapshotPut part = put.first;
+        final long openCount = uploads.stream().filter((other) -> other.state.isOpen()).count();
+        final SnapshotPut part = upload.first;
         final SnapshotCode code = markets.check(part.marketId(), part.txid());
         if (SnapshotCode.RECEIVED != code)
         {
-            put.end(code, why(code, part.txid()));
+            upload.end(code, rejectionText(code, part.txid()));
         }
         else if (null != store.newest(part.marketId(), part.txid() + 1))
         {
-            put.end(SnapshotCode.OLDER, "a snapshot as of txid " +
+            upload.end(SnapshotCode.OLDER, "a snapshot as of txid " +
                 store.newest(part.marketId(), part.txid()).txid() + " is stored already");
         }
-        else if (openCount >= config.putsMax())
+        else if (openCount >= config.uploadsMax())
         {
-            put.end(SnapshotCode.BUSY, config.putsMax() + " snapshots are being stored; try again later");
+            upload.end(SnapshotCode.BUSY, config.uploadsMax() + " snapshots are being stored; try again later");
         }
         else
         {
-            locate(put);
+            locate(upload);
         }
     }
 
-    private static String why(final SnapshotCode code, final long txid)
+    private static String rejectionText(final SnapshotCode code, final long txid)
     {
         return switch (code)
         {
@@ -142,64 +143,65 @@ public final class SnapshotIntake
     }
 
     /** Returns whether an upload may use the owner agent. The uploads of a market do so one at a time, in order of arrival. */
-    private boolean isItsTurn(final IncomingPut put)
+    private boolean isFirstInLine(final IncomingSnapshotUpload upload)
     {
-        return puts.stream().takeWhile((other) -> other != put).noneMatch(
-            (other) -> other.first.marketId() == put.first.marketId() && other.state.concernsMarket());
+        return uploads.stream().takeWhile((other) -> other != upload).noneMatch(
+            (other) -> other.first.marketId() == upload.first.marketId() && other.state.needsOwnerAgent());
     }
 
-    private void locate(final IncomingPut put)
+    private void locate(final IncomingSnapshotUpload upload)
     {
-        if (!isItsTurn(put))
+        if (!isFirstInLine(upload))
         {
             return;
         }
 
-        guarded(put, () ->
+        runStep(upload, () ->
         {
-            final SnapshotHead head = markets.head(put.first.marketId(), put.first.txid());
+            final SnapshotHead head = markets.head(upload.first.marketId(), upload.first.txid());
             if (null != head)
             {
-                put.writer = store.begin(head, put.first.totalLength());
-                put.state = PutState.TAKING;
+                upload.writer = store.begin(head, upload.first.totalLength());
+                upload.state = SnapshotUploadState.RECEIVING;
             }
         });
     }
 
-    private void take(
-        final IncomingPut put, final SnapshotPut part, final DirectBuffer buffer, final int offset, final int length)
+    private void receivePart(
+        final IncomingSnapshotUpload upload, final SnapshotPut part, final DirectBuffer buffer, final int offset,
+        final int length)
     {
-        if (PutState.LOCATING == put.state)
+        if (SnapshotUploadState.LOCATING == upload.state)
         {
             return; // The part is requested again once the frame has been located.
         }
 
-        if (PutState.TAKING == put.state && part.offset() == put.nextOffset)
+        if (SnapshotUploadState.RECEIVING == upload.state && part.offset() == upload.nextOffset)
         {
-            guarded(put, () ->
+            runStep(upload, () ->
             {
-                put.writer.write(buffer, offset, length);
-                put.nextOffset += length;
-                put.isGapTold = false;
-                put.owe(SnapshotCode.RECEIVED);
+                upload.writer.write(buffer, offset, length);
+                upload.nextOffset += length;
+                upload.isGapReported = false;
+                upload.queueResponse(SnapshotCode.RECEIVED);
                 if (part.isLast(length))
                 {
-                    put.sha256 = part.sha256();
-                    put.state = PutState.COMPLETE;
+                    upload.sha256 = part.sha256();
+                    upload.state = SnapshotUploadState.COMPLETE;
                 }
             });
         }
-        else if (part.offset() > put.nextOffset)
+        else if (part.offset() > upload.nextOffset)
         {
-            if (!put.isGapTold)
+            if (!upload.isGapReported)
             {
-                put.isGapTold = true;
-                put.owe(SnapshotCode.AGAIN);
+                upload.isGapReported = true;
+                upload.queueResponse(SnapshotCode.AGAIN);
             }
         }
         else
         {
-            put.owe(SnapshotCode.RECEIVED); // A duplicate: the response may have been lost.
+            upload.queueResponse(SnapshotCode.RECEIVED); // A duplicate: the response may have been lost.
         }
     }
 
@@ -207,50 +209,51 @@ public final class SnapshotIntake
     public int doWork(final long nowNs)
     {
         int work = 0;
-        for (int i = puts.size() - 1; i >= 0; i--)
+        for (int i = uploads.size() - 1; i >= 0; i--)
         {
-            final IncomingPut put = puts.get(i);
-            final boolean isWaitedFor = PutState.COMPLETE == put.state || PutState.TELLING == put.state;
-            if (!isWaitedFor && nowNs - put.heardNs > config.silenceNs())
+            final IncomingSnapshotUpload upload = uploads.get(i);
+            final boolean isFullyReceived = SnapshotUploadState.COMPLETE == upload.state ||
+                SnapshotUploadState.MARKING == upload.state;
+            if (!isFullyReceived && nowNs - upload.lastActivityNs > config.idleTimeoutNs())
             {
-                put.close();
-                puts.remove(i);
+                upload.close();
+                uploads.remove(i);
                 work++;
             }
             else
             {
-                work += advance(put, nowNs);
+                work += advance(upload, nowNs);
             }
         }
 
         return work;
     }
 
-    private int advance(final IncomingPut put, final long nowNs)
+    private int advance(final IncomingSnapshotUpload upload, final long nowNs)
     {
-        final PutState before = put.state;
-        switch (put.state)
+        final SnapshotUploadState before = upload.state;
+        switch (upload.state)
         {
             case LOCATING ->
             {
-                locate(put);
-                if (PutState.TAKING == put.state)
+                locate(upload);
+                if (SnapshotUploadState.RECEIVING == upload.state)
                 {
-                    put.owe(SnapshotCode.AGAIN);
+                    upload.queueResponse(SnapshotCode.AGAIN);
                 }
             }
-            case COMPLETE -> guarded(put, () ->
+            case COMPLETE -> runStep(upload, () ->
             {
-                put.stored = put.writer.commit(put.sha256);
-                put.close();
-                put.state = PutState.TELLING;
-                markets.onStored(put.stored);
+                upload.stored = upload.writer.commit(upload.sha256);
+                upload.close();
+                upload.state = SnapshotUploadState.MARKING;
+                markets.onStored(upload.stored);
             });
-            case TELLING -> guarded(put, () ->
+            case MARKING -> runStep(upload, () ->
             {
-                if (isItsTurn(put) && markets.announce(put.stored))
+                if (isFirstInLine(upload) && markets.writeMark(upload.stored))
                 {
-                    put.end(SnapshotCode.STORED, "");
+                    upload.end(SnapshotCode.STORED, "");
                 }
             });
             default ->
@@ -259,14 +262,15 @@ public final class SnapshotIntake
             }
         }
 
-        put.heardNs = before == put.state ? put.heardNs : nowNs; // The client's timeout restarts with each new state.
-        final boolean isAnswered = put.isAnswerOwed() && put.answer(answers);
+        // The client's timeout restarts with each new state.
+        upload.lastActivityNs = before == upload.state ? upload.lastActivityNs : nowNs;
+        final boolean hasResponded = upload.isResponsePending() && upload.reply(responses);
 
-        return isAnswered || before != put.state ? 1 : 0;
+        return hasResponded || before != upload.state ? 1 : 0;
     }
 
     /** Runs a step. If it fails, ends only this upload, with an error for its client. */
-    private static void guarded(final IncomingPut put, final Runnable step)
+    private static void runStep(final IncomingSnapshotUpload upload, final Runnable step)
     {
         try
         {
@@ -274,7 +278,7 @@ public final class SnapshotIntake
         }
         catch (final SnapshotException ex)
         {
-            put.end(
+            upload.end(
                 switch (ex.reason())
                 {
                     case FULL -> SnapshotCode.DISK_FULL;
@@ -289,14 +293,15 @@ public final class SnapshotIntake
     /** Deletes the incomplete uploads of a client whose session has closed. */
     public void onSessionClosed(final long clientSession)
     {
-        for (int i = puts.size() - 1; i >= 0; i--)
+        for (int i = uploads.size() - 1; i >= 0; i--)
         {
-            final IncomingPut put = puts.get(i);
-            final boolean isWaitedFor = PutState.COMPLETE == put.state || PutState.TELLING == put.state;
-            if (put.first.clientSession() == clientSession && !isWaitedFor)
+            final IncomingSnapshotUpload upload = uploads.get(i);
+            final boolean isFullyReceived = SnapshotUploadState.COMPLETE == upload.state ||
+                SnapshotUploadState.MARKING == upload.state;
+            if (upload.first.clientSession() == clientSession && !isFullyReceived)
             {
-                put.close();
-                puts.remove(i);
+                upload.close();
+                uploads.remove(i);
             }
         }
     }
@@ -304,13 +309,13 @@ public final class SnapshotIntake
     /** Returns the number of uploads in progress. */
     public int openCount()
     {
-        return (int)puts.stream().filter((put) -> put.state.isOpen()).count();
+        return (int)uploads.stream().filter((upload) -> upload.state.isOpen()).count();
     }
 
     /** Deletes all incomplete uploads. Idempotent. */
     public void close()
     {
-        puts.forEach(IncomingPut::close);
-        puts.clear();
+        uploads.forEach(IncomingSnapshotUpload::close);
+        uploads.clear();
     }
 }

@@ -33,5 +33,5 @@ public interface SnapshotMarkets
      *
      * @throws io.belay.journal.SnapshotException if this node has lost ownership of the market.
      */
-    boolean announce(StoredSnapshot snapshot);
+    boolean writeMark(StoredSnapshot snapshot);
 }

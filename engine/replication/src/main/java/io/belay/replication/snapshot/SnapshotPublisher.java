@@ -78,7 +78,7 @@ public final class SnapshotPublisher implements SnapshotOutput
             .chunkOffset(response.offset())
             .headLength(response.headLength())
             .fromNodeId(response.fromNodeId())
-            .framesRetired(response.areFramesRetired() ? BooleanType.T : BooleanType.F)
+            .framesRetired(response.areFramesDeleted() ? BooleanType.T : BooleanType.F)
             .toNodeId(response.toNodeId())
             .totalLength(response.totalLength())
             .putSha256(Digests.bytes(response.headSha256()), 0, Sha256.LENGTH)

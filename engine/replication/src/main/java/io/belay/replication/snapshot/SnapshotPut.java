@@ -20,7 +20,7 @@ public record SnapshotPut(
     Sha256 sha256)
 {
     /** Returns whether the fields are consistent. An empty part at the end of the snapshot is valid, and requests the result. */
-    boolean makesSense(final int length)
+    boolean isValid(final int length)
     {
         return txid > 0 && offset >= 0 && totalLength >= 0 && offset <= totalLength && length <= totalLength - offset &&
             (length > 0 || offset == totalLength) && (isLast(length) == (null != sha256));

@@ -23,28 +23,28 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     private final int nodeId;
     private final long journalId;
     private final SnapshotStore store;
-    private final Predicate<SnapshotHead> isForeign;
+    private final Predicate<SnapshotHead> isDiverged;
     private final SnapshotOutput output;
     private int sourceNodeId;
     private long marketId;
     private long epoch;
     private long fromTxid;
     private StoredSnapshot stored;
-    private SnapshotHead entries;
+    private SnapshotHead deletedEntriesSummary;
     private SnapshotResponse offer;
 
     /**
      * Creates the receiver.
      *
      * @param firstSession the first session id, which an earlier incarnation of this node should be unlikely to have used.
-     * @param isForeign    tests whether a snapshot's history has diverged from the local journal.
+     * @param isDiverged    tests whether a snapshot's history has diverged from the local journal.
      */
     public SnapshotReceiver(
         final int nodeId,
         final long journalId,
         final long firstSession,
         final SnapshotStore store,
-        final Predicate<SnapshotHead> isForeign,
+        final Predicate<SnapshotHead> isDiverged,
         final SnapshotOutput output,
         final ReceiverConfig config)
     {
@@ -52,7 +52,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         this.nodeId = nodeId;
         this.journalId = journalId;
         this.store = store;
-        this.isForeign = isForeign;
+        this.isDiverged = isDiverged;
         this.output = output;
     }
 
@@ -65,7 +65,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         epoch = fenceEpoch;
         fromTxid = txid;
         stored = null;
-        entries = null;
+        deletedEntriesSummary = null;
         offer = null;
         begin("node " + fromNodeId, nowNs);
     }
@@ -98,12 +98,12 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
 
         if (ResponseCode.OK != response.code())
         {
-            onRefusal(response, nowNs);
+            onRejection(response, nowNs);
         }
         else if (response.isCaughtUp())
         {
             drop();
-            become(FetchState.CAUGHT_UP);
+            transitionTo(FetchState.CAUGHT_UP);
         }
         else if (null != response.headSha256())
         {
@@ -112,14 +112,14 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         }
     }
 
-    private void onRefusal(final SnapshotResponse response, final long nowNs)
+    private void onRejection(final SnapshotResponse response, final long nowNs)
     {
         switch (response.code())
         {
-            case UNKNOWN_MARKET -> giveUp("node " + sourceNodeId + " has no snapshot at or after txid " + fromTxid +
+            case UNKNOWN_MARKET -> failFetch("node " + sourceNodeId + " has no snapshot at or after txid " + fromTxid +
                 " and has deleted the frames from that txid onwards, or does not know the market: use another node, or store a " +
                 "snapshot");
-            case NOT_STANDBY -> giveUp("node " + sourceNodeId + (response.epoch() > epoch ?
+            case NOT_STANDBY -> failFetch("node " + sourceNodeId + (response.epoch() > epoch ?
                 " knows a later owner of the market (epoch " + Epoch.toString(response.epoch()) + ") than this node " +
                     "(epoch " + Epoch.toString(epoch) + "), and sends no snapshot until both follow the same owner; a released " +
                     "standby does not need the snapshot" :
@@ -146,8 +146,8 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
                 .filter((snapshot) -> snapshot.headSha256().equals(response.headSha256())).findFirst().orElse(null);
             if (null != stored)
             {
-                become(FetchState.STORED);
-                ask(stored.totalLength());
+                transitionTo(FetchState.STORED);
+                sendRequest(stored.totalLength());
 
                 return;
             }
@@ -158,11 +158,11 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
                 " reports different lengths for the same snapshot");
         }
 
-        final boolean isHeadThere = null != head();
+        final boolean hadHead = null != head();
         onChunk(response.offset(), buffer, offset, length, nowNs);
-        if (!isHeadThere)
+        if (!hadHead)
         {
-            refuseForeign(); // Check as soon as the head has arrived, to avoid downloading the rest.
+            rejectIfDiverged(); // Check as soon as the head has arrived, to avoid downloading the rest.
         }
     }
 
@@ -174,44 +174,45 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     /**
      * Rejects a diverged snapshot, so that a discarded history cannot return from another node. Returns true if it was rejected.
      */
-    private boolean refuseForeign()
+    private boolean rejectIfDiverged()
     {
         final SnapshotHead head = head();
-        final boolean isRefused = null != head && isForeign.test(head);
-        if (isRefused)
+        final boolean isRejected = null != head && isDiverged.test(head);
+        if (isRejected)
         {
             drop();
-            giveUp("the snapshot as of txid " + head.numbers().txid() + " from node " + sourceNodeId + " is rejected because " +
+            failFetch("the snapshot as of txid " + head.numbers().txid() + " from node " + sourceNodeId +
+                " is rejected because " +
                 "its history has diverged from the local journal: 'belay status' on both nodes shows which history is current");
         }
 
-        return isRefused;
+        return isRejected;
     }
 
     @Override
-    protected boolean ask(final long offset)
+    protected boolean sendRequest(final long offset)
     {
-        final Sha256 begun =
+        final Sha256 partialHeadSha256 =
             null != stored ? stored.headSha256() : null != file ? file.headSha256() : Sha256.OF_NOTHING;
 
         return output.request(new SnapshotRequest(
             nodeId, sourceNodeId, marketId, epoch, fromTxid, journalId, session, offset, config.chunkLengthMax(),
-            config.windowLength(), begun));
+            config.windowLength(), partialHeadSha256));
     }
 
     @Override
     protected void complete()
     {
-        if (refuseForeign())
+        if (rejectIfDiverged())
         {
             return;
         }
 
-        ask(file.totalLength()); // Lets the source end the transfer before its timeout.
+        sendRequest(file.totalLength()); // Lets the source end the transfer before its timeout.
         final SnapshotHead head = head();
         if (null != head && head.isOfEntries())
         {
-            entries = head;
+            deletedEntriesSummary = head;
             drop();
         }
         else
@@ -219,11 +220,11 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
             stored = file.commit();
         }
 
-        become(FetchState.STORED);
+        transitionTo(FetchState.STORED);
     }
 
     @Override
-    protected boolean isFinal(final RuntimeException failure)
+    protected boolean isPermanent(final RuntimeException failure)
     {
         if (failure instanceof SnapshotException refusal)
         {
@@ -234,9 +235,9 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     }
 
     /** Returns the summary of deleted control entries if one was received instead of a snapshot, otherwise null. */
-    public SnapshotHead entries()
+    public SnapshotHead deletedEntriesSummary()
     {
-        return entries;
+        return deletedEntriesSummary;
     }
 
     /** Returns the snapshot, or null until it has been stored. */

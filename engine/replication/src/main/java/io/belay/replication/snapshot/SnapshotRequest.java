@@ -27,13 +27,13 @@ public record SnapshotRequest(
     Sha256 headSha256) implements FileRequest
 {
     @Override
-    public boolean isLike(final FileRequest other)
+    public boolean isSameTransfer(final FileRequest other)
     {
         return other instanceof SnapshotRequest request && fromNodeId == request.fromNodeId && marketId == request.marketId;
     }
 
     @Override
-    public boolean makesSense()
+    public boolean isValid()
     {
         return chunkLengthMax > 0 && windowLength > 0 && offset >= 0 && fromTxid >= 0 &&
             (0 == offset || null != headSha256);

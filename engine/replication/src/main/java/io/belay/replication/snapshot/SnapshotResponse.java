@@ -11,7 +11,7 @@ import io.belay.sbe.wal.ResponseCode;
  * @param txid             the txid of the snapshot, or the last committed txid if there is none.
  * @param totalLength      the length of the snapshot including its head, or 0 if there is none.
  * @param headSha256       identifies the snapshot, or null if there is none.
- * @param areFramesRetired whether retention has deleted the log from the requested txid, so that the requester needs the
+ * @param areFramesDeleted whether retention has deleted the log from the requested txid, so that the requester needs the
  *                         snapshot.
  */
 public record SnapshotResponse(
@@ -28,7 +28,7 @@ public record SnapshotResponse(
     long totalLength,
     Sha256 headSha256,
     long headLength,
-    boolean areFramesRetired)
+    boolean areFramesDeleted)
 {
     boolean isCaughtUp()
     {

@@ -21,14 +21,14 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
 {
     private final int nodeId;
     private final SnapshotStore store;
-    private final KeptMarkets markets;
+    private final SnapshotSourceState markets;
     private final SnapshotOutput output;
     private final ErrorHandler errorHandler;
 
     public SnapshotSender(
         final int nodeId,
         final SnapshotStore store,
-        final KeptMarkets markets,
+        final SnapshotSourceState markets,
         final SnapshotOutput output,
         final SenderConfig config,
         final ErrorHandler errorHandler)
@@ -60,19 +60,19 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
     {
         private ResponseCode code;
         private SnapshotReader reader;
-        private boolean areFramesRetired;
+        private boolean areFramesDeleted;
 
         @Override
         protected boolean begin()
         {
             final long marketId = request.marketId();
             final boolean isKnown = markets.isKnown(marketId);
-            if (isKnown && markets.isKept(marketId) && markets.fenceEpoch(marketId) <= request.epoch())
+            if (isKnown && markets.isReplica(marketId) && markets.fenceEpoch(marketId) <= request.epoch())
             {
                 return choose();
             }
 
-            answer(isKnown ? ResponseCode.NOT_STANDBY : ResponseCode.UNKNOWN_MARKET);
+            respondWithoutSnapshot(isKnown ? ResponseCode.NOT_STANDBY : ResponseCode.UNKNOWN_MARKET);
 
             return true;
         }
@@ -80,7 +80,7 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
         @Override
         protected void refuse(final RuntimeException cause)
         {
-            answer(null == cause ? ResponseCode.BAD_FRAME : ResponseCode.SERVER_INTERNAL);
+            respondWithoutSnapshot(null == cause ? ResponseCode.BAD_FRAME : ResponseCode.SERVER_INTERNAL);
             if (null != cause)
             {
                 errorHandler.onError(cause);
@@ -92,32 +92,32 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
             final long fromTxid = request.fromTxid();
             final StoredSnapshot newest = store.newest(request.marketId(), fromTxid);
             final long firstTxid = markets.firstRetainedTxid(request.marketId());
-            final SnapshotHead entries = markets.retiredEntries(request.marketId());
-            final boolean areEntriesRetired = null != entries && entries.numbers().txid() < fromTxid;
-            areFramesRetired = firstTxid > fromTxid || (null != newest &&
-                (areEntriesRetired || (firstTxid == fromTxid && markets.isCutBeforeFirstFrame(request.marketId()))));
-            final StoredSnapshot named = named();
-            if (null != named)
+            final SnapshotHead entries = markets.deletedEntriesSummary(request.marketId());
+            final boolean areEntriesDeleted = null != entries && entries.numbers().txid() < fromTxid;
+            areFramesDeleted = firstTxid > fromTxid || (null != newest &&
+                (areEntriesDeleted || (firstTxid == fromTxid && markets.isTruncatedBeforeFirstFrame(request.marketId()))));
+            final StoredSnapshot requestedSnapshot = requestedSnapshot();
+            if (null != requestedSnapshot)
             {
-                open(store.open(named), request.offset());
+                open(store.open(requestedSnapshot), request.offset());
             }
             else if (null != newest)
             {
                 open(store.open(newest), 0);
             }
-            else if (!areEntriesRetired || !beginHeadAlone(entries))
+            else if (!areEntriesDeleted || !beginHeadOnly(entries))
             {
-                answer(areFramesRetired ? ResponseCode.UNKNOWN_MARKET : ResponseCode.OK);
+                respondWithoutSnapshot(areFramesDeleted ? ResponseCode.UNKNOWN_MARKET : ResponseCode.OK);
             }
 
-            return null == named || named.totalLength() != request.offset();
+            return null == requestedSnapshot || requestedSnapshot.totalLength() != request.offset();
         }
 
         /**
          * Returns the snapshot that the requester has partly received, if it is recent enough and still stored, otherwise null.
          * It takes precedence over a newer snapshot.
          */
-        private StoredSnapshot named()
+        private StoredSnapshot requestedSnapshot()
         {
             return store.list(request.marketId()).stream()
                 .filter((stored) -> stored.headSha256().equals(request.headSha256()) && stored.txid() >= request.fromTxid())
@@ -129,17 +129,17 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
          * entries. A requester of an earlier release would mistake the head for a snapshot, which is correct only if no frame
          * precedes it. Returns false if the head cannot be sent for that reason.
          */
-        private boolean beginHeadAlone(final SnapshotHead head)
+        private boolean beginHeadOnly(final SnapshotHead head)
         {
             final SnapshotReader opened = head.open();
-            final boolean isBegun = opened.snapshot().headSha256().equals(request.headSha256());
-            if (0 != head.numbers().txid() && !isBegun && !Sha256.OF_NOTHING.equals(request.headSha256()))
+            final boolean isResuming = opened.snapshot().headSha256().equals(request.headSha256());
+            if (0 != head.numbers().txid() && !isResuming && !Sha256.OF_NOTHING.equals(request.headSha256()))
             {
                 return false;
             }
 
-            areFramesRetired = true; // Strictly only control entries are deleted, but the requester needs the head.
-            open(opened, isBegun ? Math.min(request.offset(), opened.snapshot().totalLength()) : 0);
+            areFramesDeleted = true; // Strictly only control entries are deleted, but the requester needs the head.
+            open(opened, isResuming ? Math.min(request.offset(), opened.snapshot().totalLength()) : 0);
 
             return true;
         }
@@ -152,11 +152,11 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
             reply(fromOffset, opened.snapshot().totalLength());
         }
 
-        private void answer(final ResponseCode answer)
+        private void respondWithoutSnapshot(final ResponseCode respondWithoutSnapshot)
         {
             close();
             reader = null;
-            code = answer;
+            code = respondWithoutSnapshot;
             reply(0, 0);
         }
 
@@ -177,7 +177,7 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
             return output.response(new SnapshotResponse(
                 code, nodeId, request.fromNodeId(), marketId, isKnown ? markets.fenceEpoch(marketId) : 0, snapshot.position(),
                 snapshot.txid(), markets.journalId(), request.session(), offset, snapshot.totalLength(), snapshot.headSha256(),
-                snapshot.headLength(), areFramesRetired), chunk, 0, length);
+                snapshot.headLength(), areFramesDeleted), chunk, 0, length);
         }
 
         @Override

@@ -1,7 +1,7 @@
 /**
  * Application snapshots, which preserve a market's state after retention has deleted its frames. Begin reading at
  * {@link io.belay.replication.snapshot.SnapshotIntake} for uploads from clients, and at
- * {@link io.belay.replication.snapshot.SnapshotCopies} for replication between nodes.
+ * {@link io.belay.replication.snapshot.SnapshotReplicator} for replication between nodes.
  * <p>
  * A client uploads its state as of a txid. The node adds a <em>head</em>, which summarises the market's history up to that txid,
  * and stores both in one file with a digest. Other nodes download the file in resumable chunks. A node that lacks frames which no

@@ -15,11 +15,11 @@ final class CommandReply
 {
     private final OwnerNode node;
     private final PeerNodes nodes;
-    private final List<CommandReply> answered;
+    private final List<CommandReply> completedReplies;
     private final ClientSession session;
     private final long correlationId;
     private final long startNs;
-    private final CommandGroup group;
+    private final MultiMarketCommand group;
     private String command = "";
     private Caller caller = Caller.UNKNOWN;
     private CommandCode code;
@@ -34,20 +34,20 @@ final class CommandReply
     /**
      * Creates an uncompleted reply.
      *
-     * @param answered the queue of completed replies that await sending.
+     * @param completedReplies the queue of completed replies that await sending.
      * @param group    collects this result if it is for one of several markets of a command, otherwise null.
      */
     CommandReply(
         final OwnerNode node,
         final PeerNodes nodes,
-        final List<CommandReply> answered,
+        final List<CommandReply> completedReplies,
         final ClientSession session,
         final long correlationId,
-        final CommandGroup group)
+        final MultiMarketCommand group)
     {
         this.node = node;
         this.nodes = nodes;
-        this.answered = answered;
+        this.completedReplies = completedReplies;
         this.group = group;
         this.session = session;
         this.correlationId = correlationId;
@@ -55,49 +55,49 @@ final class CommandReply
     }
 
     /** Sets the command text and the caller for the node's event log. */
-    CommandReply of(final String words, final Caller givenBy)
+    CommandReply describedAs(final String message, final Caller issuedBy)
     {
-        command = words;
-        caller = givenBy;
+        command = message;
+        caller = issuedBy;
         return this;
     }
 
     /** Completes the reply: the change succeeded. */
     void done(final OwnerMarket market, final String remark)
     {
-        answer(CommandCode.DONE, market, remark);
+        complete(CommandCode.DONE, market, remark);
     }
 
     /** Completes the reply: the change was rejected without being made. */
-    void refused(final OwnerMarket market, final String why)
+    void refused(final OwnerMarket market, final String reason)
     {
-        answer(CommandCode.REFUSED, market, why);
+        complete(CommandCode.REFUSED, market, reason);
     }
 
     /** Completes the reply: the change was started, but did not complete. */
-    void failed(final OwnerMarket market, final String why)
+    void failed(final OwnerMarket market, final String reason)
     {
-        answer(CommandCode.FAILED, market, why);
+        complete(CommandCode.FAILED, market, reason);
     }
 
-    private void answer(final CommandCode how, final OwnerMarket market, final String words)
+    private void complete(final CommandCode result, final OwnerMarket market, final String message)
     {
-        code = how;
-        text = words;
+        code = result;
+        text = message;
         marketId = null == market ? 0 : market.log().marketId();
-        epoch = null == market ? 0 : market.isOwner() ? market.epoch() : market.place().fenceEpoch();
+        epoch = null == market ? 0 : market.isOwner() ? market.epoch() : market.sharedState().fenceEpoch();
         ownerName = null == market ? "" : nodes.name(market.ownerNodeId());
         standbyName = null == market ? "" : nodes.name(standbyOf(market));
         w = null == market ? 0 : market.w();
         durationNs = node.nanoTime() - startNs;
         if (null == group)
         {
-            answered.add(this);
-            node.events.onCommand(command, caller, marketId, how.name(), words, durationNs);
+            completedReplies.add(this);
+            node.events.onCommand(command, caller, marketId, result.name(), message, durationNs);
         }
         else
         {
-            group.ended(market, how, words);
+            group.onMarketFinished(market, result, message);
         }
     }
 
@@ -110,9 +110,9 @@ final class CommandReply
     }
 
     /** Completes the reply to a command for several markets. */
-    void all(final CommandCode how, final String words)
+    void completeAll(final CommandCode result, final String message)
     {
-        answer(how, null, words);
+        complete(result, null, message);
     }
 
     /** Sends the reply. Returns false if the caller must retry. */

@@ -14,15 +14,15 @@ import io.belay.sbe.wal.HandoverCode;
  */
 final class Handover implements OwnerChange
 {
-    private static final long DRAIN_NS = 1_000_000_000L;
-    private static final long PASS_NS = 2_000_000_000L;
-    private static final long PASS_AGAIN_NS = 20_000_000L;
+    private static final long DRAIN_TIMEOUT_NS = 1_000_000_000L;
+    private static final long PASS_TIMEOUT_NS = 2_000_000_000L;
+    private static final long PASS_RETRY_NS = 20_000_000L;
 
     private final OwnerMarket market;
     private final PeerNodes nodes;
     private final CommandReply reply;
     private final PeerPublisher target;
-    private final long handover;
+    private final long handoverId;
     private long deadlineNs;
     private long nextPassNs;
     private Phase phase = Phase.ANNOUNCED;
@@ -37,7 +37,7 @@ final class Handover implements OwnerChange
         PASSING,
         /** The standby has accepted the Pass, and is starting its term. */
         ACCEPTED,
-        OVER
+        FINISHED
     }
 
     /**
@@ -51,25 +51,25 @@ final class Handover implements OwnerChange
         final PeerNodes nodes,
         final CommandReply reply,
         final PeerPublisher target,
-        final long handover)
+        final long handoverId)
     {
         this.market = market;
         this.nodes = nodes;
         this.reply = reply;
         this.target = target;
-        this.handover = handover;
-        deadlineNs = market.clients.incarnations.announce(target.nodeId(), nodes.name(target.nodeId()), node.nanoTime());
+        this.handoverId = handoverId;
+        deadlineNs = market.clients.incarnations.announceNextOwner(target.nodeId(), nodes.name(target.nodeId()), node.nanoTime());
     }
 
     /** Returns the reason why the market cannot be handed to a node, or {@link HandoverCode#ACCEPTED} if it can. */
-    static HandoverCode whyNot(final OwnerMarket market, final int targetNodeId)
+    static HandoverCode checkPreconditions(final OwnerMarket market, final int targetNodeId)
     {
-        if (!market.isOwner() || market.rules.isStranded())
+        if (!market.isOwner() || market.rules.isOwnershipUnknown())
         {
             return HandoverCode.NOT_OWNER;
         }
 
-        if (market.changes.isBusy())
+        if (market.ownerChangeRunner.isBusy())
         {
             return HandoverCode.BUSY;
         }
@@ -79,9 +79,9 @@ final class Handover implements OwnerChange
     }
 
     /** Returns whether a node's request is a repeat of the one that started this hand-over. */
-    boolean isFor(final int nodeId, final long asked)
+    boolean isFor(final int nodeId, final long requestedId)
     {
-        return nodeId == target.nodeId() && asked == handover;
+        return nodeId == target.nodeId() && requestedId == handoverId;
     }
 
     @Override
@@ -89,10 +89,10 @@ final class Handover implements OwnerChange
     {
         return switch (phase)
         {
-            case ANNOUNCED -> nowNs - deadlineNs < 0 ? 0 : hold(nowNs);
+            case ANNOUNCED -> nowNs - deadlineNs < 0 ? 0 : pauseAppends(nowNs);
             case DRAINING -> drain(nowNs);
             case PASSING, ACCEPTED -> pass(nowNs);
-            case OVER -> 0;
+            case FINISHED -> 0;
         };
     }
 
@@ -100,7 +100,7 @@ final class Handover implements OwnerChange
     {
         if (OwnerState.PASSING != market.state() || nowNs - deadlineNs >= 0)
         {
-            takeBack(nowNs, targetInWords() + " did not take the market over: " + market.trouble());
+            cancel(nowNs, describeTarget() + " did not take the market over: " + market.problem());
 
             return 1;
         }
@@ -110,7 +110,7 @@ final class Handover implements OwnerChange
             return 0;
         }
 
-        nextPassNs = nowNs + PASS_AGAIN_NS;
+        nextPassNs = nowNs + PASS_RETRY_NS;
 
         return 1;
     }
@@ -120,15 +120,15 @@ final class Handover implements OwnerChange
         final MarketHistory history = market.log().history();
 
         return target.pass(
-            handover, market.log().marketId(), market.epoch(), history.lastPosition(), history.lastTxid(),
+            handoverId, market.log().marketId(), market.epoch(), history.lastPosition(), history.lastTxid(),
             history.ceilingMs());
     }
 
-    private int hold(final long nowNs)
+    private int pauseAppends(final long nowNs)
     {
         phase = Phase.DRAINING;
-        deadlineNs = nowNs + DRAIN_NS;
-        market.clients.admission.hold(deadlineNs + PASS_NS);
+        deadlineNs = nowNs + DRAIN_TIMEOUT_NS;
+        market.clients.admission.pause(deadlineNs + PASS_TIMEOUT_NS);
 
         return 1 + drain(nowNs);
     }
@@ -137,56 +137,57 @@ final class Handover implements OwnerChange
     {
         if (OwnerState.LIVE != market.state() || nowNs - deadlineNs >= 0)
         {
-            phase = Phase.OVER;
-            market.clients.admission.release();
-            fail("in-flight entries were not committed: " + market.trouble());
+            phase = Phase.FINISHED;
+            market.clients.admission.resume();
+            fail("in-flight entries were not committed: " + market.problem());
 
             return 1;
         }
 
-        if (market.quorum.committedPosition() < market.log().lastPosition() || market.clients.answers.isOwed())
+        if (market.quorum.committedPosition() < market.log().lastPosition() || market.clients.outcomes.isBackPressured())
         {
             return 0;
         }
 
         phase = Phase.PASSING;
         nextPassNs = nowNs;
-        deadlineNs = nowNs + PASS_NS;
-        market.terms.pass();
+        deadlineNs = nowNs + PASS_TIMEOUT_NS;
+        market.termStateMachine.beginPassing();
 
         return 1;
     }
 
-    private void takeBack(final long nowNs, final String why)
+    private void cancel(final long nowNs, final String reason)
     {
-        phase = Phase.OVER;
-        market.terms.begin(market.pair(Claim.OWNS, target.nodeId()), nowNs, "hand-over cancelled: " + why);
-        fail(why);
+        phase = Phase.FINISHED;
+        market.termStateMachine.begin(market.replicatedTerm(Claim.OWNS, target.nodeId()), nowNs,
+            "hand-over cancelled: " + reason);
+        fail(reason);
     }
 
-    private String targetInWords()
+    private String describeTarget()
     {
         return "node '" + nodes.name(target.nodeId()) + "'";
     }
 
-    private void fail(final String why)
+    private void fail(final String reason)
     {
         if (null != reply)
         {
-            reply.failed(market, why);
+            reply.failed(market, reason);
         }
     }
 
     @Override
-    public boolean isOver()
+    public boolean isFinished()
     {
-        return Phase.OVER == phase;
+        return Phase.FINISHED == phase;
     }
 
     @Override
-    public void onAnswer(final int fromNodeId, final long answered, final HandoverCode code, final long nowNs)
+    public void onResponse(final int fromNodeId, final long respondedId, final HandoverCode code, final long nowNs)
     {
-        if ((Phase.PASSING != phase && Phase.ACCEPTED != phase) || fromNodeId != target.nodeId() || answered != handover)
+        if ((Phase.PASSING != phase && Phase.ACCEPTED != phase) || fromNodeId != target.nodeId() || respondedId != handoverId)
         {
             return;
         }
@@ -197,16 +198,16 @@ final class Handover implements OwnerChange
         }
         else
         {
-            takeBack(nowNs, targetInWords() + " responded with " + code);
+            cancel(nowNs, describeTarget() + " responded with " + code);
         }
     }
 
     @Override
-    public void onSteppedDown(final String why)
+    public void onSteppedDown(final String reason)
     {
-        if (Phase.OVER != phase)
+        if (Phase.FINISHED != phase)
         {
-            phase = Phase.OVER;
+            phase = Phase.FINISHED;
             if (null != reply)
             {
                 reply.done(market, "");

@@ -15,21 +15,21 @@ import io.belay.sbe.wal.Claim;
  */
 final class MarketReplicas
 {
-    private final PlacedMarket market;
+    private final MarketOwnership market;
     private final Quorum quorum;
-    private final ReplicaSlot own;
+    private final ReplicaSlot local;
     private final OwnerNode node;
     private final OwnerLinks links;
     private OwnerLink link;
-    private int givingUpNodeId = MarketDefinition.NOBODY;
+    private int lossAcceptedNodeId = MarketDefinition.NOBODY;
 
-    MarketReplicas(final PlacedMarket market, final Quorum quorum, final OwnerNode node, final OwnerLinks links)
+    MarketReplicas(final MarketOwnership market, final Quorum quorum, final OwnerNode node, final OwnerLinks links)
     {
         this.market = market;
         this.quorum = quorum;
         this.node = node;
         this.links = links;
-        own = quorum.own();
+        local = quorum.local();
     }
 
     /**
@@ -38,47 +38,47 @@ final class MarketReplicas
     void begin(final int nodeId)
     {
         link = links.to(nodeId);
-        market.log().begin(market.epochs.present(), link.entries);
-        feed(nodeId);
+        market.log().begin(market.epochs.current(), link.entries);
+        replicateTo(nodeId);
     }
 
     /** Replicates to the given node, and stops replicating to any other. */
-    void feed(final int nodeId)
+    void replicateTo(final int nodeId)
     {
         final long nowNs = node.nanoTime();
-        market.notes().feed(nodeId);
+        market.sharedStateWriter().setReplicaNodeId(nodeId);
         final StandbyFeed standby = quorum.standby();
         if (null == standby || standby.slot().nodeId != nodeId)
         {
-            quorum.feed(
+            quorum.replicateTo(
                 MarketDefinition.NOBODY == nodeId ? null : links.to(nodeId), nowNs, node.config().retryIntervalNs());
         }
-        else if (!standby.isReady() || standby.slot().epoch != market.epochs.present())
+        else if (!standby.isReady() || standby.slot().epoch != market.epochs.current())
         {
-            standby.lose(nowNs);
+            standby.endSession(nowNs);
         }
     }
 
     /** Stops replicating, because this node has stepped down. */
     void end()
     {
-        own.close(Long.MAX_VALUE);
-        feed(MarketDefinition.NOBODY);
+        local.close(Long.MAX_VALUE);
+        replicateTo(MarketDefinition.NOBODY);
     }
 
     /** Records that an operator allows a node to discard the entries that only it has, in order to become the standby. */
-    void letGiveUp(final int nodeId)
+    void acceptLossAt(final int nodeId)
     {
-        givingUpNodeId = nodeId;
+        lossAcceptedNodeId = nodeId;
     }
 
-    int openOwn(final long nowNs)
+    int openLocal(final long nowNs)
     {
-        return open(own, link, nowNs);
+        return open(local, link, nowNs);
     }
 
     /** Sends a request to open a session with a replica, if one is due. Returns the number of messages sent. */
-    int open(final ReplicaSlot slot, final OwnerLink on, final long nowNs)
+    int open(final ReplicaSlot slot, final OwnerLink replicaLink, final long nowNs)
     {
         if (nowNs - slot.retryTimeNs < 0)
         {
@@ -86,12 +86,12 @@ final class MarketReplicas
         }
 
         // A node that is to join as the standby gets the lowest number that the next epoch can have.
-        final boolean isOfTerm = on == link;
-        final boolean isAsked = ReplicaSlot.State.OPENING == slot.state();
-        final long session = isAsked ? slot.session : node.nextSession();
-        final long epoch = isAsked ? slot.epoch : isOfTerm ? market.epochs.present() : market.epochs.proposal();
-        final Claim claim = isOfTerm ? market.term.claim() : slot.nodeId == givingUpNodeId ? Claim.FORCED : Claim.OWNS;
-        if (!on.publisher.marketOpen(market.log(), slot.nodeId, session, epoch, claim, own.journalId))
+        final boolean isTermLink = replicaLink == link;
+        final boolean isRetry = ReplicaSlot.State.OPENING == slot.state();
+        final long session = isRetry ? slot.session : node.nextSession();
+        final long epoch = isRetry ? slot.epoch : isTermLink ? market.epochs.current() : market.epochs.proposal();
+        final Claim claim = isTermLink ? market.term.claim() : slot.nodeId == lossAcceptedNodeId ? Claim.FORCED : Claim.OWNS;
+        if (!replicaLink.publisher.marketOpen(market.log(), slot.nodeId, session, epoch, claim, local.journalId))
         {
             return 0;
         }
@@ -102,32 +102,32 @@ final class MarketReplicas
     }
 
     /** Matches the local journal at its last entry. Returns false under back pressure. */
-    boolean matchOwn()
+    boolean matchLocal()
     {
         final MarketLog log = market.log();
-        final boolean isSent = link.publisher.match(log.marketId(), own, log.lastPosition(), log.lastTxid());
+        final boolean isSent = link.publisher.match(log.marketId(), local, log.lastPosition(), log.lastTxid());
         if (isSent)
         {
-            own.matched();
+            local.matched();
         }
 
         return isSent;
     }
 
     /** Returns whether the term involves a second replica, even if only to release it. */
-    boolean isPair()
+    boolean hasRemoteReplica()
     {
         return MarketDefinition.NOBODY != market.term.linkNodeId();
     }
 
     int driveStandby(final long nowNs)
     {
-        return isPair() ? quorum.standby().drive(nowNs) : 0;
+        return hasRemoteReplica() ? quorum.standby().drive(nowNs) : 0;
     }
 
     boolean isStandbyReady()
     {
-        return !isPair() || quorum.standby().isReady();
+        return !hasRemoteReplica() || quorum.standby().isReady();
     }
 
     long standbyJournalId()
@@ -136,14 +136,14 @@ final class MarketReplicas
     }
 
     /** Returns whether the standby has every written entry. Until it does, the local journal has the only copy of some. */
-    boolean areLevel()
+    boolean isStandbyCaughtUp()
     {
-        return isStandbyReady() && quorum.standby().isLevelWith(market.log().lastPosition());
+        return isStandbyReady() && quorum.standby().hasAcked(market.log().lastPosition());
     }
 
     /** Returns the maximum length of an entry that this owner may write. */
     int entryLengthMax()
     {
-        return link.publisher.ownEntryLengthMax();
+        return link.publisher.localEntryLengthMax();
     }
 }

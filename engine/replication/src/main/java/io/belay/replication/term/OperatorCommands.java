@@ -7,7 +7,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientPublisher;
 import io.belay.replication.client.ClientSession;
 import io.belay.replication.feed.OwnerLinks;
-import io.belay.replication.feed.ReplicaWords;
+import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.log.CommandAuthoriser;
 import io.belay.replication.log.OperatorCommand;
 import io.belay.replication.log.OwnerNode;
@@ -57,7 +57,7 @@ public final class OperatorCommands
         final String nodeName = request.nodeName();
         final CommandAuthoriser.Decision decision = node.authoriser.authorise(request);
         final CommandReply reply = new CommandReply(node, nodes, replies, session, request.correlationId(), null)
-            .of(request.inWords(), decision.caller());
+            .describedAs(request.describe(), decision.caller());
         final OwnerMarket market = markets.get(marketId);
         if (session.isRemote)
         {
@@ -75,7 +75,7 @@ public final class OperatorCommands
         {
             reply.refused(null, "this node does not know the market");
         }
-        else if (market.changes.isBusy())
+        else if (market.ownerChangeRunner.isBusy())
         {
             reply.refused(market, "another change of this market is in progress");
         }
@@ -91,7 +91,7 @@ public final class OperatorCommands
             {
                 case PROMOTE -> promote(market, reply, request.isLossAccepted());
                 case HANDOVER -> handOver(market, reply, nodeName);
-                default -> assign(market, reply, nodeName, request.isLossAccepted(), request.isVouched());
+                default -> assign(market, reply, nodeName, request.isLossAccepted(), request.isWipeConfirmed());
             }
         }
     }
@@ -105,7 +105,7 @@ public final class OperatorCommands
     {
         final int ownerNodeId = nodes.idOf(ownerName);
         final List<OwnerMarket> owned = new ArrayList<>(markets.all());
-        owned.removeIf((market) -> market.isOwnerByEpoch() || market.ownerBesides() != ownerNodeId);
+        owned.removeIf((market) -> market.isOwnerByEpoch() || market.lastKnownOwnerNodeId() != ownerNodeId);
         if (owned.isEmpty())
         {
             reply.refused(null, MarketDefinition.NOBODY == ownerNodeId ? nodes.notConfigured(ownerName) :
@@ -116,17 +116,17 @@ public final class OperatorCommands
             return;
         }
 
-        final CommandGroup group = new CommandGroup(reply, owned.size());
+        final MultiMarketCommand group = new MultiMarketCommand(reply, owned.size());
         for (final OwnerMarket market : owned)
         {
-            final CommandReply one = new CommandReply(node, nodes, replies, session, correlationId, group);
-            if (market.changes.isBusy())
+            final CommandReply marketReply = new CommandReply(node, nodes, replies, session, correlationId, group);
+            if (market.ownerChangeRunner.isBusy())
             {
-                one.refused(market, "another change of this market is in progress");
+                marketReply.refused(market, "another change of this market is in progress");
             }
             else
             {
-                promote(market, one, isLossAccepted);
+                promote(market, marketReply, isLossAccepted);
             }
         }
     }
@@ -135,11 +135,11 @@ public final class OperatorCommands
     {
         if (market.isOwnerByEpoch())
         {
-            tellOwner(market, reply);
+            replyAlreadyOwner(market, reply);
         }
         else
         {
-            market.changes.begin(new Promotion(market, node, nodes, reply, isLossAccepted));
+            market.ownerChangeRunner.begin(new Promotion(market, node, nodes, reply, isLossAccepted));
         }
     }
 
@@ -147,29 +147,29 @@ public final class OperatorCommands
      * Responds to the promotion of a node that is already the owner. The operator wants the market to accept appends, so this
      * counts as success only if the market is live.
      */
-    private void tellOwner(final OwnerMarket market, final CommandReply reply)
+    private void replyAlreadyOwner(final OwnerMarket market, final CommandReply reply)
     {
-        final String wasOwner = "this node is already the owner";
-        final String secondDisk = market.secondDiskInWords();
+        final String alreadyOwner = "this node is already the owner";
+        final String standbyAdvice = market.describeSecondReplica();
         if (OwnerState.LIVE == market.state())
         {
-            reply.done(market, wasOwner + (1 == market.w() ? ", running on one replica" : "") + secondDisk);
+            reply.done(market, alreadyOwner + (1 == market.w() ? ", running on one replica" : "") + standbyAdvice);
         }
         else
         {
             reply.refused(
-                market, wasOwner + (1 == market.w() ? "; the market does not accept appends yet: " + market.trouble() :
-                    secondDisk));
+                market, alreadyOwner + (1 == market.w() ? "; the market does not accept appends yet: " + market.problem() :
+                    standbyAdvice));
         }
     }
 
     private void handOver(final OwnerMarket market, final CommandReply reply, final String nodeName)
     {
         final int nodeId = nodes.idOf(nodeName);
-        final HandoverCode code = Handover.whyNot(market, nodeId);
+        final HandoverCode code = Handover.checkPreconditions(market, nodeId);
         if (HandoverCode.ACCEPTED == code && null != nodes.publisher(nodeId))
         {
-            market.changes.begin(new Handover(market, node, nodes, reply, nodes.publisher(nodeId), node.nextSession()));
+            market.ownerChangeRunner.begin(new Handover(market, node, nodes, reply, nodes.publisher(nodeId), node.nextSession()));
         }
         else
         {
@@ -177,7 +177,7 @@ public final class OperatorCommands
                 MarketDefinition.NOBODY == nodeId ? nodes.notConfigured(nodeName) :
                 node.id() == nodeId ? "node '" + nodeName + "' already owns the market" :
                 "node '" + nodeName + "' is not the market's standby, or has not caught up" +
-                    (market.trouble().isEmpty() ? "" : ": " + market.trouble()));
+                    (market.problem().isEmpty() ? "" : ": " + market.problem()));
         }
     }
 
@@ -186,38 +186,39 @@ public final class OperatorCommands
         final CommandReply reply,
         final String nodeName,
         final boolean isLossAccepted,
-        final boolean isVouched)
+        final boolean isWipeConfirmed)
     {
-        final boolean isNobody = nodeName.isEmpty();
-        final int nodeId = isNobody ? MarketDefinition.NOBODY : nodes.idOf(nodeName);
+        final boolean isRemoval = nodeName.isEmpty();
+        final int nodeId = isRemoval ? MarketDefinition.NOBODY : nodes.idOf(nodeName);
         if (!market.isOwner())
         {
             reply.refused(market, notOwner(market));
         }
-        else if (!isNobody && (MarketDefinition.NOBODY == nodeId || null == links.to(nodeId)))
+        else if (!isRemoval && (MarketDefinition.NOBODY == nodeId || null == links.to(nodeId)))
         {
             reply.refused(market, MarketDefinition.NOBODY == nodeId ? nodes.notConfigured(nodeName) :
                 "node '" + nodeName + "' owns the market, and cannot be its standby too; name another node");
         }
         else if (null != market.quorum.ofNode(nodeId) && market.quorum.ofNode(nodeId).isForeign)
         {
-            reply.refused(market, "node '" + nodeName + "': " + ReplicaWords.FOREIGN);
+            reply.refused(market, "node '" + nodeName + "': " + ReplicaErrorMessages.FOREIGN);
         }
-        else if (nodeId == market.term.partnerNodeId() && market.reports.onlyThere().isEmpty())
+        else if (nodeId == market.term.partnerNodeId() && market.reports.divergedEntries().isEmpty())
         {
-            reply.done(market, isNobody ? "the market already has no standby" : "that node is already the standby");
+            reply.done(market, isRemoval ? "the market already has no standby" : "that node is already the standby");
         }
         else
         {
-            final String why = Assignment.whyNot(
-                market, nodes, !isNobody && links.to(nodeId).isAlive(), nodeId, isLossAccepted, isVouched);
-            if (null == why)
+            final String reason = StandbyAssignment.rejectionReason(
+                market, nodes, !isRemoval && links.to(nodeId).isAlive(), nodeId, isLossAccepted, isWipeConfirmed);
+            if (null == reason)
             {
-                market.changes.begin(new Assignment(market, node, nodes, reply, nodeId, isLossAccepted, isVouched));
+                market.ownerChangeRunner.begin(
+                    new StandbyAssignment(market, node, nodes, reply, nodeId, isLossAccepted, isWipeConfirmed));
             }
             else
             {
-                reply.refused(market, why);
+                reply.refused(market, reason);
             }
         }
     }

@@ -11,10 +11,10 @@ interface OwnerChange
     int step(long nowNs);
 
     /** Returns whether the change has finished, successfully or not. */
-    boolean isOver();
+    boolean isFinished();
 
     /** Called when another node responds to a HandoverRequest or a Pass. */
-    default void onAnswer(final int fromNodeId, final long handover, final HandoverCode code, final long nowNs)
+    default void onResponse(final int fromNodeId, final long handoverId, final HandoverCode code, final long nowNs)
     {
     }
 
@@ -24,7 +24,7 @@ interface OwnerChange
     }
 
     /** Called when this node has lost ownership of the market, or has failed to obtain it. */
-    default void onSteppedDown(final String why)
+    default void onSteppedDown(final String reason)
     {
     }
 
@@ -33,7 +33,7 @@ interface OwnerChange
      *
      * @return false if the check failed and the change has been abandoned.
      */
-    default boolean isAsExpected()
+    default boolean verifyLocalJournal()
     {
         return true;
     }

@@ -8,108 +8,108 @@ import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientMarket;
 import io.belay.replication.client.ClientSessions;
 import io.belay.replication.client.PendingAppends;
-import io.belay.replication.feed.FedMarket;
 import io.belay.replication.feed.OwnerLink;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.Quorum;
 import io.belay.replication.feed.ReplicaSlot;
+import io.belay.replication.feed.ReplicatedMarket;
 import io.belay.replication.log.MarketLog;
-import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
+import io.belay.replication.log.SharedMarketStates;
 
 /**
- * One market at one node, with all its owner-side components. {@link Terms} and {@link ReplicaReports} drive the components; the
- * others depend only on what the constructor passes to them.
+ * One market at one node, with all its owner-side components. {@link TermStateMachine} and {@link ReplicaStatusHandler} drive the
+ * components; the others depend only on what the constructor passes to them.
  */
-public final class OwnerMarket extends PlacedMarket implements FedMarket
+public final class OwnerMarket extends MarketOwnership implements ReplicatedMarket
 {
     public final ClientMarket clients;
     public final Quorum quorum;
-    public final ReplicaReports reports;
+    public final ReplicaStatusHandler reports;
     public final SpareCheck spare;
     final MarketReplicas replicas;
-    final Terms terms;
+    final TermStateMachine termStateMachine;
     final OwnerRules rules;
-    final Changes changes;
+    final OwnerChangeRunner ownerChangeRunner;
     final StandbyJoin join;
-    private final List<OwnerMarket> unsettled;
-    private boolean isUnsettled;
-    private long appendCountSeen;
+    private final List<OwnerMarket> activeMarkets;
+    private boolean isActive;
+    private long lastAppendCount;
 
     /**
      * Creates the market's components.
      *
-     * @param unsettled the node's list of markets that have pending work.
+     * @param activeMarkets the node's list of markets that have pending work.
      */
     OwnerMarket(
         final MarketDefinition definition,
         final MarketLog log,
         final PendingAppends pending,
-        final MarketShelf.Place place,
+        final SharedMarketStates.SharedState sharedState,
         final OwnerNode node,
         final PeerNodes nodes,
         final OwnerLinks links,
         final ClientSessions sessions,
-        final BooleanSupplier hasRoom,
-        final List<OwnerMarket> unsettled)
+        final BooleanSupplier hasFreeSpace,
+        final List<OwnerMarket> activeMarkets)
     {
-        super(definition, log, place, node, nodes);
-        this.unsettled = unsettled;
-        clients = new ClientMarket(this, log, pending, node, sessions, hasRoom);
-        quorum = new Quorum(this, new ReplicaSlot(node.id(), node.nanoTime()), clients.answers);
+        super(definition, log, sharedState, node, nodes);
+        this.activeMarkets = activeMarkets;
+        clients = new ClientMarket(this, log, pending, node, sessions, hasFreeSpace);
+        quorum = new Quorum(this, new ReplicaSlot(node.id(), node.nanoTime()), clients.outcomes);
         replicas = new MarketReplicas(this, quorum, node, links);
         rules = new OwnerRules(this, quorum, node, nodes, links);
-        changes = new Changes(this);
+        ownerChangeRunner = new OwnerChangeRunner(this);
         join = new StandbyJoin(this, quorum, clients.admission, nodes, node.nanoTime());
-        terms = new Terms(this, node);
-        reports = new ReplicaReports(this, node, nodes);
+        termStateMachine = new TermStateMachine(this, node);
+        reports = new ReplicaStatusHandler(this, node, nodes);
         spare = new SpareCheck(this, node, nodes);
     }
 
     @Override
-    public void unsettle()
+    public void activate()
     {
-        if (!isUnsettled)
+        if (!isActive)
         {
-            isUnsettled = true;
-            unsettled.add(this);
+            isActive = true;
+            activeMarkets.add(this);
         }
     }
 
     /** Does the market's pending work, and returns the work count. */
     int step(final long nowNs)
     {
-        final int answered = clients.answers.isOwed() ? clients.answers.answer(nowNs) : 0;
+        final int outcomeCount = clients.outcomes.isBackPressured() ? clients.outcomes.sendOutcomes(nowNs) : 0;
 
-        return answered + terms.step(nowNs) + clients.admission.step(nowNs);
+        return outcomeCount + termStateMachine.step(nowNs) + clients.admission.step(nowNs);
     }
 
     /**
      * Marks the market as idle if it has no work until the next message. Returns true if the caller should remove it from the
      * list.
      */
-    boolean settle()
+    boolean deactivateIfIdle()
     {
-        isUnsettled = !isSettled();
+        isActive = !isIdle();
 
-        return !isUnsettled;
+        return !isActive;
     }
 
-    boolean isSettled()
+    boolean isIdle()
     {
-        return (OwnerState.LIVE == state() || !isOwner()) && !clients.answers.isOwed() &&
-            clients.admission.isIdle() && !changes.isBusy() && join.isIdle();
+        return (OwnerState.LIVE == state() || !isOwner()) && !clients.outcomes.isBackPressured() &&
+            clients.admission.isIdle() && !ownerChangeRunner.isBusy() && join.isIdle();
     }
 
     /** Does the periodic checks that no message triggers. */
-    void beat(final long nowNs)
+    void doPeriodicWork(final long nowNs)
     {
-        terms.beat(nowNs);
-        clients.incarnations.beat();
-        if (OwnerState.LIVE == state() && clients.answers.appendCount() != appendCountSeen)
+        termStateMachine.doPeriodicWork(nowNs);
+        clients.incarnations.doPeriodicWork();
+        if (OwnerState.LIVE == state() && clients.outcomes.appendCount() != lastAppendCount)
         {
-            appendCountSeen = clients.answers.appendCount();
+            lastAppendCount = clients.outcomes.appendCount();
             log().renewCeiling();
         }
     }
@@ -120,25 +120,25 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
      */
     boolean expectsAppends(final long nowNs)
     {
-        return OwnerState.LIVE == state() && clients.incarnations.isOpen() && !clients.admission.isHeld(nowNs);
+        return OwnerState.LIVE == state() && clients.incarnations.isOpen() && !clients.admission.isPaused(nowNs);
     }
 
     @Override
-    public ReplicaSlot own()
+    public ReplicaSlot local()
     {
-        return quorum.own();
+        return quorum.local();
     }
 
     @Override
-    public boolean isHeldWanted()
+    public boolean isEarlyAckWanted()
     {
-        return clients.answers.held().isWanted();
+        return clients.outcomes.earlyAcks().isWanted();
     }
 
     @Override
-    public int open(final ReplicaSlot slot, final OwnerLink on, final long nowNs)
+    public int open(final ReplicaSlot slot, final OwnerLink replicaLink, final long nowNs)
     {
-        return replicas.open(slot, on, nowNs);
+        return replicas.open(slot, replicaLink, nowNs);
     }
 
     @Override
@@ -148,29 +148,29 @@ public final class OwnerMarket extends PlacedMarket implements FedMarket
     }
 
     @Override
-    public boolean mayTakeFrom(final EpochChain stated, final long nowNs)
+    public boolean mayRestoreFrom(final EpochChain reportedChain, final long nowNs)
     {
-        return rules.mayTakeFrom(stated, nowNs);
+        return rules.mayRestoreFrom(reportedChain, nowNs);
     }
 
     @Override
-    public void reject(final ReplicaSlot slot, final String why, final RuntimeException cause)
+    public void reject(final ReplicaSlot slot, final String reason, final RuntimeException cause)
     {
-        reports.reject(slot, why, cause);
+        reports.reject(slot, reason, cause);
     }
 
     @Override
-    public void onStandbyHeard()
+    public void onStandbyReachable()
     {
-        if (!isSettled())
+        if (!isIdle())
         {
-            unsettle();
+            activate();
         }
     }
 
     @Override
-    public void onStandbyLost(final long nowNs, final String why)
+    public void onStandbyLost(final long nowNs, final String reason)
     {
-        reports.onStandbyLost(nowNs, why);
+        reports.onStandbyLost(nowNs, reason);
     }
 }

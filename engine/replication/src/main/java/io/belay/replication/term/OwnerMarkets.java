@@ -7,8 +7,8 @@ import io.belay.replication.client.ClientSessions;
 import io.belay.replication.client.PendingAppends;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.log.MarketLog;
-import io.belay.replication.log.MarketShelf;
 import io.belay.replication.log.OwnerNode;
+import io.belay.replication.log.SharedMarketStates;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class OwnerMarkets
 {
-    private static final int SUCCESSORS_ASKED_MAX = 256;
+    private static final int TAKEOVER_QUERIES_MAX = 256;
     private static final String STALLED = "the disk is stalled: a journal write has taken longer than belay.disk.timeout. " +
         "Until it completes this node accepts no appends, and standbys with failover.after take over its markets";
 
@@ -28,37 +28,37 @@ public final class OwnerMarkets
     private final PeerNodes nodes;
     private final OwnerLinks links;
     private final ClientSessions sessions;
-    private final MarketShelf shelf;
+    private final SharedMarketStates sharedStates;
     private final BooleanSupplier canStore;
     private final Long2ObjectHashMap<OwnerMarket> byId = new Long2ObjectHashMap<>();
     private final List<OwnerMarket> all = new ArrayList<>();
-    private final List<OwnerMarket> unsettled = new ArrayList<>();
-    public final Departure departure;
-    final LeavingNodes leaving;
+    private final List<OwnerMarket> activeMarkets = new ArrayList<>();
+    public final GracefulShutdown shutdown;
+    final PeerShutdownHandler peerShutdowns;
     private final HeapLayout layout = new HeapLayout();
-    private int nextAsked;
+    private int nextQueryIndex;
 
     /**
      * Creates an empty collection.
      *
-     * @param hasRoom returns whether the local journal has space for more frames.
+     * @param hasFreeSpace returns whether the local journal has space for more frames.
      */
     public OwnerMarkets(
         final OwnerNode node,
         final PeerNodes nodes,
         final OwnerLinks links,
         final ClientSessions sessions,
-        final MarketShelf shelf,
-        final BooleanSupplier hasRoom)
+        final SharedMarketStates sharedStates,
+        final BooleanSupplier hasFreeSpace)
     {
         this.node = node;
         this.nodes = nodes;
         this.links = links;
         this.sessions = sessions;
-        this.shelf = shelf;
-        canStore = () -> hasRoom.getAsBoolean() && !node.disk().isStalled();
-        departure = new Departure(node, nodes, links, hasRoom);
-        leaving = new LeavingNodes(node, nodes, links, all, departure);
+        this.sharedStates = sharedStates;
+        canStore = () -> hasFreeSpace.getAsBoolean() && !node.disk().isStalled();
+        shutdown = new GracefulShutdown(node, nodes, links, hasFreeSpace);
+        peerShutdowns = new PeerShutdownHandler(node, nodes, links, all, shutdown);
     }
 
     /** Adds a market of which this node is or may become a replica. The links and peers must already be registered. */
@@ -66,12 +66,13 @@ public final class OwnerMarkets
     {
         final PendingAppends pending = new PendingAppends(node.config().marketWindowMax());
         final OwnerMarket market = new OwnerMarket(
-            definition, new MarketLog(node, history.copy(), pending), pending, shelf.place(definition.marketId()), node, nodes,
-            links, sessions, canStore, unsettled);
+            definition, new MarketLog(node, history.copy(), pending), pending, sharedStates.get(definition.marketId()), node,
+            nodes,
+            links, sessions, canStore, activeMarkets);
         node.marketCount++;
         byId.put(definition.marketId(), market);
         all.add(market);
-        market.terms.start();
+        market.termStateMachine.start();
         layout.add((list) ->
         {
             market.clients.listHotObjects(list);
@@ -93,10 +94,10 @@ public final class OwnerMarkets
     }
 
     /** Runs one liveness check, of the local disk and of the other owners. Called several times per heartbeat interval. */
-    public void look(final long nowNs)
+    public void checkLiveness(final long nowNs)
     {
-        nodes.silent.look();
-        if (node.disk().look())
+        nodes.liveness.tick();
+        if (node.disk().check())
         {
             if (node.disk().isStalled())
             {
@@ -104,27 +105,27 @@ public final class OwnerMarkets
             }
             else
             {
-                node.reportEnd(STALLED, "the disk has recovered: the stalled journal write has completed");
+                node.reportCleared(STALLED, "the disk has recovered: the stalled journal write has completed");
             }
         }
 
         for (int i = all.size() - 1; i >= 0; i--)
         {
-            all.get(i).terms.look(nowNs);
+            all.get(i).termStateMachine.checkLiveness(nowNs);
         }
     }
 
-    public void beat(final long nowNs)
+    public void doPeriodicWork(final long nowNs)
     {
         layout.refresh();
         for (int i = all.size() - 1; i >= 0; i--)
         {
-            all.get(i).beat(nowNs);
+            all.get(i).doPeriodicWork(nowNs);
         }
 
         if (node.disk().isStalled())
         {
-            askForSuccessors();
+            queryForTakeovers();
         }
     }
 
@@ -134,7 +135,7 @@ public final class OwnerMarkets
      *
      * @return the number of entries written.
      */
-    public int renewQuietCeilings(final long nowNs)
+    public int renewIdleCeilings(final long nowNs)
     {
         if (!canStore.getAsBoolean())
         {
@@ -146,7 +147,7 @@ public final class OwnerMarkets
         for (int i = all.size() - 1; i >= 0; i--)
         {
             final OwnerMarket market = all.get(i);
-            if (market.expectsAppends(nowNs) && market.log().renewQuietCeiling(nowMs))
+            if (market.expectsAppends(nowNs) && market.log().renewIdleCeiling(nowMs))
             {
                 count++;
             }
@@ -156,36 +157,36 @@ public final class OwnerMarkets
     }
 
     /** Asks the standbys whether they have taken over, because the stalled local journal cannot learn of a new owner. */
-    private void askForSuccessors()
+    private void queryForTakeovers()
     {
-        for (int i = Math.min(SUCCESSORS_ASKED_MAX, all.size()); i > 0; i--)
+        for (int i = Math.min(TAKEOVER_QUERIES_MAX, all.size()); i > 0; i--)
         {
-            nextAsked = nextAsked + 1 < all.size() ? nextAsked + 1 : 0;
-            final OwnerMarket market = all.get(nextAsked);
+            nextQueryIndex = nextQueryIndex + 1 < all.size() ? nextQueryIndex + 1 : 0;
+            final OwnerMarket market = all.get(nextQueryIndex);
             final PeerPublisher standby = market.isOwner() ? nodes.publisher(market.standbyNodeId()) : null;
             if (null != standby)
             {
-                standby.holdingRequest(FirstTerm.INQUIRY, market.log().marketId());
+                standby.statusRequest(FirstTermCheck.REQUEST_ID, market.log().marketId());
             }
         }
     }
 
     /** Returns the number of markets that have pending work, and so are polled in each duty cycle. */
-    public int unsettledCount()
+    public int activeCount()
     {
-        return unsettled.size();
+        return activeMarkets.size();
     }
 
     public int step(final long nowNs)
     {
-        int work = departure.step(nowNs) + leaving.step(nowNs);
-        for (int i = unsettled.size() - 1; i >= 0; i--)
+        int work = shutdown.step(nowNs) + peerShutdowns.step(nowNs);
+        for (int i = activeMarkets.size() - 1; i >= 0; i--)
         {
-            final OwnerMarket market = unsettled.get(i);
+            final OwnerMarket market = activeMarkets.get(i);
             work += market.step(nowNs);
-            if (market.settle())
+            if (market.deactivateIfIdle())
             {
-                unsettled.remove(i);
+                activeMarkets.remove(i);
             }
         }
 

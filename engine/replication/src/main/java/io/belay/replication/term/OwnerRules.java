@@ -4,7 +4,7 @@ import io.belay.journal.EpochChain;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.Quorum;
-import io.belay.replication.feed.ReplicaWords;
+import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.Term;
 import io.belay.sbe.wal.Claim;
@@ -22,35 +22,35 @@ import io.belay.wire.Epoch;
 final class OwnerRules
 {
     private static final long JOIN_TIMEOUT_NS = 500_000_000L;
-    private static final int JOIN_PATIENCE_MAX = 4;
+    private static final int JOIN_TIMEOUT_FACTOR_MAX = 4;
 
-    private final PlacedMarket market;
+    private final MarketOwnership market;
     private final Quorum quorum;
     private final OwnerNode node;
     private final OwnerLinks links;
     private final PeerNodes nodes;
-    private final FirstTerm firstTerm;
-    private final MissingOwner missingOwner;
-    private final Heir heir;
-    private final SoloRight right;
+    private final FirstTermCheck firstTermCheck;
+    private final MissingOwnerDetector missingOwnerDetector;
+    private final FailoverCandidate failoverCandidate;
+    private final DegradedPermitCheck permit;
     private final StandbyReplacement replacement;
     private boolean hasBeenLive;
-    private boolean isStandbyAway;
-    private long awaySinceNs;
-    private int joinPatience = 1;
+    private boolean isStandbyUnavailable;
+    private long unavailableSinceNs;
+    private int joinTimeoutFactor = 1;
 
     OwnerRules(
-        final PlacedMarket market, final Quorum quorum, final OwnerNode node, final PeerNodes nodes, final OwnerLinks links)
+        final MarketOwnership market, final Quorum quorum, final OwnerNode node, final PeerNodes nodes, final OwnerLinks links)
     {
         this.market = market;
         this.quorum = quorum;
         this.node = node;
         this.links = links;
         this.nodes = nodes;
-        missingOwner = new MissingOwner(market, node, nodes);
-        firstTerm = new FirstTerm(market, node, nodes, missingOwner);
-        right = new SoloRight(market, quorum.own(), node.arbiter);
-        heir = new Heir(market, node, nodes, right);
+        missingOwnerDetector = new MissingOwnerDetector(market, node, nodes);
+        firstTermCheck = new FirstTermCheck(market, node, nodes, missingOwnerDetector);
+        permit = new DegradedPermitCheck(market, quorum.local(), node.arbiter);
+        failoverCandidate = new FailoverCandidate(market, node, nodes, permit);
         replacement = new StandbyReplacement(market, links, nodes);
     }
 
@@ -59,7 +59,7 @@ final class OwnerRules
     {
         final MarketDefinition definition = market.definition;
 
-        return node.id() == definition.ownerNodeId() ? market.again(definition.w(), definition.standbyNodeId()) : null;
+        return node.id() == definition.ownerNodeId() ? market.resumedTerm(definition.w(), definition.standbyNodeId()) : null;
     }
 
     /** Returns whether the market has been live on this node since the node started. */
@@ -69,26 +69,26 @@ final class OwnerRules
     }
 
     /** Checks for failover. Called at every liveness check while another node owns the market and no change is running. */
-    Decision onLook()
+    OwnershipDecision onLivenessCheck()
     {
-        if (!heir.isDue())
+        if (!failoverCandidate.isDue())
         {
             return null;
         }
 
-        final Term next = onPromoted(false, market.ownerBesides(), false);
-        final String why = "the owner is unresponsive; this node takes over and runs degraded (W=1) until node " +
+        final Term next = onPromoted(false, market.lastKnownOwnerNodeId(), false);
+        final String reason = "the owner is unresponsive; this node takes over and runs degraded (W=1) until node " +
             nodes.name(next.partnerNodeId()) + " has caught up";
-        market.report(why, null);
+        market.report(reason, null);
         node.events.onFailover(market.log().marketId());
 
-        return Decision.begin(next, why);
+        return OwnershipDecision.begin(next, reason);
     }
 
     /** Checks for a missing owner. Called periodically while another node owns the market and no change is running. */
-    Decision onBeat(final long nowNs)
+    OwnershipDecision onPeriodicCheck(final long nowNs)
     {
-        return missingOwner.beat(nowNs);
+        return missingOwnerDetector.check(nowNs);
     }
 
     /**
@@ -96,46 +96,46 @@ final class OwnerRules
      * or if it was already at W=1 and the standby's join has not completed. It does not degrade at the start of a term if the
      * standby belongs to another cluster: either node may be the wrong one, and both would continue.
      */
-    Decision onStandbyAway(final long nowNs)
+    OwnershipDecision onStandbyUnavailable(final long nowNs)
     {
         if (market.isBetweenTerms() && quorum.standby().slot().isForeign)
         {
-            isStandbyAway = false;
+            isStandbyUnavailable = false;
 
             return null;
         }
 
-        if (!isStandbyAway)
+        if (!isStandbyUnavailable)
         {
-            isStandbyAway = true;
-            awaySinceNs = nowNs;
+            isStandbyUnavailable = true;
+            unavailableSinceNs = nowNs;
         }
 
         final EpochChain chain = market.log().chain();
         final int newest = chain.newestEstablished();
-        final boolean wasAlone = newest >= 0 && 1 == chain.w(newest);
-        final long afterNs = wasAlone ? joinPatience * JOIN_TIMEOUT_NS : market.definition.degradeAfterNs();
-        final boolean isWanted = wasAlone || market.definition.degrades();
-        if (!isWanted || nowNs - awaySinceNs < afterNs || quorum.own().ackedPosition < market.log().lastPosition() ||
-            !right.isHeld())
+        final boolean wasDegraded = newest >= 0 && 1 == chain.w(newest);
+        final long afterNs = wasDegraded ? joinTimeoutFactor * JOIN_TIMEOUT_NS : market.definition.degradeAfterNs();
+        final boolean isWanted = wasDegraded || market.definition.degrades();
+        if (!isWanted || nowNs - unavailableSinceNs < afterNs || quorum.local().ackedPosition < market.log().lastPosition() ||
+            !permit.isHeld())
         {
             return null;
         }
 
         market.reportCondition("the standby is unavailable; this node runs degraded (W=1)",
             !hasBeenLive || links.hasAnnouncedStop(market.term.partnerNodeId()));
-        joinPatience = wasAlone ? Math.min(2 * joinPatience, JOIN_PATIENCE_MAX) : 1;
-        isStandbyAway = false;
+        joinTimeoutFactor = wasDegraded ? Math.min(2 * joinTimeoutFactor, JOIN_TIMEOUT_FACTOR_MAX) : 1;
+        isStandbyUnavailable = false;
 
-        return Decision.begin(Term.solo(Claim.OWNS, market.term.partnerNodeId()), "degrading to W=1");
+        return OwnershipDecision.begin(Term.degraded(Claim.OWNS, market.term.partnerNodeId()), "degrading to W=1");
     }
 
     /**
      * Checks whether to replace the standby. Called periodically while this node runs the market at W=1 and no change is running.
      */
-    Decision onAlone(final long nowNs)
+    OwnershipDecision onDegraded(final long nowNs)
     {
-        return replacement.look(nowNs);
+        return replacement.check(nowNs);
     }
 
     /**
@@ -144,55 +144,57 @@ final class OwnerRules
      */
     void onEmptyStandby()
     {
-        firstTerm.doubt();
+        firstTermCheck.restart();
     }
 
     /**
      * Records an established epoch that another node has reported. The local journal never sees it if this node is not a replica.
      */
-    void onHeard(final long epoch)
+    void onEpochReported(final long epoch)
     {
-        missingOwner.hear(epoch);
+        missingOwnerDetector.onEpochReported(epoch);
     }
 
     /**
      * Handles another node's notice that this node is the owner according to its journal. Called only while no change is running.
      */
-    Decision onHello(final int fromNodeId, final long epoch, final long originJournalId)
+    OwnershipDecision onHello(final int fromNodeId, final long epoch, final long originJournalId)
     {
-        return missingOwner.onHello(fromNodeId, epoch, originJournalId);
+        return missingOwnerDetector.onHello(fromNodeId, epoch, originJournalId);
     }
 
     /** Handles a replica status that was requested before a term, or while the local disk is stalled. */
-    Decision onHolding(final Holding holding, final long nowNs)
+    OwnershipDecision onPeerStatus(final PeerReplicaStatus peerReplicaStatus, final long nowNs)
     {
-        return isSucceededBy(holding) ?
-            Decision.follow(holding.nodeId(), ReplicaWords.succeeded(
-                market.inWords(holding.nodeId()), market.inWords(holding.nodeId()), holding.epoch(),
+        return isSucceededBy(peerReplicaStatus) ?
+            OwnershipDecision.follow(peerReplicaStatus.nodeId(), ReplicaErrorMessages.newerOwner(
+                market.describeNode(peerReplicaStatus.nodeId()), market.describeNode(peerReplicaStatus.nodeId()),
+                peerReplicaStatus.epoch(),
                 market.log().chain().isEmpty())) :
-            firstTerm.onHolding(holding, nowNs);
+            firstTermCheck.onPeerStatus(peerReplicaStatus, nowNs);
     }
 
     /**
      * Returns whether the sender has taken over while the local disk is stalled, which the local journal cannot observe. This
      * does not apply at W=1, where this node has entries that the others lack.
      */
-    private boolean isSucceededBy(final Holding holding)
+    private boolean isSucceededBy(final PeerReplicaStatus peerReplicaStatus)
     {
         return node.disk().isStalled() && market.isOwner() && 2 == market.term.w() &&
-            holding.nodeId() == Epoch.nodeId(holding.epoch()) && holding.epoch() > market.epochs.present();
+            peerReplicaStatus.nodeId() == Epoch.nodeId(peerReplicaStatus.epoch()) &&
+            peerReplicaStatus.epoch() > market.epochs.current();
     }
 
     /** Called when a term of this node has been established, or when its standby has caught up again. */
     void onLive()
     {
         hasBeenLive = true;
-        firstTerm.end();
-        isStandbyAway = false;
-        joinPatience = 1 == market.w() ? joinPatience : 1;
+        firstTermCheck.complete();
+        isStandbyUnavailable = false;
+        joinTimeoutFactor = 1 == market.w() ? joinTimeoutFactor : 1;
         if (2 == market.w())
         {
-            right.rest(quorum.own().journalId, market.log().chain());
+            permit.release(quorum.local().journalId, market.log().chain());
         }
     }
 
@@ -200,33 +202,33 @@ final class OwnerRules
      * Returns whether this node holds the permit to start a term at W=1, and requests it if necessary. The caller polls this
      * method.
      */
-    boolean mayBeginAlone()
+    boolean mayBeginDegraded()
     {
-        return right.isHeld();
+        return permit.isHeld();
     }
 
     /** Called when this node has stepped down. */
     void onSteppedDown()
     {
-        isStandbyAway = false;
+        isStandbyUnavailable = false;
     }
 
     /** Returns whether the check with the other nodes allows a term to start. The caller polls this method. */
     boolean mayBegin(final long nowNs)
     {
-        return firstTerm.mayBegin(nowNs);
+        return firstTermCheck.mayBegin(nowNs);
     }
 
     /** Returns whether an empty journal may be restored from a replica that reports this epoch chain. */
-    boolean mayTakeFrom(final EpochChain stated, final long nowNs)
+    boolean mayRestoreFrom(final EpochChain reportedChain, final long nowNs)
     {
-        return firstTerm.mayTakeFrom(stated, nowNs);
+        return firstTermCheck.mayRestoreFrom(reportedChain, nowNs);
     }
 
     /** Returns whether ownership is undetermined because a node that may know a newer epoch is unresponsive. */
-    boolean isStranded()
+    boolean isOwnershipUnknown()
     {
-        return firstTerm.isStranded();
+        return firstTermCheck.isOwnershipUnknown();
     }
 
     /**
@@ -238,15 +240,15 @@ final class OwnerRules
      */
     Term onPromoted(final boolean isLossAccepted, final int formerNodeId, final boolean isFormerAlive)
     {
-        return Term.solo(
-            isLossAccepted ? Claim.FORCED : right.claim(), isFormerAlive ? formerNodeId : partnerBeside(formerNodeId));
+        return Term.degraded(
+            isLossAccepted ? Claim.FORCED : permit.claim(), isFormerAlive ? formerNodeId : chooseNextStandby(formerNodeId));
     }
 
     /**
      * Chooses the future standby after a takeover from an unresponsive node: another reachable node if there is one, otherwise
      * the previous replica. Returns {@link MarketDefinition#NOBODY} for a market that is configured without a standby.
      */
-    private int partnerBeside(final int silentNodeId)
+    private int chooseNextStandby(final int unresponsiveNodeId)
     {
         final MarketDefinition definition = market.definition;
         if (1 == definition.w() && MarketDefinition.NOBODY == definition.standbyNodeId())
@@ -254,9 +256,9 @@ final class OwnerRules
             return MarketDefinition.NOBODY;
         }
 
-        final int former = node.id() != silentNodeId ? silentNodeId :
+        final int former = node.id() != unresponsiveNodeId ? unresponsiveNodeId :
             node.id() == definition.ownerNodeId() ? definition.standbyNodeId() : definition.ownerNodeId();
 
-        return links.reachableBeside(silentNodeId, nodes::isLeaving, former);
+        return links.reachableOtherThan(unresponsiveNodeId, nodes::isShuttingDown, former);
     }
 }

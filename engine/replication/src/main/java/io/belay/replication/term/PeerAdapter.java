@@ -1,6 +1,6 @@
 package io.belay.replication.term;
 
-import io.belay.replication.log.Defects;
+import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.sbe.wal.HandoverAnswerDecoder;
 import io.belay.sbe.wal.HandoverCode;
@@ -25,21 +25,22 @@ public final class PeerAdapter implements MessageHandler
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final OwnerMarkets markets;
-    private final Defects defects;
+    private final MalformedMessages malformedMessages;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final HandoverRequestDecoder request = new HandoverRequestDecoder();
     private final PassDecoder pass = new PassDecoder();
     private final OwnerHelloDecoder hello = new OwnerHelloDecoder();
-    private final HandoverAnswerDecoder answer = new HandoverAnswerDecoder();
-    private final HoldingRequestDecoder holdingRequest = new HoldingRequestDecoder();
-    private final HoldingDecoder holding = new HoldingDecoder();
+    private final HandoverAnswerDecoder response = new HandoverAnswerDecoder();
+    private final HoldingRequestDecoder statusRequest = new HoldingRequestDecoder();
+    private final HoldingDecoder status = new HoldingDecoder();
 
-    public PeerAdapter(final OwnerNode node, final PeerNodes nodes, final OwnerMarkets markets, final Defects defects)
+    public PeerAdapter(final OwnerNode node, final PeerNodes nodes, final OwnerMarkets markets,
+        final MalformedMessages malformedMessages)
     {
         this.node = node;
         this.nodes = nodes;
         this.markets = markets;
-        this.defects = defects;
+        this.malformedMessages = malformedMessages;
     }
 
     @Override
@@ -48,7 +49,7 @@ public final class PeerAdapter implements MessageHandler
         final Defect defect = MessageGuard.check(buffer, offset, length);
         if (Defect.NONE != defect)
         {
-            defects.add("a node", defect.name());
+            malformedMessages.add("a node", defect.name());
 
             return true;
         }
@@ -57,45 +58,47 @@ public final class PeerAdapter implements MessageHandler
         {
             case HandoverRequestDecoder.TEMPLATE_ID -> onRequest(request.wrapAndApplyHeader(buffer, offset, header));
             case PassDecoder.TEMPLATE_ID -> onPass(pass.wrapAndApplyHeader(buffer, offset, header));
-            case HandoverAnswerDecoder.TEMPLATE_ID -> onAnswer(answer.wrapAndApplyHeader(buffer, offset, header));
+            case HandoverAnswerDecoder.TEMPLATE_ID -> onResponse(response.wrapAndApplyHeader(buffer, offset, header));
             case OwnerHelloDecoder.TEMPLATE_ID -> onHello(hello.wrapAndApplyHeader(buffer, offset, header));
             case HoldingRequestDecoder.TEMPLATE_ID ->
-                onHoldingRequest(holdingRequest.wrapAndApplyHeader(buffer, offset, header));
-            case HoldingDecoder.TEMPLATE_ID -> onHolding(holding.wrapAndApplyHeader(buffer, offset, header));
-            default -> defects.add("a node", "unexpected message type");
+                onStatusRequest(statusRequest.wrapAndApplyHeader(buffer, offset, header));
+            case HoldingDecoder.TEMPLATE_ID -> onStatus(status.wrapAndApplyHeader(buffer, offset, header));
+            default -> malformedMessages.add("a node", "unexpected message type");
         }
 
         return true;
     }
 
     /** Handles another node's request that a market be handed over to it. */
-    private void onRequest(final HandoverRequestDecoder asked)
+    private void onRequest(final HandoverRequestDecoder received)
     {
-        final PeerPublisher asker = nodes.publisher(asked.fromNodeId());
-        if (asked.toNodeId() != node.id() || null == asker || node.disk().isStalled())
+        final PeerPublisher requester = nodes.publisher(received.fromNodeId());
+        if (received.toNodeId() != node.id() || null == requester || node.disk().isStalled())
         {
             return; // The requester times out, and takes over without this node if it is permitted to.
         }
 
-        final OwnerMarket market = markets.get(asked.marketId());
+        final OwnerMarket market = markets.get(received.marketId());
         if (null == market)
         {
-            asker.handoverAnswer(asked.handover(), asked.marketId(), 0, HandoverCode.UNKNOWN_MARKET);
+            requester.handoverResponse(received.handover(), received.marketId(), 0, HandoverCode.UNKNOWN_MARKET);
 
             return;
         }
 
-        final boolean isAgain = market.changes.present() instanceof final Handover present &&
-            present.isFor(asked.fromNodeId(), asked.handover());
-        final HandoverCode code = isAgain ? HandoverCode.ACCEPTED : Handover.whyNot(market, asked.fromNodeId());
-        if (HandoverCode.ACCEPTED == code && !isAgain)
+        final boolean isRetry = market.ownerChangeRunner.current() instanceof final Handover current &&
+            current.isFor(received.fromNodeId(), received.handover());
+        final HandoverCode code = isRetry ? HandoverCode.ACCEPTED : Handover.checkPreconditions(market, received.fromNodeId());
+        if (HandoverCode.ACCEPTED == code && !isRetry)
         {
-            final boolean isItsOwn = asked.fromNodeId() == market.changes.lenderNodeId() && markets.departure.isBegun();
-            market.changes.begin(new Handover( // A new id makes a failback look unsolicited, so that it does not cause another.
-                market, node, nodes, null, asker, isItsOwn ? node.nextSession() : asked.handover()));
+            final boolean isFailback = received.fromNodeId() == market.ownerChangeRunner.failbackNodeId() &&
+                markets.shutdown.isInProgress();
+            // A new id makes a failback look unsolicited, so that it does not cause another.
+            market.ownerChangeRunner.begin(new Handover(
+                market, node, nodes, null, requester, isFailback ? node.nextSession() : received.handover()));
         }
 
-        asker.handoverAnswer(asked.handover(), asked.marketId(), market.epoch(), code);
+        requester.handoverResponse(received.handover(), received.marketId(), market.epoch(), code);
     }
 
     /** Handles a Pass, by which an owner hands a market over to this node or announces its shutdown. */
@@ -103,29 +106,30 @@ public final class PeerAdapter implements MessageHandler
     {
         final PeerPublisher owner = nodes.publisher(passed.fromNodeId());
         final OwnerMarket market = markets.get(passed.marketId());
-        if (passed.toNodeId() == node.id() && null != owner && Departure.ALL_MARKETS == passed.marketId())
+        if (passed.toNodeId() == node.id() && null != owner && GracefulShutdown.ALL_MARKETS == passed.marketId())
         {
-            owner.handoverAnswer(
-                passed.handover(), Departure.ALL_MARKETS, 0, markets.leaving.onWord(passed.fromNodeId(), node.nanoTime()));
+            owner.handoverResponse(
+                passed.handover(), GracefulShutdown.ALL_MARKETS, 0,
+                markets.peerShutdowns.onShutdownNotice(passed.fromNodeId(), node.nanoTime()));
         }
         else if (passed.toNodeId() == node.id() && null != owner)
         {
             final long epoch = null == market ? 0 : market.epoch();
-            owner.handoverAnswer(passed.handover(), passed.marketId(), epoch,
-                null == market ? HandoverCode.UNKNOWN_MARKET : take(market, passed));
+            owner.handoverResponse(passed.handover(), passed.marketId(), epoch,
+                null == market ? HandoverCode.UNKNOWN_MARKET : acceptPass(market, passed));
         }
     }
 
     /** Accepts a Pass only from the node to which the request was sent or, if there was no request, from the current owner. */
-    private HandoverCode take(final OwnerMarket market, final PassDecoder passed)
+    private HandoverCode acceptPass(final OwnerMarket market, final PassDecoder passed)
     {
         final int fromNodeId = passed.fromNodeId();
-        if (node.disk().isStalled() || markets.departure.isBegun())
+        if (node.disk().isStalled() || markets.shutdown.isInProgress())
         {
             return HandoverCode.NOT_ELIGIBLE;
         }
 
-        if (market.changes.present() instanceof final Promotion promotion)
+        if (market.ownerChangeRunner.current() instanceof final Promotion promotion)
         {
             return promotion.onPass(fromNodeId, passed.handover(), passed.lastPosition(), passed.lastTxid());
         }
@@ -135,80 +139,84 @@ public final class PeerAdapter implements MessageHandler
             return fromNodeId == market.standbyNodeId() ? HandoverCode.ACCEPTED : HandoverCode.NOT_ELIGIBLE;
         }
 
-        if (fromNodeId != market.place().followedNodeId())
+        if (fromNodeId != market.sharedState().followedNodeId())
         {
             return HandoverCode.NOT_ELIGIBLE;
         }
 
-        market.changes.begin(new Promotion(
+        market.ownerChangeRunner.begin(new Promotion(
             market, node, nodes, fromNodeId, passed.handover(), passed.lastPosition(), passed.lastTxid()));
 
         return HandoverCode.ACCEPTED;
     }
 
     /** Handles the response to a HandoverRequest or a Pass. */
-    private void onAnswer(final HandoverAnswerDecoder said)
+    private void onResponse(final HandoverAnswerDecoder received)
     {
-        final OwnerMarket market = markets.get(said.marketId());
-        if (said.toNodeId() == node.id() && null != market && market.changes.isBusy())
+        final OwnerMarket market = markets.get(received.marketId());
+        if (received.toNodeId() == node.id() && null != market && market.ownerChangeRunner.isBusy())
         {
-            market.changes.present().onAnswer(said.fromNodeId(), said.handover(), said.code(), node.nanoTime());
+            market.ownerChangeRunner.current()
+                .onResponse(received.fromNodeId(), received.handover(), received.code(), node.nanoTime());
         }
-        else if (said.toNodeId() == node.id() && Departure.ALL_MARKETS == said.marketId())
+        else if (received.toNodeId() == node.id() && GracefulShutdown.ALL_MARKETS == received.marketId())
         {
-            markets.departure.onAnswer(said.fromNodeId(), said.handover(), said.code());
+            markets.shutdown.onResponse(received.fromNodeId(), received.handover(), received.code());
         }
     }
 
     /** Handles a request for this node's replica status, a liveness probe, or a node's query whether it is a spare. */
-    private void onHoldingRequest(final HoldingRequestDecoder asked)
+    private void onStatusRequest(final HoldingRequestDecoder received)
     {
-        final PeerPublisher asker = nodes.publisher(asked.fromNodeId());
-        final boolean isToLive = Heir.SIGN_OF_LIFE != asked.inquiry() || !node.disk().isStalled();
-        if (asked.toNodeId() == node.id() && null != asker && isToLive)
+        final PeerPublisher requester = nodes.publisher(received.fromNodeId());
+        final boolean mayRespond = FailoverCandidate.LIVENESS_PROBE_ID != received.inquiry() || !node.disk().isStalled();
+        if (received.toNodeId() == node.id() && null != requester && mayRespond)
         {
-            final OwnerMarket market = markets.get(asked.marketId());
-            if (SpareCheck.REQUEST != asked.inquiry())
+            final OwnerMarket market = markets.get(received.marketId());
+            if (SpareCheck.REQUEST != received.inquiry())
             {
                 // The request is repeated if the response is lost.
-                final Holding own = null == market ? Holding.NOTHING : Holding.of(node.id(), market.place());
-                asker.holding(asked.inquiry(), asked.marketId(), own.epoch(), own.position(), own.txid());
+                final PeerReplicaStatus localStatus = null == market ? PeerReplicaStatus.EMPTY :
+                    PeerReplicaStatus.of(node.id(), market.sharedState());
+                requester.status(received.inquiry(), received.marketId(), localStatus.epoch(), localStatus.position(),
+                    localStatus.txid());
             }
             else if (null != market)
             {
-                market.spare.onRequest(asker);
+                market.spare.onRequest(requester);
             }
         }
     }
 
-    private void onHolding(final HoldingDecoder said)
+    private void onStatus(final HoldingDecoder received)
     {
-        final OwnerMarket market = markets.get(said.marketId());
-        if (said.toNodeId() != node.id() || null == market || null == nodes.publisher(said.fromNodeId()))
+        final OwnerMarket market = markets.get(received.marketId());
+        if (received.toNodeId() != node.id() || null == market || null == nodes.publisher(received.fromNodeId()))
         {
             return;
         }
 
-        if (SpareCheck.isConfirmation(said.inquiry()))
+        if (SpareCheck.isConfirmation(received.inquiry()))
         {
-            market.spare.onConfirmation(said.fromNodeId(), said.inquiry());
+            market.spare.onConfirmation(received.fromNodeId(), received.inquiry());
 
             return;
         }
 
-        final Holding held = new Holding(said.fromNodeId(), said.epoch(), said.lastPosition(), said.lastTxid());
-        if (Heir.SIGN_OF_LIFE == said.inquiry())
+        final PeerReplicaStatus peerStatus =
+            new PeerReplicaStatus(received.fromNodeId(), received.epoch(), received.lastPosition(), received.lastTxid());
+        if (FailoverCandidate.LIVENESS_PROBE_ID == received.inquiry())
         {
-            nodes.silent.hear(said.fromNodeId());
+            nodes.liveness.onHeartbeat(received.fromNodeId());
         }
-        else if (FirstTerm.INQUIRY == said.inquiry())
+        else if (FirstTermCheck.REQUEST_ID == received.inquiry())
         {
             final long nowNs = node.nanoTime();
-            market.terms.obey(market.rules.onHolding(held, nowNs), nowNs);
+            market.termStateMachine.apply(market.rules.onPeerStatus(peerStatus, nowNs), nowNs);
         }
-        else if (market.changes.present() instanceof final Promotion promotion)
+        else if (market.ownerChangeRunner.current() instanceof final Promotion promotion)
         {
-            promotion.onHolding(said.inquiry(), held);
+            promotion.onPeerStatus(received.inquiry(), peerStatus);
         }
     }
 
@@ -216,14 +224,14 @@ public final class PeerAdapter implements MessageHandler
      * Handles the notice that this node is the owner. An unconfigured sender is ignored, because no term could use it as the
      * standby.
      */
-    private void onHello(final OwnerHelloDecoder said)
+    private void onHello(final OwnerHelloDecoder received)
     {
-        final OwnerMarket market = markets.get(said.marketId());
-        if (said.toNodeId() == node.id() && null != market && null != nodes.publisher(said.fromNodeId()) &&
-            !market.changes.isBusy())
+        final OwnerMarket market = markets.get(received.marketId());
+        if (received.toNodeId() == node.id() && null != market && null != nodes.publisher(received.fromNodeId()) &&
+            !market.ownerChangeRunner.isBusy())
         {
-            market.terms.obey(
-                market.rules.onHello(said.fromNodeId(), said.epoch(), said.originJournalId()), node.nanoTime());
+            market.termStateMachine.apply(
+                market.rules.onHello(received.fromNodeId(), received.epoch(), received.originJournalId()), node.nanoTime());
         }
     }
 }

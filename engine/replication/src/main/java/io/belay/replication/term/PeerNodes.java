@@ -13,9 +13,9 @@ public final class PeerNodes
     private final int selfNodeId;
     private final Int2ObjectHashMap<String> names = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> publishers = new Int2ObjectHashMap<>();
-    final SilentOwners silent = new SilentOwners();
+    final OwnerLivenessTracker liveness = new OwnerLivenessTracker();
     /** The time of the last notice from each node that is shutting down or has a full disk. */
-    final Long2LongHashMap leavingNs = new Long2LongHashMap(0);
+    final Long2LongHashMap shutdownNoticeNs = new Long2LongHashMap(0);
 
     public PeerNodes(final int selfNodeId)
     {
@@ -38,13 +38,13 @@ public final class PeerNodes
         return publishers.get(nodeId);
     }
 
-    boolean isLeaving(final int nodeId)
+    boolean isShuttingDown(final int nodeId)
     {
-        return leavingNs.containsKey(nodeId);
+        return shutdownNoticeNs.containsKey(nodeId);
     }
 
     /** Returns whether the cluster has a node other than this one and the given one. */
-    boolean isAnyBeside(final int nodeId)
+    boolean hasPeerOtherThan(final int nodeId)
     {
         return publishers.size() > (publishers.containsKey(nodeId) ? 1 : 0);
     }
@@ -52,23 +52,23 @@ public final class PeerNodes
     /**
      * Requests the replica status of a market from the other nodes.
      *
-     * @param inquiry   the request id, which the responses repeat.
-     * @param butNodeId a node to skip, or {@link MarketDefinition#NOBODY}.
+     * @param requestId   the request id, which the responses repeat.
+     * @param skippedNodeId a node to skip, or {@link MarketDefinition#NOBODY}.
      * @return whether every request was sent.
      */
-    boolean askHoldings(final long inquiry, final long marketId, final int butNodeId)
+    boolean requestStatusFromPeers(final long requestId, final long marketId, final int skippedNodeId)
     {
-        boolean isAsked = true;
+        boolean areAllSent = true;
         for (final PeerPublisher publisher : publishers.values())
         {
-            isAsked &= butNodeId == publisher.nodeId() || publisher.holdingRequest(inquiry, marketId);
+            areAllSent &= skippedNodeId == publisher.nodeId() || publisher.statusRequest(requestId, marketId);
         }
 
-        return isAsked;
+        return areAllSent;
     }
 
     /** Returns the ids of all other nodes in ascending order. */
-    int[] others()
+    int[] otherNodeIds()
     {
         return publishers.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
     }
@@ -81,7 +81,7 @@ public final class PeerNodes
     }
 
     /** Describes a node for messages, by name if it is configured and otherwise by id. */
-    String inWords(final int nodeId)
+    String describe(final int nodeId)
     {
         return names.containsKey(nodeId) ? "node '" + names.get(nodeId) + "'" : "node " + nodeId;
     }

@@ -24,9 +24,9 @@ public final class PeerPublisher
     private final HandoverRequestEncoder request = new HandoverRequestEncoder();
     private final PassEncoder pass = new PassEncoder();
     private final OwnerHelloEncoder hello = new OwnerHelloEncoder();
-    private final HandoverAnswerEncoder answer = new HandoverAnswerEncoder();
-    private final HoldingRequestEncoder holdingRequest = new HoldingRequestEncoder();
-    private final HoldingEncoder holding = new HoldingEncoder();
+    private final HandoverAnswerEncoder response = new HandoverAnswerEncoder();
+    private final HoldingRequestEncoder statusRequest = new HoldingRequestEncoder();
+    private final HoldingEncoder status = new HoldingEncoder();
 
     PeerPublisher(final int selfNodeId, final int nodeId, final OutboundStream stream)
     {
@@ -40,10 +40,10 @@ public final class PeerPublisher
         return nodeId;
     }
 
-    boolean handoverRequest(final long handover, final long marketId)
+    boolean handoverRequest(final long handoverId, final long marketId)
     {
         request.wrapAndApplyHeader(staging, 0, header)
-            .handover(handover)
+            .handover(handoverId)
             .marketId(marketId)
             .fromNodeId(selfNodeId)
             .toNodeId(nodeId);
@@ -52,7 +52,7 @@ public final class PeerPublisher
     }
 
     boolean pass(
-        final long handover,
+        final long handoverId,
         final long marketId,
         final long epoch,
         final long lastPosition,
@@ -60,7 +60,7 @@ public final class PeerPublisher
         final long ceilingMs)
     {
         pass.wrapAndApplyHeader(staging, 0, header)
-            .handover(handover)
+            .handover(handoverId)
             .marketId(marketId)
             .epoch(epoch)
             .lastPosition(lastPosition)
@@ -84,22 +84,22 @@ public final class PeerPublisher
         return stream.offer(staging, 0, hello.limit());
     }
 
-    boolean holdingRequest(final long inquiry, final long marketId)
+    boolean statusRequest(final long requestId, final long marketId)
     {
-        holdingRequest.wrapAndApplyHeader(staging, 0, header)
-            .inquiry(inquiry)
+        statusRequest.wrapAndApplyHeader(staging, 0, header)
+            .inquiry(requestId)
             .marketId(marketId)
             .fromNodeId(selfNodeId)
             .toNodeId(nodeId);
 
-        return stream.offer(staging, 0, holdingRequest.limit());
+        return stream.offer(staging, 0, statusRequest.limit());
     }
 
-    boolean holding(
-        final long inquiry, final long marketId, final long epoch, final long lastPosition, final long lastTxid)
+    boolean status(
+        final long requestId, final long marketId, final long epoch, final long lastPosition, final long lastTxid)
     {
-        holding.wrapAndApplyHeader(staging, 0, header)
-            .inquiry(inquiry)
+        status.wrapAndApplyHeader(staging, 0, header)
+            .inquiry(requestId)
             .marketId(marketId)
             .epoch(epoch)
             .lastPosition(lastPosition)
@@ -107,19 +107,19 @@ public final class PeerPublisher
             .fromNodeId(selfNodeId)
             .toNodeId(nodeId);
 
-        return stream.offer(staging, 0, holding.limit());
+        return stream.offer(staging, 0, status.limit());
     }
 
-    boolean handoverAnswer(final long handover, final long marketId, final long epoch, final HandoverCode code)
+    boolean handoverResponse(final long handoverId, final long marketId, final long epoch, final HandoverCode code)
     {
-        answer.wrapAndApplyHeader(staging, 0, header)
+        response.wrapAndApplyHeader(staging, 0, header)
             .code(code)
-            .handover(handover)
+            .handover(handoverId)
             .marketId(marketId)
             .epoch(epoch)
             .fromNodeId(selfNodeId)
             .toNodeId(nodeId);
 
-        return stream.offer(staging, 0, answer.limit());
+        return stream.offer(staging, 0, response.limit());
     }
 }

@@ -2,7 +2,7 @@ package io.belay.replication.term;
 
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
-import io.belay.replication.feed.ReplicaWords;
+import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.log.Term;
@@ -15,43 +15,43 @@ import io.belay.sbe.wal.HandoverCode;
  */
 final class Promotion implements OwnerChange
 {
-    private static final long ASK_NS = 100_000_000L;
-    private static final long ASK_AGAIN_NS = 20_000_000L;
-    private static final long PASS_NS = 5_000_000_000L;
-    private static final long ESTABLISH_NS = 10_000_000_000L;
+    private static final long REQUEST_TIMEOUT_NS = 100_000_000L;
+    private static final long RETRY_NS = 20_000_000L;
+    private static final long PASS_TIMEOUT_NS = 5_000_000_000L;
+    private static final long ESTABLISH_TIMEOUT_NS = 10_000_000_000L;
 
     private final OwnerMarket market;
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final CommandReply reply;
     /** Whether the promotion was triggered by the owner's shutdown notice. */
-    private final boolean isOwnerLeaving;
+    private final boolean isOwnerShuttingDown;
     /** The survey of the other nodes' replicas, or null unless an operator accepts loss. */
-    private final Holdings holdings;
+    private final ReplicaStatusSurvey survey;
     private final PeerPublisher owner;
     private final int ownerNodeId;
     /** Whether the market fails back when the previous owner returns. */
-    private boolean isBorrowed;
+    private boolean needsFailback;
     /** Whether the presumed owner has responded that it does not own the market. */
-    private boolean isDenied;
+    private boolean isOwnershipDenied;
     /** Each node's status at the time of a forced promotion, for the reply to the operator. */
-    private String before = "";
-    private long handover;
+    private String surveySummary = "";
+    private long handoverId;
     private long lastPosition;
     private long lastTxid;
-    private Phase phase = Phase.ASKING;
+    private Phase phase = Phase.REQUESTING;
     private long deadlineNs;
-    private long nextAskNs;
+    private long nextRequestNs;
 
     private enum Phase
     {
         /** Waiting for the owner's response. */
-        ASKING,
+        REQUESTING,
         /** The owner has accepted, and is committing its last entries. */
         AWAITING_PASS,
         /** This node is starting its term. */
         CLAIMING,
-        OVER
+        FINISHED
     }
 
     /**
@@ -70,14 +70,14 @@ final class Promotion implements OwnerChange
         this.node = node;
         this.nodes = nodes;
         this.reply = reply;
-        isOwnerLeaving = null == reply;
-        holdings = isLossAccepted ? new Holdings(market, node, nodes) : null;
-        handover = node.nextSession();
-        ownerNodeId = market.ownerBesides();
+        isOwnerShuttingDown = null == reply;
+        survey = isLossAccepted ? new ReplicaStatusSurvey(market, node, nodes) : null;
+        handoverId = node.nextSession();
+        ownerNodeId = market.lastKnownOwnerNodeId();
         owner = ownerNodeId == node.id() ? null : nodes.publisher(ownerNodeId);
         final long nowNs = node.nanoTime();
-        deadlineNs = nowNs + (null == owner ? 0 : ASK_NS);
-        nextAskNs = nowNs;
+        deadlineNs = nowNs + (null == owner ? 0 : REQUEST_TIMEOUT_NS);
+        nextRequestNs = nowNs;
     }
 
     /** Starts a promotion in response to an unsolicited Pass from the owner. */
@@ -86,7 +86,7 @@ final class Promotion implements OwnerChange
         final OwnerNode node,
         final PeerNodes nodes,
         final int ownerNodeId,
-        final long handover,
+        final long handoverId,
         final long lastPosition,
         final long lastTxid)
     {
@@ -94,87 +94,88 @@ final class Promotion implements OwnerChange
         this.node = node;
         this.nodes = nodes;
         this.ownerNodeId = ownerNodeId;
-        this.handover = handover;
+        this.handoverId = handoverId;
         reply = null;
-        isOwnerLeaving = false;
-        holdings = null;
+        isOwnerShuttingDown = false;
+        survey = null;
         owner = nodes.publisher(ownerNodeId);
         phase = Phase.AWAITING_PASS;
-        onPass(ownerNodeId, handover, lastPosition, lastTxid);
+        onPass(ownerNodeId, handoverId, lastPosition, lastTxid);
     }
 
     @Override
     public int step(final long nowNs)
     {
-        if (isOwnerLeaving && Phase.OVER != phase && !nodes.isLeaving(ownerNodeId))
+        if (isOwnerShuttingDown && Phase.FINISHED != phase && !nodes.isShuttingDown(ownerNodeId))
         {
-            return leaveToHeir();
+            return deferToFailover();
         }
 
         return switch (phase)
         {
-            case ASKING -> ask(nowNs);
+            case REQUESTING -> requestHandover(nowNs);
             case AWAITING_PASS -> nowNs - deadlineNs < 0 ? 0 :
-                end(ownerInWords() + " accepted the hand-over, but did not complete it", false);
-            case CLAIMING -> nowNs - deadlineNs < 0 ? 0 : giveUp();
-            case OVER -> 0;
+                end(describeOwner() + " accepted the hand-over, but did not complete it", false);
+            case CLAIMING -> nowNs - deadlineNs < 0 ? 0 : onEstablishTimeout();
+            case FINISHED -> 0;
         };
     }
 
     @Override
-    public boolean isOver()
+    public boolean isFinished()
     {
-        return Phase.OVER == phase;
+        return Phase.FINISHED == phase;
     }
 
     /** Abandons the promotion because the owner exited before handing over. Automatic failover then treats that as a crash. */
-    private int leaveToHeir()
+    private int deferToFailover()
     {
         final boolean hasBegun = Phase.CLAIMING == phase;
-        phase = Phase.OVER;
+        phase = Phase.FINISHED;
         if (hasBegun)
         {
-            market.terms.stepDown(ownerNodeId, ownerInWords() + " stopped before it had handed the market over");
+            market.termStateMachine.stepDown(ownerNodeId, describeOwner() + " stopped before it had handed the market over");
         }
 
         return 1;
     }
 
-    private int ask(final long nowNs)
+    private int requestHandover(final long nowNs)
     {
-        final boolean areOthersKnown = null == holdings || holdings.areKnown(nowNs);
-        if (isDenied || nowNs - deadlineNs >= 0)
+        final boolean isSurveyComplete = null == survey || survey.isComplete(nowNs);
+        if (isOwnershipDenied || nowNs - deadlineNs >= 0)
         {
-            return isOwnerLeaving ? end("", true) : areOthersKnown ? claimAlone() : 0;
+            return isOwnerShuttingDown ? end("", true) : isSurveyComplete ? claimDegraded() : 0;
         }
 
-        if (nowNs - nextAskNs < 0 || !owner.handoverRequest(handover, market.log().marketId()))
+        if (nowNs - nextRequestNs < 0 || !owner.handoverRequest(handoverId, market.log().marketId()))
         {
             return 0;
         }
 
-        nextAskNs = nowNs + ASK_AGAIN_NS;
+        nextRequestNs = nowNs + RETRY_NS;
 
         return 1;
     }
 
-    private int claimAlone()
+    private int claimDegraded()
     {
-        final Holding most = null == holdings ? null : holdings.most();
-        if (null != most)
+        final PeerReplicaStatus furthestAhead = null == survey ? null : survey.furthestAhead();
+        if (null != furthestAhead)
         {
-            return end("node '" + nodes.name(most.nodeId()) + "' has a more recent log: promote that node, or stop it if its " +
-                "entries are to be discarded (" + holdings + ")", true);
+            return end("node '" + nodes.name(furthestAhead.nodeId()) +
+                "' has a more recent log: promote that node, or stop it if its " +
+                "entries are to be discarded (" + survey + ")", true);
         }
 
-        before = null == holdings ? "" : "; before the promotion: " + holdings + "; a node that returns with additional " +
+        surveySummary = null == survey ? "" : "; before the promotion: " + survey + "; a node that returns with additional " +
             "entries rejoins once 'belay assign --accept-loss' has discarded them";
-        claim(market.rules.onPromoted(null != holdings, ownerNodeId, isDenied));
+        claim(market.rules.onPromoted(null != survey, ownerNodeId, isOwnershipDenied));
 
         return 1;
     }
 
-    private String ownerInWords()
+    private String describeOwner()
     {
         return "node '" + nodes.name(ownerNodeId) + "'";
     }
@@ -183,15 +184,15 @@ final class Promotion implements OwnerChange
     {
         phase = Phase.CLAIMING;
         final long nowNs = node.nanoTime();
-        deadlineNs = nowNs + ESTABLISH_NS;
-        market.clients.admission.hold(nowNs + Changes.HOLD_NS);
-        market.terms.begin(term, nowNs, "promoted");
+        deadlineNs = nowNs + ESTABLISH_TIMEOUT_NS;
+        market.clients.admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
+        market.termStateMachine.begin(term, nowNs, "promoted");
     }
 
     @Override
-    public void onAnswer(final int fromNodeId, final long answered, final HandoverCode code, final long nowNs)
+    public void onResponse(final int fromNodeId, final long respondedId, final HandoverCode code, final long nowNs)
     {
-        if (Phase.ASKING != phase || fromNodeId != ownerNodeId || answered != handover)
+        if (Phase.REQUESTING != phase || fromNodeId != ownerNodeId || respondedId != handoverId)
         {
             return;
         }
@@ -201,64 +202,65 @@ final class Promotion implements OwnerChange
             case ACCEPTED ->
             {
                 phase = Phase.AWAITING_PASS;
-                deadlineNs = nowNs + PASS_NS;
+                deadlineNs = nowNs + PASS_TIMEOUT_NS;
             }
-            case NOT_OWNER, UNKNOWN_MARKET -> isDenied = true;
-            case NOT_IN_SYNC -> end(ownerInWords() + " owns the market and is running, but this node has not caught up, or the " +
+            case NOT_OWNER, UNKNOWN_MARKET -> isOwnershipDenied = true;
+            case NOT_IN_SYNC ->
+                end(describeOwner() + " owns the market and is running, but this node has not caught up, or the " +
                 "owner itself cannot make progress. 'belay status' on the owner shows which, and why. A node that is RELEASED " +
                 "must first be assigned as the standby; an owner that cannot make progress must first be stopped",
                 true);
             default ->
             {
-                if (!isOwnerLeaving) // During a shutdown the request is repeated instead.
+                if (!isOwnerShuttingDown) // During a shutdown the request is repeated instead.
                 {
-                    end(ownerInWords() + " responded with " + code + "; try again in a moment", true);
+                    end(describeOwner() + " responded with " + code + "; try again in a moment", true);
                 }
             }
         }
     }
 
     /** Handles another node's replica status. */
-    void onHolding(final long inquiry, final Holding holding)
+    void onPeerStatus(final long requestId, final PeerReplicaStatus peerReplicaStatus)
     {
-        if (null != holdings)
+        if (null != survey)
         {
-            holdings.onAnswer(inquiry, holding);
+            survey.onResponse(requestId, peerReplicaStatus);
         }
     }
 
     /** Handles the Pass, which gives the owner's last entry, and starts this node's term. */
-    HandoverCode onPass(final int fromNodeId, final long passed, final long position, final long txid)
+    HandoverCode onPass(final int fromNodeId, final long passedId, final long position, final long txid)
     {
         if (fromNodeId != ownerNodeId)
         {
             return HandoverCode.NOT_ELIGIBLE;
         }
 
-        if (Phase.AWAITING_PASS != phase && Phase.ASKING != phase)
+        if (Phase.AWAITING_PASS != phase && Phase.REQUESTING != phase)
         {
             return HandoverCode.ACCEPTED;
         }
 
-        isBorrowed = isOwnerLeaving && passed == handover; // An unsolicited Pass is permanent.
-        handover = passed;
+        needsFailback = isOwnerShuttingDown && passedId == handoverId; // An unsolicited Pass is permanent.
+        handoverId = passedId;
         lastPosition = position;
         lastTxid = txid;
-        claim(isOwnerLeaving ? Term.handedAlone(ownerNodeId) : market.pair(Claim.HANDED, ownerNodeId));
+        claim(isOwnerShuttingDown ? Term.degradedAfterHandover(ownerNodeId) : market.replicatedTerm(Claim.HANDED, ownerNodeId));
 
         return HandoverCode.ACCEPTED;
     }
 
     @Override
-    public boolean isAsExpected()
+    public boolean verifyLocalJournal()
     {
-        if (Phase.CLAIMING != phase || Claim.HANDED != market.term.claim() || isPassedOn())
+        if (Phase.CLAIMING != phase || Claim.HANDED != market.term.claim() || endsAtPassedPosition())
         {
             return true;
         }
 
-        owner.handoverAnswer(handover, market.log().marketId(), market.epoch(), HandoverCode.NOT_IN_SYNC);
-        market.terms.stepDown(ownerNodeId, ownerInWords() + " handed the market over at txid " + lastTxid +
+        owner.handoverResponse(handoverId, market.log().marketId(), market.epoch(), HandoverCode.NOT_IN_SYNC);
+        market.termStateMachine.stepDown(ownerNodeId, describeOwner() + " handed the market over at txid " + lastTxid +
             ", but the local journal ends at txid " + market.log().lastTxid());
 
         return false;
@@ -268,7 +270,7 @@ final class Promotion implements OwnerChange
      * Returns whether the local journal ends exactly at the owner's last entry, disregarding epochs that this node started in
      * earlier attempts.
      */
-    private boolean isPassedOn()
+    private boolean endsAtPassedPosition()
     {
         final MarketHistory history = market.log().history();
         final EpochChain chain = history.chain();
@@ -278,8 +280,8 @@ final class Promotion implements OwnerChange
             i--;
         }
 
-        final boolean isBegun = i + 1 < chain.size();
-        final long end = isBegun ? chain.position(i + 1) - 1 : history.lastPosition();
+        final boolean hasEarlierAttempt = i + 1 < chain.size();
+        final long end = hasEarlierAttempt ? chain.position(i + 1) - 1 : history.lastPosition();
 
         return end == lastPosition && history.lastTxid() == lastTxid;
     }
@@ -289,60 +291,61 @@ final class Promotion implements OwnerChange
     {
         if (Phase.CLAIMING == phase)
         {
-            phase = Phase.OVER;
-            if (isBorrowed)
+            phase = Phase.FINISHED;
+            if (needsFailback)
             {
-                market.changes.borrowFrom(ownerNodeId);
+                market.ownerChangeRunner.failBackTo(ownerNodeId);
             }
 
             if (null != reply)
             {
                 reply.done(market, 1 == market.w() ? "running on one replica" +
-                    market.secondDiskInWords() + before : "");
+                    market.describeSecondReplica() + surveySummary : "");
             }
         }
     }
 
     @Override
-    public void onSteppedDown(final String why)
+    public void onSteppedDown(final String reason)
     {
         if (Phase.CLAIMING == phase)
         {
-            end(Claim.HANDED != market.term.claim() ? why + ReplicaWords.ACCEPT_LOSS : why, true);
+            end(Claim.HANDED != market.term.claim() ? reason + ReplicaErrorMessages.ACCEPT_LOSS : reason, true);
         }
     }
 
-    private int giveUp()
+    private int onEstablishTimeout()
     {
-        final String why =
-            "the term was not established within " + ESTABLISH_NS / 1_000_000_000L + " s: " + market.trouble();
-        end(why, false);
+        final String reason =
+            "the term was not established within " + ESTABLISH_TIMEOUT_NS / 1_000_000_000L + " s: " + market.problem();
+        end(reason, false);
         if (Claim.HANDED == market.term.claim() &&
             (OwnerState.OPENING_OWN == market.state() || OwnerState.OPENING_STANDBY == market.state()))
         {
-            market.terms.stepDown(ownerNodeId, why); // The previous owner has cancelled the hand-over, or will on its return.
+            // The previous owner has cancelled the hand-over, or will on its return.
+            market.termStateMachine.stepDown(ownerNodeId, reason);
         }
 
         return 1;
     }
 
-    private int end(final String why, final boolean isRefusal)
+    private int end(final String reason, final boolean isRejection)
     {
-        phase = Phase.OVER;
-        if (isOwnerLeaving)
+        phase = Phase.FINISHED;
+        if (isOwnerShuttingDown)
         {
-            market.changes.refuse(node.nanoTime());
+            market.ownerChangeRunner.onTakeoverFailed(node.nanoTime());
         }
 
         if (null != reply)
         {
-            if (isRefusal)
+            if (isRejection)
             {
-                reply.refused(market, why);
+                reply.refused(market, reason);
             }
             else
             {
-                reply.failed(market, why);
+                reply.failed(market, reason);
             }
         }
 

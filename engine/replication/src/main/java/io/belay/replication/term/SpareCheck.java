@@ -26,16 +26,16 @@ public final class SpareCheck
     /** A confirmation outlasts a hand-over or a lost message, but not a dead owner. */
     private static final int VALID_INTERVALS = 4;
 
-    private final PlacedMarket market;
+    private final MarketOwnership market;
     private final OwnerNode node;
     private final PeerNodes nodes;
     private int ownerNodeId = MarketDefinition.NOBODY;
     private int w;
-    private boolean isAsking;
+    private boolean isQuerying;
     private long nextRequestNs;
     private long expiryNs;
 
-    SpareCheck(final PlacedMarket market, final OwnerNode node, final PeerNodes nodes)
+    SpareCheck(final MarketOwnership market, final OwnerNode node, final PeerNodes nodes)
     {
         this.market = market;
         this.node = node;
@@ -45,13 +45,13 @@ public final class SpareCheck
     /**
      * Sends a request if one is due, and discards an expired confirmation. Must be called several times per second.
      *
-     * @param isUnfed whether no owner replicates the market to this node's journal.
+     * @param hasNoReplication whether no owner replicates the market to this node's journal.
      */
-    public void poll(final boolean isUnfed)
+    public void poll(final boolean hasNoReplication)
     {
-        if (!isUnfed || market.isOwner())
+        if (!hasNoReplication || market.isOwner())
         {
-            isAsking = false;
+            isQuerying = false;
             ownerNodeId = MarketDefinition.NOBODY;
 
             return;
@@ -59,16 +59,16 @@ public final class SpareCheck
 
         final long nowNs = node.nanoTime();
         final long marketId = market.log().marketId();
-        if (!isAsking)
+        if (!isQuerying)
         {
-            isAsking = true;
+            isQuerying = true;
             nextRequestNs = nowNs + Math.floorMod(marketId, intervalNs()); // Spreads the requests of many markets.
         }
 
         if (nowNs - nextRequestNs >= 0)
         {
             nextRequestNs = nowNs + intervalNs();
-            nodes.askHoldings(REQUEST, marketId, MarketDefinition.NOBODY);
+            nodes.requestStatusFromPeers(REQUEST, marketId, MarketDefinition.NOBODY);
         }
 
         if (nowNs - expiryNs >= 0)
@@ -95,24 +95,24 @@ public final class SpareCheck
     }
 
     /** Handles the query at the owner. A node that becomes the standby once it has caught up is not a spare. */
-    void onRequest(final PeerPublisher asker)
+    void onRequest(final PeerPublisher requester)
     {
-        if (OwnerState.LIVE == market.state() && !node.disk().isStalled() && asker.nodeId() != market.term.partnerNodeId())
+        if (OwnerState.LIVE == market.state() && !node.disk().isStalled() && requester.nodeId() != market.term.partnerNodeId())
         {
-            final long inquiry = 1 == market.term.w() ? SPARE_AT_W1 : SPARE_AT_W2;
-            asker.holding(inquiry, market.log().marketId(), market.epoch(), 0, 0);
+            final long requestId = 1 == market.term.w() ? SPARE_AT_W1 : SPARE_AT_W2;
+            requester.status(requestId, market.log().marketId(), market.epoch(), 0, 0);
         }
     }
 
-    static boolean isConfirmation(final long inquiry)
+    static boolean isConfirmation(final long requestId)
     {
-        return SPARE_AT_W1 == inquiry || SPARE_AT_W2 == inquiry;
+        return SPARE_AT_W1 == requestId || SPARE_AT_W2 == requestId;
     }
 
-    void onConfirmation(final int fromNodeId, final long inquiry)
+    void onConfirmation(final int fromNodeId, final long requestId)
     {
         ownerNodeId = fromNodeId;
-        w = SPARE_AT_W1 == inquiry ? 1 : 2;
+        w = SPARE_AT_W1 == requestId ? 1 : 2;
         expiryNs = node.nanoTime() + VALID_INTERVALS * intervalNs();
     }
 }

@@ -15,30 +15,30 @@ import io.belay.sbe.wal.Claim;
 final class StandbyJoin
 {
     private static final long RETRY_NS = 500_000_000L;
-    private static final long LOOK_NS = 20_000_000L;
+    private static final long CHECK_INTERVAL_NS = 20_000_000L;
     private static final long LAG_ENTRIES = 256;
     /**
      * A process that has just started is slow to store its first entries. Appends are not paused for it until this many checks
      * have passed.
      */
-    private static final int SLOW_LOOKS_MAX = 25;
+    private static final int SLOW_CHECKS_MAX = 25;
 
-    private final PlacedMarket market;
+    private final MarketOwnership market;
     private final Quorum quorum;
     private final Admission admission;
     private final PeerNodes nodes;
-    private boolean isClosing;
-    private long nextNs;
-    private long lookNs;
-    private long lagSeen;
-    private long positionSeen;
-    private long lastSeen;
-    private int slowLooks;
-    private long leastLag;
-    private int vainLooks;
+    private boolean isFinishing;
+    private long nextAttemptNs;
+    private long nextCheckNs;
+    private long previousLag;
+    private long previousStandbyPosition;
+    private long previousLastPosition;
+    private int slowChecks;
+    private long smallestLag;
+    private int checksWithoutProgress;
 
     StandbyJoin(
-        final PlacedMarket market,
+        final MarketOwnership market,
         final Quorum quorum,
         final Admission admission,
         final PeerNodes nodes,
@@ -54,38 +54,38 @@ final class StandbyJoin
     /** Restarts the join, no earlier than the given time. */
     void reset(final long earliestNs)
     {
-        isClosing = false;
-        nextNs = earliestNs;
-        lookNs = earliestNs;
-        lagSeen = Long.MAX_VALUE;
-        positionSeen = 0;
-        lastSeen = Long.MAX_VALUE;
-        slowLooks = 0;
-        leastLag = Long.MAX_VALUE;
-        vainLooks = 0;
+        isFinishing = false;
+        nextAttemptNs = earliestNs;
+        nextCheckNs = earliestNs;
+        previousLag = Long.MAX_VALUE;
+        previousStandbyPosition = 0;
+        previousLastPosition = Long.MAX_VALUE;
+        slowChecks = 0;
+        smallestLag = Long.MAX_VALUE;
+        checksWithoutProgress = 0;
     }
 
     /** Returns whether there is no work until a message arrives. */
     boolean isIdle()
     {
-        return !isClosing && (OwnerState.LIVE != market.state() || 1 != market.w() || !isReachable());
+        return !isFinishing && (OwnerState.LIVE != market.state() || 1 != market.w() || !isReachable());
     }
 
     private boolean isReachable()
     {
         final StandbyFeed feed = quorum.standby();
 
-        return null != feed && feed.link().isAlive() && !nodes.isLeaving(feed.slot().nodeId);
+        return null != feed && feed.link().isAlive() && !nodes.isShuttingDown(feed.slot().nodeId);
     }
 
     /** Advances the catch-up. Returns the term at W=2 once both replicas have all entries, otherwise null. */
-    Decision step(final long nowNs)
+    OwnershipDecision step(final long nowNs)
     {
-        if (!isReachable() || nowNs - nextNs < 0)
+        if (!isReachable() || nowNs - nextAttemptNs < 0)
         {
-            if (isClosing)
+            if (isFinishing)
             {
-                giveUp(nowNs);
+                abandonAttempt(nowNs);
             }
 
             return null;
@@ -93,71 +93,71 @@ final class StandbyJoin
 
         final StandbyFeed feed = quorum.standby();
         feed.drive(nowNs);
-        if (!isClosing)
+        if (!isFinishing)
         {
-            look(feed.lagEntries(), nowNs);
+            checkLag(feed.lagEntries(), nowNs);
         }
-        else if (!admission.isHeld(nowNs))
+        else if (!admission.isPaused(nowNs))
         {
-            giveUp(nowNs);
+            abandonAttempt(nowNs);
         }
-        else if (isOnBoth(feed))
+        else if (areBothCaughtUp(feed))
         {
             reset(nowNs);
 
-            return Decision.begin(market.pair(Claim.OWNS, feed.slot().nodeId), "the standby has caught up");
+            return OwnershipDecision.begin(market.replicatedTerm(Claim.OWNS, feed.slot().nodeId), "the standby has caught up");
         }
 
         return null;
     }
 
-    private boolean isOnBoth(final StandbyFeed feed)
+    private boolean areBothCaughtUp(final StandbyFeed feed)
     {
         final long last = market.log().lastPosition();
 
-        return quorum.own().ackedPosition >= last && feed.isLevelWith(last);
+        return quorum.local().ackedPosition >= last && feed.hasAcked(last);
     }
 
-    private void look(final long lag, final long nowNs)
+    private void checkLag(final long lag, final long nowNs)
     {
-        if (Long.MAX_VALUE == lag || nowNs - lookNs < 0)
+        if (Long.MAX_VALUE == lag || nowNs - nextCheckNs < 0)
         {
             return;
         }
 
         final long position = market.log().lastPosition() - lag;
-        final long sent = 0 == positionSeen ? 0 : position - positionSeen;
+        final long sent = 0 == previousStandbyPosition ? 0 : position - previousStandbyPosition;
         final boolean isNear = lag <= Math.max(LAG_ENTRIES, sent);
-        isClosing = isNear && (quorum.standby().isLevelWith(lastSeen) || ++slowLooks > SLOW_LOOKS_MAX);
-        if (isClosing)
+        isFinishing = isNear && (quorum.standby().hasAcked(previousLastPosition) || ++slowChecks > SLOW_CHECKS_MAX);
+        if (isFinishing)
         {
-            admission.hold(nowNs + Changes.HOLD_NS);
+            admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
         }
-        else if (!isNear && lag >= lagSeen && vainLooks >= SLOW_LOOKS_MAX)
+        else if (!isNear && lag >= previousLag && checksWithoutProgress >= SLOW_CHECKS_MAX)
         {
-            admission.hold(nowNs + LOOK_NS);
-        }
-
-        if (vainLooks < SLOW_LOOKS_MAX) // At the limit, the lag is due to load rather than to a brief stall.
-        {
-            vainLooks = lag < leastLag ? 0 : vainLooks + 1;
-            leastLag = Math.min(leastLag, lag);
+            admission.pause(nowNs + CHECK_INTERVAL_NS);
         }
 
-        lagSeen = lag;
-        positionSeen = position;
-        lastSeen = market.log().lastPosition();
-        lookNs = nowNs + LOOK_NS;
+        if (checksWithoutProgress < SLOW_CHECKS_MAX) // At the limit, the lag is due to load rather than to a brief stall.
+        {
+            checksWithoutProgress = lag < smallestLag ? 0 : checksWithoutProgress + 1;
+            smallestLag = Math.min(smallestLag, lag);
+        }
+
+        previousLag = lag;
+        previousStandbyPosition = position;
+        previousLastPosition = market.log().lastPosition();
+        nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     }
 
-    private void giveUp(final long nowNs)
+    private void abandonAttempt(final long nowNs)
     {
         reset(nowNs + RETRY_NS);
-        admission.release();
+        admission.resume();
         final StandbyFeed feed = quorum.standby();
         if (null != feed && feed.isReady())
         {
-            feed.lose(nextNs); // The standby was up to date, so its catch-up has ended and would miss new entries.
+            feed.endSession(nextAttemptNs); // The standby was up to date, so its catch-up has ended and would miss new entries.
         }
     }
 }

@@ -12,13 +12,13 @@ import io.belay.sbe.wal.Claim;
  */
 final class StandbyReplacement
 {
-    private final PlacedMarket market;
+    private final MarketOwnership market;
     private final OwnerLinks links;
     private final PeerNodes nodes;
-    private boolean isAway;
-    private long awaySinceNs;
+    private boolean isUnavailable;
+    private long unavailableSinceNs;
 
-    StandbyReplacement(final PlacedMarket market, final OwnerLinks links, final PeerNodes nodes)
+    StandbyReplacement(final MarketOwnership market, final OwnerLinks links, final PeerNodes nodes)
     {
         this.market = market;
         this.links = links;
@@ -29,35 +29,36 @@ final class StandbyReplacement
      * Returns a term with a new standby if the replacement is due, otherwise null. Called periodically while the market is
      * degraded.
      */
-    Decision look(final long nowNs)
+    OwnershipDecision check(final long nowNs)
     {
-        final int gone = market.term.partnerNodeId();
-        final OwnerLink link = links.to(gone);
-        if (MarketDefinition.NOBODY == gone || null == link || (link.isAlive() && !nodes.isLeaving(gone)))
+        final int standbyNodeId = market.term.partnerNodeId();
+        final OwnerLink link = links.to(standbyNodeId);
+        if (MarketDefinition.NOBODY == standbyNodeId || null == link || (link.isAlive() && !nodes.isShuttingDown(standbyNodeId)))
         {
-            isAway = false;
+            isUnavailable = false;
 
             return null;
         }
 
-        if (!isAway)
+        if (!isUnavailable)
         {
-            isAway = true;
-            awaySinceNs = nowNs;
+            isUnavailable = true;
+            unavailableSinceNs = nowNs;
         }
 
         final long afterNs = market.definition.replaceAfterNs();
-        final int next = 0 == afterNs || nowNs - awaySinceNs < afterNs ?
-            MarketDefinition.NOBODY : links.reachableBeside(gone, nodes::isLeaving, MarketDefinition.NOBODY);
-        if (MarketDefinition.NOBODY == next)
+        final int replacementNodeId = 0 == afterNs || nowNs - unavailableSinceNs < afterNs ?
+            MarketDefinition.NOBODY : links.reachableOtherThan(standbyNodeId, nodes::isShuttingDown, MarketDefinition.NOBODY);
+        if (MarketDefinition.NOBODY == replacementNodeId)
         {
             return null;
         }
 
-        isAway = false;
-        final String why = "standby " + nodes.name(gone) + " remains unavailable, and is replaced by " + nodes.name(next);
-        market.report(why, null);
+        isUnavailable = false;
+        final String reason = "standby " + nodes.name(standbyNodeId) + " remains unavailable, and is replaced by " +
+            nodes.name(replacementNodeId);
+        market.report(reason, null);
 
-        return Decision.begin(Term.solo(Claim.OWNS, next), why);
+        return OwnershipDecision.begin(Term.degraded(Claim.OWNS, replacementNodeId), reason);
     }
 }

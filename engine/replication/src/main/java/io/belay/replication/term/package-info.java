@@ -2,7 +2,7 @@
  * Decides which node owns a market, and starts and ends that node's terms.
  * <p>
  * Begin reading at {@link io.belay.replication.term.Terms}, the state machine of one market.
- * {@link io.belay.replication.term.PlacedMarket} is the node's view of the market's placement and of its own term. The other
+ * {@link io.belay.replication.term.MarketOwnership} is the node's view of the market's placement and of its own term. The other
  * components read that view, and {@link io.belay.replication.term.OwnerMarket} wires them together.
  * {@link io.belay.replication.term.MarketReplicas} manages the replicas to which a term writes: the local journal and the
  * standby's.

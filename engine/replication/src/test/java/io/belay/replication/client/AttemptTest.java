@@ -29,8 +29,8 @@ class AttemptTest
     {
         assertEquals(Attempt.FIRST, of(BooleanType.F, ClientSession.ANY_ORDER, SEND_TIME_NS));
         assertEquals(Attempt.FIRST, of(BooleanType.F, 0, SEND_TIME_NS));
-        assertEquals(Attempt.ANY_AGAIN, of(BooleanType.T, ClientSession.ANY_ORDER, SEND_TIME_NS));
-        assertEquals(Attempt.OWN_AGAIN, of(BooleanType.T, 0, SEND_TIME_NS), "sent again to keep the order");
-        assertEquals(Attempt.OWN_AGAIN, of(BooleanType.T, ClientSession.ANY_ORDER, Attempt.OWN));
+        assertEquals(Attempt.ANY_PROCESS_RETRY, of(BooleanType.T, ClientSession.ANY_ORDER, SEND_TIME_NS));
+        assertEquals(Attempt.SAME_PROCESS_RETRY, of(BooleanType.T, 0, SEND_TIME_NS), "sent again to keep the order");
+        assertEquals(Attempt.SAME_PROCESS_RETRY, of(BooleanType.T, ClientSession.ANY_ORDER, Attempt.SAME_PROCESS_MARKER));
     }
 }

@@ -29,7 +29,7 @@ class ClientSessionsTest
     {
         sessions.open(new SessionRequest(1, 0, true, 1, "client", 1), RefusalCode.NONE, 1);
         final ClientSession session = sessions.get(SESSION);
-        sessions.answer(session, OutcomeKind.REFUSED, code, MARKET, 1, 1);
+        sessions.sendNotDurable(session, OutcomeKind.REFUSED, code, MARKET, 1, 1);
 
         return session;
     }
@@ -37,7 +37,7 @@ class ClientSessionsTest
     @Test
     void shouldRememberNoMarketThatTheNodeDoesNotHave()
     {
-        assertTrue(refused(RefusalCode.UNKNOWN_MARKET).isInTurn(MARKET, 0));
+        assertTrue(refused(RefusalCode.UNKNOWN_MARKET).isInOrder(MARKET, 0));
     }
 
     /** The driver is lost, and an agent that has noticed nothing yet is closed. */
@@ -56,7 +56,7 @@ class ClientSessionsTest
     {
         final ClientSession session = refused(RefusalCode.NO_QUORUM);
 
-        assertFalse(session.isInTurn(MARKET, 0));
-        assertTrue(session.isInTurn(MARKET, 1));
+        assertFalse(session.isInOrder(MARKET, 0));
+        assertTrue(session.isInOrder(MARKET, 1));
     }
 }

@@ -16,8 +16,8 @@ class PendingAppendsChecksTest
         pending.add(5, 0, 0, 0, 0);
         pending.add(6, 0, 0, 0, 0);
 
-        assertRefused("position 4 is not among the 2 pending entries starting at 5", () -> pending.repeat(4, null));
-        assertRefused("position 7 is not among the 2 pending entries starting at 5", () -> pending.repeat(7, null));
+        assertRefused("position 4 is not among the 2 pending entries starting at 5", () -> pending.reassign(4, null));
+        assertRefused("position 7 is not among the 2 pending entries starting at 5", () -> pending.reassign(7, null));
     }
 
     @Test

@@ -82,8 +82,8 @@ class PendingAppendsTest
     private static void check(final PendingAppends pending, final Deque<Long> model, final String about)
     {
         assertEquals(model.size(), pending.size(), about);
-        assertEquals(0, pending.bytesBehind(Long.MAX_VALUE), about);
-        assertEquals(0, pending.ageBehindNs(Long.MAX_VALUE, Long.MAX_VALUE), about);
+        assertEquals(0, pending.bytesAfter(Long.MAX_VALUE), about);
+        assertEquals(0, pending.ageAfterNs(Long.MAX_VALUE, Long.MAX_VALUE), about);
         long bytes = 0;
         for (final Iterator<Long> newestFirst = model.descendingIterator(); newestFirst.hasNext();)
         {
@@ -92,11 +92,11 @@ class PendingAppendsTest
             assertEquals(position * 3, pending.clientSequence(position), about);
             assertEquals(position * 5, pending.txid(position), about);
             assertEquals(position * 13, pending.walTimeNs(position), about);
-            assertEquals(bytes, pending.bytesBehind(position - 1), about);
-            assertEquals(5, pending.ageBehindNs(position - 1, position * 11 + 5), about);
+            assertEquals(bytes, pending.bytesAfter(position - 1), about);
+            assertEquals(5, pending.ageAfterNs(position - 1, position * 11 + 5), about);
         }
 
-        assertEquals(bytes, pending.bytesBehind(0), about);
+        assertEquals(bytes, pending.bytesAfter(0), about);
     }
 
     private static int bytesOf(final long position)

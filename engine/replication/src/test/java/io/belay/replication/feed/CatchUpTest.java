@@ -37,7 +37,7 @@ class CatchUpTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("position 1 is no longer stored"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("position 1 is no longer stored"), cluster.view.problem());
     }
 
     @Test
@@ -107,7 +107,7 @@ class CatchUpTest
         cluster.pass(3 * TestCluster.RETRY_NS);
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
-        assertTrue(cluster.view.trouble().contains("set a larger belay.wal.term.length"), cluster.view.trouble());
+        assertTrue(cluster.view.problem().contains("set a larger belay.wal.term.length"), cluster.view.problem());
     }
 
     private void goOn()

@@ -11,7 +11,7 @@ class QuorumTest
     {
         final ReplicaSlot standby = new ReplicaSlot(2, 0);
         standby.opening(9, 1, 0);
-        standby.stated(202, 7);
+        standby.onStatus(202, 7);
         standby.ackedPosition = 7;
 
         assertEquals(0, Quorum.committedPosition(2, matched(1, 101, 7), standby));
@@ -22,7 +22,7 @@ class QuorumTest
     {
         final ReplicaSlot own = new ReplicaSlot(1, 0);
         own.opening(9, 1, 0);
-        own.stated(101, 7);
+        own.onStatus(101, 7);
         own.ackedPosition = 7;
 
         assertEquals(0, Quorum.committedPosition(1, own, null));
@@ -60,7 +60,7 @@ class QuorumTest
         final ReplicaSlot standby = matched(2, 202, 7);
         standby.close(0);
         standby.opening(10, 1, 0);
-        standby.stated(202, 7);
+        standby.onStatus(202, 7);
         standby.matched();
 
         assertEquals(0, Quorum.committedPosition(2, matched(1, 101, 7), standby));
@@ -82,7 +82,7 @@ class QuorumTest
     {
         final ReplicaSlot slot = new ReplicaSlot(nodeId, 0);
         slot.opening(nodeId, 1, 0);
-        slot.stated(journalId, position);
+        slot.onStatus(journalId, position);
         slot.matched();
         slot.ackedPosition = position;
 

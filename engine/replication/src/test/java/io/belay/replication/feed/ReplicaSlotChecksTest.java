@@ -13,19 +13,19 @@ class ReplicaSlotChecksTest
     @Test
     void shouldRefuseAStatementThatWasNotAskedFor()
     {
-        assertRefused("node 2 in session 0: CLOSED cannot become STATED", () -> slot.stated(202, 7));
+        assertRefused("node 2 in session 0: CLOSED cannot become STATED", () -> slot.onStatus(202, 7));
 
         slot.opening(9, 1, 0);
-        slot.stated(202, 7);
+        slot.onStatus(202, 7);
         slot.matched();
-        assertRefused("node 2 in session 9: MATCHED cannot become STATED", () -> slot.stated(303, 7));
+        assertRefused("node 2 in session 9: MATCHED cannot become STATED", () -> slot.onStatus(303, 7));
     }
 
     @Test
     void shouldRefuseAMatchBeforeTheStatementOfTheSession()
     {
         slot.opening(9, 1, 0);
-        slot.stated(202, 7);
+        slot.onStatus(202, 7);
         slot.close(0);
         assertRefused("node 2 in session 0: CLOSED cannot become MATCHED", slot::matched);
 

@@ -11,7 +11,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.replication.Pipe;
 import io.belay.replication.TestNode;
 import io.belay.replication.TestNodes;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.WalFrameAckDecoder;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +21,7 @@ class GatheredAcksTest
     private static final long OWNER = 7001;
     private static final long NEXT_OWNER = 7002;
 
-    private final MarketShelf shelf = new MarketShelf();
+    private final SharedMarketStates sharedStates = new SharedMarketStates();
     private final Pipe stream = new Pipe();
     private final Pipe.Ear ear = stream.listen(null);
     private final List<ReplicaMarket> unsent = new ArrayList<>();
@@ -42,7 +42,7 @@ class GatheredAcksTest
     @Test
     void shouldSendEachAloneToAnEarlierVersionThatWasStartedInPlaceOfTheOwner()
     {
-        acks.gatherAcks(TestNodes.ALPHA, OWNER);
+        acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         assertTrue(ackAll(NEXT_OWNER, 2));
         assertEquals(List.of(1, 1), heard());
     }
@@ -50,7 +50,7 @@ class GatheredAcksTest
     @Test
     void shouldSendThoseOfOneSyncTogetherAndNoMoreThanAMessageTakes()
     {
-        acks.gatherAcks(TestNodes.ALPHA, OWNER);
+        acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         assertTrue(ackAll(OWNER, 150));
         assertEquals(List.of(64, 64, 22), heard());
     }
@@ -58,7 +58,7 @@ class GatheredAcksTest
     @Test
     void shouldOweThemStillWhenThereIsNoRoom()
     {
-        acks.gatherAcks(TestNodes.ALPHA, OWNER);
+        acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         stream.block(true);
         assertTrue(ackAll(OWNER, 64));
         assertEquals(64, unsent.size());
@@ -91,7 +91,7 @@ class GatheredAcksTest
         for (int i = 1; i <= count; i++)
         {
             final ReplicaMarket market =
-                new ReplicaMarket(i, "M" + i, new MarketHistory(i), shelf.place(i), TestNodes.ALPHA);
+                new ReplicaMarket(i, "M" + i, new MarketHistory(i), sharedStates.get(i), TestNodes.ALPHA);
             market.fenceInstance = ownerInstance;
             isTaken &= acks.ack(market, 202);
         }

@@ -96,7 +96,7 @@ class ReplicaBaseTest
         replica.core.onBase(head(FIRST_EPOCH, 1));
         replica.endPoll();
         assertEquals(10, replica.market.history.lastTxid());
-        assertEquals(12, replica.market.place.durablePosition(), "acknowledged or stated, it is on the disk");
+        assertEquals(12, replica.market.sharedState.durablePosition(), "acknowledged or stated, it is on the disk");
         assertEquals(ReplicaState.BROKEN, replica.market.state());
 
         replica.openAgain(SECOND_EPOCH);

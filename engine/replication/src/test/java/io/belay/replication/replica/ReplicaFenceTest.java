@@ -42,7 +42,7 @@ class ReplicaFenceTest
         replica.openLiveWithFrames(1);
         final EpochChain chain = new EpochChain();
         chain.add(FIRST_EPOCH, 1, 1, 101, 202);
-        replica.core.onMarketOpen(new Opening(
+        replica.core.onMarketOpen(new MarketOpenRequest(
             OTHER_SOURCE, OTHER_SESSION, MARKET, Epoch.next(FIRST_EPOCH, 3), OTHER_OWNER_INSTANCE, 3, Claim.OWNS, 0, 0,
             chain));
 
@@ -59,7 +59,7 @@ class ReplicaFenceTest
         chain.add(FIRST_EPOCH, 1, 1, 101, 202);
         chain.add(epoch, 4, 2, 303, 0);
         chain.establish(epoch);
-        replica.core.onMarketOpen(new Opening(
+        replica.core.onMarketOpen(new MarketOpenRequest(
             OTHER_SOURCE, OTHER_SESSION, MARKET, epoch, OTHER_OWNER_INSTANCE, 3, Claim.OWNS, 0, 0, chain));
 
         assertEquals(List.of(), replica.said.refusals);
@@ -97,7 +97,7 @@ class ReplicaFenceTest
         replica.endPoll();
         final EpochChain other = new EpochChain();
         other.add(SECOND_EPOCH, 1, 1, 303, 202);
-        replica.core.onMarketOpen(new Opening(
+        replica.core.onMarketOpen(new MarketOpenRequest(
             SOURCE, OTHER_SESSION, MARKET, THIRD_EPOCH, OTHER_OWNER_INSTANCE, TestCluster.ALPHA, Claim.OWNS, 0, 0, other));
 
         assertEquals(List.of("refuse NOT_STANDBY DIVERGED " + OTHER_SESSION), replica.said.refusals);
@@ -112,13 +112,13 @@ class ReplicaFenceTest
         final EpochChain chain = new EpochChain();
         chain.add(SECOND_EPOCH, 400, 300, 303, 0);
         chain.establish(SECOND_EPOCH);
-        replica.core.onMarketOpen(new Opening(
+        replica.core.onMarketOpen(new MarketOpenRequest(
             OTHER_SOURCE, OTHER_SESSION, MARKET, THIRD_EPOCH, OTHER_OWNER_INSTANCE, TestCluster.ALPHA, Claim.FORCED, 0,
             303, chain));
 
         assertEquals(List.of("refuse NOT_STANDBY FOREIGN " + OTHER_SESSION), replica.said.refusals);
         assertEquals(ReplicaState.MATCHED, replica.market.state());
-        assertEquals(Epoch.NONE, replica.market.place.successor());
+        assertEquals(Epoch.NONE, replica.market.sharedState.successor());
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.belay.journal.MarketHistory;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.wire.Epoch;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ class ReplicaMarketChecksTest
     @Test
     void shouldKeepItsFenceWhenAskedToLowerIt()
     {
-        final ReplicaMarket market = new ReplicaMarket(1, "BTC-USD", new MarketHistory(1), new MarketShelf().place(1), 1);
+        final ReplicaMarket market = new ReplicaMarket(1, "BTC-USD", new MarketHistory(1), new SharedMarketStates().get(1), 1);
         market.raiseFence(HIGHER, 1);
         market.raiseFence(HIGHER, 2);
 

@@ -14,7 +14,7 @@ import io.belay.replication.FrameSink;
 import io.belay.replication.JournalFrameSink;
 import io.belay.replication.TestCluster;
 import io.belay.replication.TestEntries;
-import io.belay.replication.log.MarketShelf;
+import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.Claim;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
@@ -57,13 +57,13 @@ public final class TestReplica
     {
         journal = opened;
         sink = new ThrowingSink(new JournalFrameSink(opened));
-        core = new ReplicaCore(TestCluster.BETA, sink, new MarketShelf(), said, errors::add);
+        core = new ReplicaCore(TestCluster.BETA, sink, new SharedMarketStates(), said, errors::add);
         market = core.add(MARKET, "BTC-USD", TestCluster.ALPHA);
     }
 
     public void open(final long source, final long session, final long epoch, final long instance)
     {
-        core.onMarketOpen(new Opening(
+        core.onMarketOpen(new MarketOpenRequest(
             source, session, MARKET, epoch, instance, TestCluster.ALPHA, Claim.OWNS, 0, 0, new EpochChain()));
     }
 
@@ -93,7 +93,7 @@ public final class TestReplica
     {
         final EpochChain chain = new EpochChain();
         chain.add(FIRST_EPOCH, 1, 1, 101, 202);
-        core.onMarketOpen(new Opening(
+        core.onMarketOpen(new MarketOpenRequest(
             SOURCE, OTHER_SESSION, MARKET, epoch, OWNER_INSTANCE, TestCluster.ALPHA, Claim.OWNS, 0, 0, chain));
         assertEquals(ReplicaState.OPENED, market.state());
     }
@@ -118,7 +118,7 @@ public final class TestReplica
         boolean isBlocked;
 
         @Override
-        public void gatherAcks(final int ownerNodeId, final long ownerInstance)
+        public void enableAckBatching(final int ownerNodeId, final long ownerInstance)
         {
             // Each is told at once.
         }
@@ -128,14 +128,14 @@ public final class TestReplica
         {
             if (!isBlocked)
             {
-                acks.add("ack " + market.ackCode + " " + market.place.durablePosition());
+                acks.add("ack " + market.ackCode + " " + market.sharedState.durablePosition());
             }
 
             return !isBlocked;
         }
 
         @Override
-        public void held(final ReplicaMarket market, final long journalId)
+        public void earlyAck(final ReplicaMarket market, final long journalId)
         {
             acks.add("held " + market.history.lastPosition());
         }
@@ -147,17 +147,17 @@ public final class TestReplica
         }
 
         @Override
-        public boolean state(
+        public boolean status(
             final ReplicaMarket market, final StateReason reason, final ResponseCode code, final FrameSink sink)
         {
             return !isBlocked;
         }
 
         @Override
-        public boolean refuse(
-            final Answer answer, final long fenceEpoch, final int entryLengthMax, final MarketHistory history)
+        public boolean reject(
+            final ReplicaResponse replicaResponse, final long fenceEpoch, final int entryLengthMax, final MarketHistory history)
         {
-            refusals.add("refuse " + answer.code() + " " + answer.reason() + " " + answer.session());
+            refusals.add("refuse " + replicaResponse.code() + " " + replicaResponse.reason() + " " + replicaResponse.session());
 
             return true;
         }

@@ -3,14 +3,14 @@ package io.belay.replication.snapshot;
 import io.belay.journal.SnapshotHead;
 
 /** A node with one market, which a test sets as it likes. */
-public final class FakeMarkets implements KeptMarkets
+public final class FakeMarkets implements SnapshotSourceState
 {
-    public boolean isKept = true;
+    public boolean isReplica = true;
     public long fenceEpoch = TestSnapshots.EPOCH;
     public long committedTxid = 1_000;
     public long firstRetainedTxid = 900;
-    public boolean isCutBeforeFirstFrame;
-    public SnapshotHead retiredEntries;
+    public boolean isTruncatedBeforeFirstFrame;
+    public SnapshotHead deletedEntriesSummary;
 
     @Override
     public long journalId()
@@ -25,9 +25,9 @@ public final class FakeMarkets implements KeptMarkets
     }
 
     @Override
-    public boolean isKept(final long marketId)
+    public boolean isReplica(final long marketId)
     {
-        return isKept;
+        return isReplica;
     }
 
     @Override
@@ -49,14 +49,14 @@ public final class FakeMarkets implements KeptMarkets
     }
 
     @Override
-    public boolean isCutBeforeFirstFrame(final long marketId)
+    public boolean isTruncatedBeforeFirstFrame(final long marketId)
     {
-        return isCutBeforeFirstFrame;
+        return isTruncatedBeforeFirstFrame;
     }
 
     @Override
-    public SnapshotHead retiredEntries(final long marketId)
+    public SnapshotHead deletedEntriesSummary(final long marketId)
     {
-        return retiredEntries;
+        return deletedEntriesSummary;
     }
 }

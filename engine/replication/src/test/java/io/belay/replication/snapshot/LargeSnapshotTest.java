@@ -70,7 +70,7 @@ class LargeSnapshotTest
         store.isHolder = false;
         final long before = allocatedBytes();
         receiver.fetch(1, TestSnapshots.MARKET_ID, TestSnapshots.EPOCH, 1, 0);
-        while (!receiver.state().isEnd())
+        while (!receiver.state().isTerminal())
         {
             receiver.doWork(0);
             while (!requests.isEmpty())
@@ -82,7 +82,7 @@ class LargeSnapshotTest
         }
 
         final long allocated = allocatedBytes() - before;
-        assertEquals(FetchState.STORED, receiver.state(), receiver::words);
+        assertEquals(FetchState.STORED, receiver.state(), receiver::failureReason);
         assertEquals(LENGTH, store.length);
         assertTrue(allocated < ALLOCATED_MAX, allocated + " bytes allocated for " + LENGTH);
     }

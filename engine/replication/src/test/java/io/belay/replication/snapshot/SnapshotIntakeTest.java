@@ -40,7 +40,7 @@ class SnapshotIntakeTest
     private Path directory;
     private final List<Throwable> errors = new ArrayList<>();
     private final Node node = new Node();
-    private final List<PutAnswer> answers = new ArrayList<>();
+    private final List<SnapshotUploadResponse> answers = new ArrayList<>();
     private FileSnapshotStore store;
     private SnapshotIntake intake;
     private boolean isFull;
@@ -83,7 +83,7 @@ class SnapshotIntakeTest
         }
 
         @Override
-        public boolean announce(final StoredSnapshot snapshot)
+        public boolean writeMark(final StoredSnapshot snapshot)
         {
             asked.add(snapshot.txid());
 
@@ -96,7 +96,7 @@ class SnapshotIntakeTest
     {
         store = FileSnapshotStore.open(new SnapshotConfig(directory, 2, 0), errors::add);
         intake = new SnapshotIntake(
-            store, node, (answer) -> !isFull && answers.add(answer), new IntakeConfig(1, 1_000));
+            store, node, (answer) -> !isFull && answers.add(answer), new SnapshotIntakeConfig(1, 1_000));
     }
 
     private static SnapshotPut part(final long session, final long id, final long txid, final int at, final Sha256 digest)
@@ -105,7 +105,7 @@ class SnapshotIntakeTest
             session, id, MARKET_ID, txid, at, BYTES.length, at + PART == BYTES.length ? digest : null);
     }
 
-    private PutAnswer put(final SnapshotPut part)
+    private SnapshotUploadResponse put(final SnapshotPut part)
     {
         intake.onPut(part, new UnsafeBuffer(BYTES), (int)part.offset(), PART, nowNs);
         work();
@@ -121,9 +121,9 @@ class SnapshotIntakeTest
         }
     }
 
-    private PutAnswer putAll(final long session, final long id, final long txid)
+    private SnapshotUploadResponse putAll(final long session, final long id, final long txid)
     {
-        PutAnswer answer = null;
+        SnapshotUploadResponse answer = null;
         for (int at = 0; at < BYTES.length; at += PART)
         {
             answer = put(part(session, id, txid, at, DIGEST));
@@ -144,7 +144,7 @@ class SnapshotIntakeTest
         words.forEach((code, why) ->
         {
             node.code = code;
-            final PutAnswer answer = put(part(1, code.value(), 500, 0, DIGEST));
+            final SnapshotUploadResponse answer = put(part(1, code.value(), 500, 0, DIGEST));
             assertEquals(code, answer.code());
             assertTrue(answer.text().startsWith(why), answer::text);
         });
@@ -212,7 +212,7 @@ class SnapshotIntakeTest
     void shouldRefuseWhenTheDiskIsFull()
     {
         store = FileSnapshotStore.open(new SnapshotConfig(directory, 2, Long.MAX_VALUE / 2), errors::add);
-        intake = new SnapshotIntake(store, node, answers::add, IntakeConfig.DEFAULT);
+        intake = new SnapshotIntake(store, node, answers::add, SnapshotIntakeConfig.DEFAULT);
 
         assertEquals(SnapshotCode.DISK_FULL, put(part(1, 1, 500, 0, DIGEST)).code());
         assertTrue(answers.get(0).text().contains("Free disk space"), answers::toString);
@@ -221,7 +221,7 @@ class SnapshotIntakeTest
     @Test
     void shouldAskAndTellAMarketOfOneSnapshotAtATimeWhenTwoClientsStoreOne()
     {
-        intake = new SnapshotIntake(store, node, answers::add, IntakeConfig.DEFAULT);
+        intake = new SnapshotIntake(store, node, answers::add, SnapshotIntakeConfig.DEFAULT);
         node.isLocated = false;
         put(part(1, 1, 500, 0, DIGEST));
         put(part(2, 1, 501, 0, DIGEST));
@@ -295,7 +295,7 @@ class SnapshotIntakeTest
     @Test
     void shouldAskForTheBeginningWhenItHasForgottenIt()
     {
-        final PutAnswer answer = put(part(1, 1, 500, 20_000, DIGEST));
+        final SnapshotUploadResponse answer = put(part(1, 1, 500, 20_000, DIGEST));
         assertEquals(SnapshotCode.AGAIN, answer.code());
         assertEquals(0, answer.nextOffset());
 
@@ -359,8 +359,8 @@ class SnapshotIntakeTest
     {
         for (int seed = 1; seed <= 20; seed++)
         {
-            final SnapshotDesk desk = new SnapshotDesk(128 << 10);
-            intake = new SnapshotIntake(store, node, desk::answer, IntakeConfig.DEFAULT);
+            final SnapshotUploadQueues desk = new SnapshotUploadQueues(128 << 10);
+            intake = new SnapshotIntake(store, node, desk::respond, SnapshotIntakeConfig.DEFAULT);
             final Random random = new Random(seed);
             final SnapshotCode[] last = {null};
             final long[] next = {0};
@@ -399,15 +399,15 @@ class SnapshotIntakeTest
     @Test
     void shouldDropWhatIsTooLongForTheDeskAndTellOfClosedSessions()
     {
-        final SnapshotDesk desk = new SnapshotDesk(64 << 10);
-        intake = new SnapshotIntake(store, node, desk::answer, IntakeConfig.DEFAULT);
+        final SnapshotUploadQueues desk = new SnapshotUploadQueues(64 << 10);
+        intake = new SnapshotIntake(store, node, desk::respond, SnapshotIntakeConfig.DEFAULT);
         send(desk, 1, 0);
         assertEquals(0, desk.drain(intake, nowNs), "10,000 bytes are more than an eighth of it");
         assertTrue(desk.onSessionClosed(5));
         assertEquals(1, desk.drain(intake, nowNs));
     }
 
-    private static void send(final SnapshotDesk desk, final long id, final int at)
+    private static void send(final SnapshotUploadQueues desk, final long id, final int at)
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[PART + 200]);
         final SnapshotPutEncoder encoder = new SnapshotPutEncoder();

@@ -54,7 +54,7 @@ class SnapshotReceiverTest
         answer(ResponseCode.UNKNOWN_MARKET, 1);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("use another node"), receiver.words());
+        assertTrue(receiver.failureReason().contains("use another node"), receiver.failureReason());
         assertEquals(0, receiver.doWork(10_000 * MS));
     }
 
@@ -64,7 +64,7 @@ class SnapshotReceiverTest
         answer(ResponseCode.NOT_STANDBY, 1);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertEquals("node 1 is not a replica of the market: use another node", receiver.words());
+        assertEquals("node 1 is not a replica of the market: use another node", receiver.failureReason());
     }
 
     @Test
@@ -74,7 +74,7 @@ class SnapshotReceiverTest
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
         assertEquals("node 1 knows a later owner of the market (epoch 6.3) than this node (epoch 5.1), and sends no snapshot " +
-            "until both follow the same owner; a released standby does not need the snapshot", receiver.words());
+            "until both follow the same owner; a released standby does not need the snapshot", receiver.failureReason());
     }
 
     @Test
@@ -101,7 +101,7 @@ class SnapshotReceiverTest
         receiver.doWork(5_000 * MS);
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("see its log"), receiver.words());
+        assertTrue(receiver.failureReason().contains("see its log"), receiver.failureReason());
     }
 
     @Test
@@ -116,7 +116,7 @@ class SnapshotReceiverTest
         assertEquals(FetchState.FETCHING, receiver.state());
         receiver.doWork(5_000 * MS);
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("no data received"), receiver.words());
+        assertTrue(receiver.failureReason().contains("no data received"), receiver.failureReason());
     }
 
     @Test
@@ -159,7 +159,7 @@ class SnapshotReceiverTest
         }
 
         assertEquals(FetchState.GIVEN_UP, receiver.state());
-        assertTrue(receiver.words().contains("failed 4 times"), receiver.words());
+        assertTrue(receiver.failureReason().contains("failed 4 times"), receiver.failureReason());
     }
 
     @Test

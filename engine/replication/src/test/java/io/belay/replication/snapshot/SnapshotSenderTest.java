@@ -83,16 +83,16 @@ class SnapshotSenderTest
     void shouldSayThatTheSnapshotIsNeededWhenOnlyControlEntriesBeforeTheFirstFrameAreRetired()
     {
         markets.firstRetainedTxid = 1;
-        assertFalse(askAnew(1, 0, null).areFramesRetired());
+        assertFalse(askAnew(1, 0, null).areFramesDeleted());
         TestSnapshots.store(store, 500, new byte[100]);
-        assertFalse(askAnew(1, 0, null).areFramesRetired());
+        assertFalse(askAnew(1, 0, null).areFramesDeleted());
 
-        markets.retiredEntries = TestSnapshots.headAlone(0);
-        assertTrue(askAnew(1, 0, null).areFramesRetired(), "they were retired before the source's own history began");
-        markets.retiredEntries = null;
-        markets.isCutBeforeFirstFrame = true;
-        assertTrue(askAnew(1, 0, null).areFramesRetired());
-        assertFalse(askAnew(2, 0, null).areFramesRetired(), "who holds the first frame holds what is before it");
+        markets.deletedEntriesSummary = TestSnapshots.headAlone(0);
+        assertTrue(askAnew(1, 0, null).areFramesDeleted(), "they were retired before the source's own history began");
+        markets.deletedEntriesSummary = null;
+        markets.isTruncatedBeforeFirstFrame = true;
+        assertTrue(askAnew(1, 0, null).areFramesDeleted());
+        assertFalse(askAnew(2, 0, null).areFramesDeleted(), "who holds the first frame holds what is before it");
         assertEquals(ResponseCode.OK, askAnew(501, 0, null).code());
     }
 
@@ -101,7 +101,7 @@ class SnapshotSenderTest
     void shouldGiveAHeadAloneToWhoLacksNoFrameAndKnowsWhatItIs()
     {
         markets.firstRetainedTxid = 501;
-        markets.retiredEntries = TestSnapshots.headAlone(500);
+        markets.deletedEntriesSummary = TestSnapshots.headAlone(500);
         assertEquals(ResponseCode.UNKNOWN_MARKET, askAnew(500, 0, Sha256.OF_NOTHING).code(), "it lacks frame 500");
         assertEquals(0, askAnew(501, 0, null).totalLength());
         final SnapshotResponse response = askAnew(501, 0, Sha256.OF_NOTHING);
@@ -110,7 +110,7 @@ class SnapshotSenderTest
         assertEquals(response.headSha256(), askAnew(501, 100, response.headSha256()).headSha256());
         assertEquals(100, sent.lastResponse().offset(), "it goes on where it was broken off");
 
-        markets.retiredEntries = TestSnapshots.headAlone(0);
+        markets.deletedEntriesSummary = TestSnapshots.headAlone(0);
         assertEquals(ResponseCode.OK, askAnew(1, 0, null).code());
         assertTrue(sent.lastResponse().totalLength() > 0, "where there was no frame, a snapshot of nothing is right");
     }
@@ -119,9 +119,9 @@ class SnapshotSenderTest
     void shouldAnswerNotStandbyWhenItDoesNotKeepTheMarketOrFollowsANewerEpoch()
     {
         TestSnapshots.store(store, 500, new byte[100]);
-        markets.isKept = false;
+        markets.isReplica = false;
         assertEquals(ResponseCode.NOT_STANDBY, askAnew(1, 0, null).code());
-        markets.isKept = true;
+        markets.isReplica = true;
         markets.fenceEpoch = TestSnapshots.EPOCH + 1;
         final SnapshotResponse response = askAnew(1, 0, null);
         assertEquals(ResponseCode.NOT_STANDBY, response.code());
@@ -290,7 +290,7 @@ class SnapshotSenderTest
     @Test
     void shouldMakeRoomByForgettingWhomItHasAnswered()
     {
-        markets.isKept = false;
+        markets.isReplica = false;
         ask(request(2, 1, 0, null));
         ask(request(3, 1, 0, null));
 
@@ -300,7 +300,7 @@ class SnapshotSenderTest
     @Test
     void shouldAnswerTheSameQuestionAgain()
     {
-        markets.isKept = false;
+        markets.isReplica = false;
         ask(request(2, 1, 0, null));
         ask(request(2, 1, 0, null));
 

@@ -40,7 +40,7 @@ class SnapshotTransferTest
 
     private static void assertStored(final TwoNodes nodes, final byte[] bytes, final String what)
     {
-        assertEquals(FetchState.STORED, nodes.receiver.state(), () -> what + ": " + nodes.receiver.words());
+        assertEquals(FetchState.STORED, nodes.receiver.state(), () -> what + ": " + nodes.receiver.failureReason());
         final StoredSnapshot snapshot = nodes.receiver.snapshot();
         assertEquals(List.of(snapshot), nodes.askerStore.list(MARKET_ID), what);
         assertArrayEquals(bytes, TestSnapshots.bytes(nodes.askerStore, snapshot), what);
@@ -57,7 +57,7 @@ class SnapshotTransferTest
         nodes.fetch(100);
 
         assertEquals(FetchState.GIVEN_UP, nodes.run(STEPS_MAX));
-        assertTrue(nodes.receiver.words().contains("its history has diverged"), nodes.receiver.words());
+        assertTrue(nodes.receiver.failureReason().contains("its history has diverged"), nodes.receiver.failureReason());
         assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
         assertNull(nodes.askerStore.resume(MARKET_ID), "nothing to go on with");
         assertTrue(nodes.toAsker.offeredBytes < BYTES.length / 2, "sent: " + nodes.toAsker.offeredBytes);
@@ -123,7 +123,7 @@ class SnapshotTransferTest
             final TwoNodes nodes = nodes();
             final Random random = new Random(seed);
             nodes.fetch(100);
-            for (int i = 0; i < STEPS_MAX && !nodes.receiver.state().isEnd(); i++)
+            for (int i = 0; i < STEPS_MAX && !nodes.receiver.state().isTerminal(); i++)
             {
                 disturb(nodes.toSource, random);
                 disturb(nodes.toAsker, random);
@@ -164,14 +164,14 @@ class SnapshotTransferTest
             final TwoNodes nodes = nodes();
             nodes.fetch(100);
             int delivered = 0;
-            while (delivered < messages && !nodes.receiver.state().isEnd())
+            while (delivered < messages && !nodes.receiver.state().isTerminal())
             {
                 delivered += nodes.toSource.deliver(nodes.sourceAdapter, nodes.nowNs) ? 1 : 0;
                 delivered += nodes.toAsker.deliver(nodes.askerAdapter, nodes.nowNs) ? 1 : 0;
                 nodes.work();
             }
 
-            isLast = nodes.receiver.state().isEnd();
+            isLast = nodes.receiver.state().isTerminal();
             final long before = nodes.toAsker.offeredBytes;
             final long received = nodes.receiver.receivedLength();
             nodes.toSource.messages.clear();
@@ -199,7 +199,7 @@ class SnapshotTransferTest
             final TwoNodes nodes = nodes();
             nodes.fetch(100);
             nodes.run(steps);
-            isLast = nodes.receiver.state().isEnd();
+            isLast = nodes.receiver.state().isTerminal();
             final long received = nodes.receiver.receivedLength();
             nodes.crashAsker();
             final long before = nodes.toAsker.offeredBytes;
@@ -223,7 +223,7 @@ class SnapshotTransferTest
             final TwoNodes nodes = nodes();
             final Random random = new Random(seed);
             nodes.fetch(100);
-            for (int i = 0; i < STEPS_MAX && !nodes.receiver.state().isEnd(); i++)
+            for (int i = 0; i < STEPS_MAX && !nodes.receiver.state().isTerminal(); i++)
             {
                 disturb(nodes.toAsker, random);
                 final int dice = random.nextInt(100);
@@ -312,8 +312,8 @@ class SnapshotTransferTest
         nodes.run(STEPS_MAX);
 
         assertEquals(FetchState.GIVEN_UP, nodes.receiver.state());
-        assertTrue(nodes.receiver.words().contains("failed 4 times"), nodes.receiver.words());
-        assertTrue(nodes.receiver.words().contains("SHA-256"), nodes.receiver.words());
+        assertTrue(nodes.receiver.failureReason().contains("failed 4 times"), nodes.receiver.failureReason());
+        assertTrue(nodes.receiver.failureReason().contains("SHA-256"), nodes.receiver.failureReason());
         assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
         assertNull(nodes.askerStore.resume(MARKET_ID));
     }

@@ -109,7 +109,7 @@ public final class TwoNodes
 
     public FetchState run(final int stepsMax)
     {
-        for (int i = 0; i < stepsMax && !receiver.state().isEnd(); i++)
+        for (int i = 0; i < stepsMax && !receiver.state().isTerminal(); i++)
         {
             step();
         }

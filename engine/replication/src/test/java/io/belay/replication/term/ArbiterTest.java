@@ -33,7 +33,7 @@ class ArbiterTest
         private long takenNs;
 
         @Override
-        public boolean mayGoAlone(final long marketId, final long journalId, final EpochChain chain)
+        public boolean tryAcquirePermit(final long marketId, final long journalId, final EpochChain chain)
         {
             takenNs = 0 == holderJournalId ? nodes.nowNs : takenNs;
             holderJournalId = 0 == holderJournalId ? journalId : holderJournalId;
@@ -42,7 +42,7 @@ class ArbiterTest
         }
 
         @Override
-        public void needsNone(final long marketId, final long journalId, final EpochChain chain)
+        public void releasePermit(final long marketId, final long journalId, final EpochChain chain)
         {
             holderJournalId = journalId == holderJournalId ? 0 : holderJournalId;
         }

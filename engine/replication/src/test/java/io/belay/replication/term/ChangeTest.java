@@ -297,7 +297,7 @@ class ChangeTest
         final long ceilingMs = alpha.history(BTC).ceilingMs();
 
         alpha.client.command(Command.PROMOTE, MarketId.of(BTC), "alpha", false, false);
-        nodes.runUntil(() -> "promoted".equals(alpha.view(BTC).trouble()));
+        nodes.runUntil(() -> "promoted".equals(alpha.view(BTC).problem()));
         alpha.walTo(TestNodes.BETA).block(false);
         nodes.runUntil(() -> OwnerState.LIVE == alpha.view(BTC).state());
 

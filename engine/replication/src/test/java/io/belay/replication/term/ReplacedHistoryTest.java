@@ -33,7 +33,7 @@ class ReplacedHistoryTest
         final MarketHistory written =
             history(entries.start(FIRST, 1, 1), entries.frame(FIRST, 2, 1), entries.frame(FIRST, 3, 2));
         market = alpha.markets.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.BETA, TestCluster.ALPHA, 2, 0), written);
-        pending = market.clients.answers.pending();
+        pending = market.clients.outcomes.pending();
         pending.add(2, FIRST, 1, 0, 1);
         pending.add(3, FIRST, 2, 0, 1);
     }

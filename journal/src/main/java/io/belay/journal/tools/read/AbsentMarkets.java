@@ -18,13 +18,13 @@ import org.agrona.collections.LongHashSet;
  */
 public final class AbsentMarkets
 {
-    private final LongHashSet sought = new LongHashSet();
-    private final LayoutCache layouts = new LayoutCache();
+    private final LongHashSet notFound = new LongHashSet();
+    private final SchemaCache schemas = new SchemaCache();
     private final EntryView entry = new EntryView();
 
     private AbsentMarkets(final LongHashSet marketIds)
     {
-        sought.addAll(marketIds);
+        notFound.addAll(marketIds);
     }
 
     /**
@@ -39,21 +39,21 @@ public final class AbsentMarkets
     {
         final AbsentMarkets absent = new AbsentMarkets(marketIds);
         final List<Path> paths = files.paths();
-        for (int i = paths.size() - 1; i >= 0 && !absent.sought.isEmpty(); i--)
+        for (int i = paths.size() - 1; i >= 0 && !absent.notFound.isEmpty(); i--)
         {
-            absent.look(paths.get(i));
+            absent.search(paths.get(i));
         }
 
-        return absent.sought;
+        return absent.notFound;
     }
 
-    private void look(final Path path) throws IOException
+    private void search(final Path path) throws IOException
     {
         final CycleSummary summary = SummaryFile.read(path);
         if (null != summary)
         {
             summary.markets().stream().filter(market -> market.entries() > 0)
-                .forEach(market -> sought.remove(market.marketId()));
+                .forEach(market -> notFound.remove(market.marketId()));
 
             return;
         }
@@ -62,22 +62,22 @@ public final class AbsentMarkets
         {
             if (null != file && CycleDefect.NONE == file.defect())
             {
-                look(file);
+                search(file);
             }
         }
     }
 
-    private void look(final CycleFile file)
+    private void search(final CycleFile file)
     {
-        layouts.load(file);
+        schemas.load(file);
         final CycleCursor cursor = file.cursor();
-        while (!sought.isEmpty() && CycleCursor.Step.ENTRY == cursor.skip())
+        while (!notFound.isEmpty() && CycleCursor.Step.ENTRY == cursor.skip())
         {
             entry.wrap(
-                layouts.last(), cursor.sequence(), cursor.buffer(), cursor.messageOffset(), cursor.messageLength());
+                schemas.last(), cursor.sequence(), cursor.buffer(), cursor.messageOffset(), cursor.messageLength());
             if (entry.hasPrefix())
             {
-                sought.remove(entry.marketId());
+                notFound.remove(entry.marketId());
             }
         }
     }

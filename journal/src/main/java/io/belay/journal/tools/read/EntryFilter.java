@@ -10,56 +10,56 @@ import org.agrona.collections.LongHashSet;
  * @param from      inclusive lower bound, or null.
  * @param to        inclusive upper bound, or null.
  */
-public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
+public record EntryFilter(LongHashSet marketIds, RangeBound from, RangeBound to)
 {
     /**
      * Returns whether an entry is selected. An entry without a market, txid and timestamp can be selected only by sequence.
      */
     public boolean matches(final EntryView entry)
     {
-        return begins(entry) && isNotBehind(entry, to);
+        return hasReachedStart(entry) && isNotAfter(entry, to);
     }
 
     /**
      * Returns whether an entry belongs to a selected market and is not before the lower bound.
      */
-    public boolean begins(final EntryView entry)
+    public boolean hasReachedStart(final EntryView entry)
     {
-        return isOfMarket(entry) && isNotBefore(entry, from);
+        return matchesMarket(entry) && isNotBefore(entry, from);
     }
 
     /**
      * Returns whether an entry is selected for a reader that has already passed the lower bound. That bound is ignored, because a
      * superseded tail may have rewound the market, and the entries that follow are part of its history.
      */
-    public boolean goesOn(final EntryView entry)
+    public boolean matchesAfterStart(final EntryView entry)
     {
-        return isOfMarket(entry) && isNotBehind(entry, to);
+        return matchesMarket(entry) && isNotAfter(entry, to);
     }
 
     /**
      * Returns whether a reader that follows the journal has reached the upper bound. Always false for a time bound with several
      * markets, because any of them may still append an earlier timestamp.
      */
-    public boolean ends(final EntryView entry)
+    public boolean hasReachedEnd(final EntryView entry)
     {
-        if (null == to || Bound.Unit.SEQUENCE == to.unit())
+        if (null == to || RangeBound.Unit.SEQUENCE == to.unit())
         {
             return null != to && Long.compareUnsigned(entry.sequence(), to.high()) >= 0;
         }
 
-        if (1 != marketIds.size() || !isOfMarket(entry) || !entry.takesPosition())
+        if (1 != marketIds.size() || !matchesMarket(entry) || !entry.takesPosition())
         {
             return false;
         }
 
-        final int order = Long.compareUnsigned(measure(entry, to.unit()), to.high());
-        final boolean isUnique = Bound.Unit.POSITION == to.unit() || (Bound.Unit.TXID == to.unit() && entry.isFrame());
+        final int order = Long.compareUnsigned(valueOf(entry, to.unit()), to.high());
+        final boolean isUnique = RangeBound.Unit.POSITION == to.unit() || (RangeBound.Unit.TXID == to.unit() && entry.isFrame());
 
         return order > 0 || (0 == order && isUnique);
     }
 
-    private boolean isOfMarket(final EntryView entry)
+    private boolean matchesMarket(final EntryView entry)
     {
         return marketIds.isEmpty() || (entry.hasPrefix() && marketIds.contains(entry.marketId()));
     }
@@ -68,9 +68,9 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
      * Returns whether neither this nor any later entry can match. Only a sequence bound can show this: txids and timestamps
      * increase only within a market, and go back when a tail is superseded.
      */
-    public boolean isBehindAll(final EntryView entry)
+    public boolean isPastLastSequence(final EntryView entry)
     {
-        return null != to && Bound.Unit.SEQUENCE == to.unit() &&
+        return null != to && RangeBound.Unit.SEQUENCE == to.unit() &&
             Long.compareUnsigned(entry.sequence(), to.high()) > 0;
     }
 
@@ -79,7 +79,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
      */
     public long firstSequence()
     {
-        return null != from && Bound.Unit.SEQUENCE == from.unit() ? from.low() : 1;
+        return null != from && RangeBound.Unit.SEQUENCE == from.unit() ? from.low() : 1;
     }
 
     /**
@@ -87,7 +87,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
      */
     public boolean hasSequence()
     {
-        return (null != from && Bound.Unit.SEQUENCE == from.unit()) || (null != to && Bound.Unit.SEQUENCE == to.unit());
+        return (null != from && RangeBound.Unit.SEQUENCE == from.unit()) || (null != to && RangeBound.Unit.SEQUENCE == to.unit());
     }
 
     /**
@@ -95,7 +95,7 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
      */
     public long lastSequence()
     {
-        return null != to && Bound.Unit.SEQUENCE == to.unit() && to.high() >= 0 ? to.high() : Long.MAX_VALUE;
+        return null != to && RangeBound.Unit.SEQUENCE == to.unit() && to.high() >= 0 ? to.high() : Long.MAX_VALUE;
     }
 
     /**
@@ -103,28 +103,28 @@ public record EntryFilter(LongHashSet marketIds, Bound from, Bound to)
      */
     public long firstLiveSequence(final JournalFiles files)
     {
-        return null != from && Bound.Unit.POSITION == from.unit() ?
+        return null != from && RangeBound.Unit.POSITION == from.unit() ?
             files.sequenceNotAfter(marketIds.iterator().next(), from.low()) : firstSequence();
     }
 
-    private static boolean isNotBefore(final EntryView entry, final Bound bound)
+    private static boolean isNotBefore(final EntryView entry, final RangeBound rangeBound)
     {
-        return null == bound ||
-            (isMeasured(entry, bound) && Long.compareUnsigned(measure(entry, bound.unit()), bound.low()) >= 0);
+        return null == rangeBound ||
+            (hasValue(entry, rangeBound) && Long.compareUnsigned(valueOf(entry, rangeBound.unit()), rangeBound.low()) >= 0);
     }
 
-    private static boolean isNotBehind(final EntryView entry, final Bound bound)
+    private static boolean isNotAfter(final EntryView entry, final RangeBound rangeBound)
     {
-        return null == bound ||
-            (isMeasured(entry, bound) && Long.compareUnsigned(measure(entry, bound.unit()), bound.high()) <= 0);
+        return null == rangeBound ||
+            (hasValue(entry, rangeBound) && Long.compareUnsigned(valueOf(entry, rangeBound.unit()), rangeBound.high()) <= 0);
     }
 
-    private static boolean isMeasured(final EntryView entry, final Bound bound)
+    private static boolean hasValue(final EntryView entry, final RangeBound rangeBound)
     {
-        return entry.hasPrefix() || Bound.Unit.SEQUENCE == bound.unit();
+        return entry.hasPrefix() || RangeBound.Unit.SEQUENCE == rangeBound.unit();
     }
 
-    private static long measure(final EntryView entry, final Bound.Unit unit)
+    private static long valueOf(final EntryView entry, final RangeBound.Unit unit)
     {
         return switch (unit)
         {

@@ -29,7 +29,7 @@ public final class EntryView implements ReplayFrame
     /**
      * Points this view at an entry.
      *
-     * @param layouts  schema of the file that contains the entry.
+     * @param schema  schema of the file that contains the entry.
      * @param sequence the entry's sequence.
      * @param buffer   buffer that contains the entry.
      * @param offset   offset of the entry in the buffer.
@@ -37,22 +37,22 @@ public final class EntryView implements ReplayFrame
      * @return this view.
      */
     public EntryView wrap(
-        final SchemaIr layouts,
+        final SchemaIr schema,
         final long sequence,
         final DirectBuffer buffer,
         final int offset,
         final int length)
     {
-        this.ir = layouts;
+        this.ir = schema;
         this.sequence = sequence;
         this.buffer = buffer;
         this.offset = offset;
         this.length = length;
 
         final boolean isMessage =
-            length >= Entry.HEADER_LENGTH && Entry.schemaId(buffer, offset) == layouts.schemaId();
+            length >= Entry.HEADER_LENGTH && Entry.schemaId(buffer, offset) == schema.schemaId();
         templateId = isMessage ? Entry.templateId(buffer, offset) : 0;
-        hasPrefix = isMessage && length >= Entry.PREFIX_LENGTH && layouts.hasEntryPrefix(templateId);
+        hasPrefix = isMessage && length >= Entry.PREFIX_LENGTH && schema.hasEntryPrefix(templateId);
 
         return this;
     }
@@ -226,7 +226,7 @@ public final class EntryView implements ReplayFrame
     /**
      * Returns whether this HistoryBase skips only control entries, so that the frames before it remain live.
      */
-    boolean isBaseOfEntries()
+    boolean skipsOnlyControlEntries()
     {
         final int head = payloadOffset() + Entry.HEADER_LENGTH;
 

@@ -32,20 +32,20 @@ public final class EntryWalk implements AutoCloseable
         DEFECT
     }
 
-    private static final int END_MARK_LENGTH = 2 * Integer.BYTES;
+    private static final int EOF_MARKER_LENGTH = 2 * Integer.BYTES;
 
     private final FileOrder order;
-    private final LayoutCache layouts = new LayoutCache();
+    private final SchemaCache schemas = new SchemaCache();
     private final EntryView entry = new EntryView();
     private CycleFile file;
     private CycleCursor cursor;
     private Path from;
     private boolean isAtFileEnd;
-    private boolean isMarked;
-    private boolean hasMetAnother;
+    private boolean hasEofMarker;
+    private boolean hasFoundOtherJournal;
     private long journalId;
     private long nextSequence;
-    private long retiredEntries;
+    private long entriesDeletedByRetention;
     private Finding finding;
 
     /**
@@ -111,10 +111,10 @@ public final class EntryWalk implements AutoCloseable
     /**
      * Skips all entries of the file that was just opened, trusting its summary.
      */
-    void passFile(final CycleSummary summary)
+    void skipFile(final CycleSummary summary)
     {
         nextSequence = summary.lastSequence() + 1;
-        isMarked = true;
+        hasEofMarker = true;
         isAtFileEnd = true;
     }
 
@@ -134,7 +134,7 @@ public final class EntryWalk implements AutoCloseable
         final Path successor = order.successor(file.path());
         if (null == successor)
         {
-            return onLastStep(CycleCursor.Step.DEFECT == step ? lookAgain() : step);
+            return onLastStep(CycleCursor.Step.DEFECT == step ? reread() : step);
         }
 
         // The writer finishes a file before it starts the next one, so a second read is conclusive.
@@ -145,14 +145,14 @@ public final class EntryWalk implements AutoCloseable
     {
         nextSequence = cursor.nextSequence();
         entry.wrap(
-            layouts.last(), cursor.sequence(), cursor.buffer(), cursor.messageOffset(), cursor.messageLength());
+            schemas.last(), cursor.sequence(), cursor.buffer(), cursor.messageOffset(), cursor.messageLength());
 
         return Step.ENTRY;
     }
 
-    private CycleCursor.Step lookAgain()
+    private CycleCursor.Step reread()
     {
-        return CycleDefect.INCOMPLETE == cursor.defect() ? CycleCursor.Step.DEFECT : order.lookAgain(cursor);
+        return CycleDefect.INCOMPLETE == cursor.defect() ? CycleCursor.Step.DEFECT : order.reread(cursor);
     }
 
     /** Handles a step in the last file, where an incomplete entry counts as not yet written. */
@@ -163,9 +163,9 @@ public final class EntryWalk implements AutoCloseable
             return onEntry();
         }
 
-        isMarked = CycleCursor.Step.SEALED == step;
+        hasEofMarker = CycleCursor.Step.SEALED == step;
 
-        return CycleCursor.Step.DEFECT == step && CycleDefect.INCOMPLETE != cursor.defect() ? holeHere() : Step.END;
+        return CycleCursor.Step.DEFECT == step && CycleDefect.INCOMPLETE != cursor.defect() ? stopAtInvalidRecord() : Step.END;
     }
 
     private Step onFinishedStep(final CycleCursor.Step step, final Path successor) throws IOException
@@ -175,26 +175,26 @@ public final class EntryWalk implements AutoCloseable
             return onEntry();
         }
 
-        isMarked = CycleCursor.Step.SEALED == step;
-        isAtFileEnd = CycleCursor.Step.DEFECT != step || FileOrder.doesBegin(successor, nextSequence);
+        hasEofMarker = CycleCursor.Step.SEALED == step;
+        isAtFileEnd = CycleCursor.Step.DEFECT != step || FileOrder.startsWithSequence(successor, nextSequence);
 
-        return isAtFileEnd ? Step.FILE_END : holeHere();
+        return isAtFileEnd ? Step.FILE_END : stopAtInvalidRecord();
     }
 
-    private Step holeHere()
+    private Step stopAtInvalidRecord()
     {
         final Path path = file.path();
-        final String words = cursor.defect().words();
+        final String description = cursor.defect().words();
 
         // No writer truncates a visible file, so truncation cannot be the result of a crash.
         return found(CycleDefect.CUT_SHORT == cursor.defect() ?
-            Finding.damage(path, cursor.offset(), cursor.nextSequence(), words) :
-            Finding.hole(path, cursor.offset(), cursor.nextSequence(), words));
+            Finding.corruption(path, cursor.offset(), cursor.nextSequence(), description) :
+            Finding.hole(path, cursor.offset(), cursor.nextSequence(), description));
     }
 
-    private Step found(final Finding place)
+    private Step found(final Finding newFinding)
     {
-        finding = place;
+        finding = newFinding;
 
         return Step.DEFECT;
     }
@@ -224,7 +224,7 @@ public final class EntryWalk implements AutoCloseable
             }
 
             candidate.close();
-            if (isLast && CycleDefect.NEWER_FORMAT != candidate.defect() && !order.isSettled(path))
+            if (isLast && CycleDefect.NEWER_FORMAT != candidate.defect() && !order.isRecovered(path))
             {
                 return Step.END; // The file is being created, or its creation was interrupted, so it has no entries.
             }
@@ -237,11 +237,11 @@ public final class EntryWalk implements AutoCloseable
 
     private Finding headerFinding(final CycleFile candidate)
     {
-        final String words = candidate.defect().words();
+        final String description = candidate.defect().words();
 
         return CycleDefect.NEWER_FORMAT == candidate.defect() ?
-            Finding.newerFormat(candidate.path(), candidate.defectOffset(), nextSequence, words) :
-            Finding.hole(candidate.path(), candidate.defectOffset(), nextSequence, words);
+            Finding.newerFormat(candidate.path(), candidate.defectOffset(), nextSequence, description) :
+            Finding.hole(candidate.path(), candidate.defectOffset(), nextSequence, description);
     }
 
     private Step enter(final CycleFile candidate) throws IOException
@@ -251,17 +251,17 @@ public final class EntryWalk implements AutoCloseable
         if (0 != journalId && journalId != candidateId)
         {
             candidate.close();
-            hasMetAnother = true;
+            hasFoundOtherJournal = true;
 
-            return found(Finding.damage(candidate.path(), 0, nextSequence, "the file belongs to journal " +
+            return found(Finding.corruption(candidate.path(), 0, nextSequence, "the file belongs to journal " +
                 Long.toHexString(candidateId) + ", not to " + Long.toHexString(journalId)));
         }
 
         if (0 != nextSequence && first != nextSequence)
         {
-            final boolean isRetired = Long.compareUnsigned(first, nextSequence) > 0 &&
+            final boolean isDeletedByRetention = Long.compareUnsigned(first, nextSequence) > 0 &&
                 order.isOldest(candidate.path());
-            if (!isRetired)
+            if (!isDeletedByRetention)
             {
                 candidate.close();
                 if (!candidate.path().equals(order.successor(file.path())))
@@ -272,7 +272,7 @@ public final class EntryWalk implements AutoCloseable
                 return found(gap(candidate.path(), first));
             }
 
-            retiredEntries += first - nextSequence;
+            entriesDeletedByRetention += first - nextSequence;
         }
 
         closeFile();
@@ -280,7 +280,7 @@ public final class EntryWalk implements AutoCloseable
         cursor = candidate.cursor();
         journalId = candidateId;
         nextSequence = first;
-        layouts.load(candidate);
+        schemas.load(candidate);
 
         return Step.FILE;
     }
@@ -288,12 +288,12 @@ public final class EntryWalk implements AutoCloseable
     /** Describes a sequence gap between two files. After an end-of-file marker, a gap is always data loss. */
     private Finding gap(final Path path, final long first)
     {
-        final String words = "the file begins with sequence " + Long.toUnsignedString(first) +
+        final String description = "the file begins with sequence " + Long.toUnsignedString(first) +
             ", but the previous file ends with " + Long.toUnsignedString(nextSequence - 1);
 
-        return isMarked || Long.compareUnsigned(first, nextSequence) < 0 ?
-            Finding.damage(path, 0, nextSequence, words + "; a file between them is missing, or one was replaced") :
-            Finding.hole(file.path(), cursor.offset(), nextSequence, words);
+        return hasEofMarker || Long.compareUnsigned(first, nextSequence) < 0 ?
+            Finding.corruption(path, 0, nextSequence, description + "; a file between them is missing, or one was replaced") :
+            Finding.hole(file.path(), cursor.offset(), nextSequence, description);
     }
 
     /**
@@ -333,15 +333,15 @@ public final class EntryWalk implements AutoCloseable
      */
     int endOffset()
     {
-        return cursor.offset() + (isMarked ? END_MARK_LENGTH : 0);
+        return cursor.offset() + (hasEofMarker ? EOF_MARKER_LENGTH : 0);
     }
 
     /**
      * Returns whether the open file ends with the end-of-file marker. Valid after {@link Step#FILE_END} or {@link Step#END}.
      */
-    public boolean isMarked()
+    public boolean hasEofMarker()
     {
-        return isMarked;
+        return hasEofMarker;
     }
 
     /**
@@ -366,17 +366,17 @@ public final class EntryWalk implements AutoCloseable
             return false;
         }
 
-        final long present = order.journalId();
+        final long currentId = order.journalId();
 
-        return 0 == present ? hasMetAnother : present != journalId;
+        return 0 == currentId ? hasFoundOtherJournal : currentId != journalId;
     }
 
     /**
      * Returns the number of entries that retention deleted before they could be read.
      */
-    public long retiredEntries()
+    public long entriesDeletedByRetention()
     {
-        return retiredEntries;
+        return entriesDeletedByRetention;
     }
 
     public Finding finding()
@@ -387,7 +387,7 @@ public final class EntryWalk implements AutoCloseable
     private void closeFile()
     {
         isAtFileEnd = false;
-        isMarked = false;
+        hasEofMarker = false;
         cursor = null;
         if (null != file)
         {

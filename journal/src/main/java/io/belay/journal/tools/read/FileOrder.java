@@ -36,7 +36,7 @@ public final class FileOrder
     }
 
     /** Returns whether a recovery has validated or repaired the file. */
-    boolean isSettled(final Path path)
+    boolean isRecovered(final Path path)
     {
         return files.isSettled(path);
     }
@@ -62,7 +62,7 @@ public final class FileOrder
     }
 
     /** Reads an invalid record in the last file again, since a write may be in progress. See {@link JournalFiles#lookAgain}. */
-    CycleCursor.Step lookAgain(final CycleCursor cursor)
+    CycleCursor.Step reread(final CycleCursor cursor)
     {
         return files.lookAgain(cursor);
     }
@@ -89,7 +89,7 @@ public final class FileOrder
      * Returns whether a file starts with the expected sequence. If so, invalid data at the end of the previous file is only an
      * unacknowledged leftover.
      */
-    static boolean doesBegin(final Path path, final long sequence) throws IOException
+    static boolean startsWithSequence(final Path path, final long sequence) throws IOException
     {
         try (CycleFile candidate = open(path))
         {

@@ -2,7 +2,7 @@ package io.belay.journal.tools.read;
 
 import java.nio.file.Path;
 
-import io.belay.journal.cycle.Advice;
+import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.support.text.Line;
 
 /**
@@ -32,12 +32,12 @@ public record Finding(Kind kind, Path file, long offset, long sequence, String w
 
     static Finding hole(final Path file, final long offset, final long sequence, final String what)
     {
-        return new Finding(Kind.HOLE, file, offset, sequence, what, Advice.SAVE);
+        return new Finding(Kind.HOLE, file, offset, sequence, what, CorruptionAdvice.RESTORE);
     }
 
-    public static Finding damage(final Path file, final long offset, final long sequence, final String what)
+    public static Finding corruption(final Path file, final long offset, final long sequence, final String what)
     {
-        return new Finding(Kind.DAMAGE, file, offset, sequence, what, Advice.SAVE);
+        return new Finding(Kind.DAMAGE, file, offset, sequence, what, CorruptionAdvice.RESTORE);
     }
 
     static Finding newerFormat(final Path file, final long offset, final long sequence, final String what)
@@ -48,7 +48,7 @@ public record Finding(Kind kind, Path file, long offset, long sequence, String w
     /** Returns a finding at the same location that is proven to be data loss. */
     Finding proven(final String proof)
     {
-        return damage(file, offset, sequence, what + "; " + proof);
+        return corruption(file, offset, sequence, what + "; " + proof);
     }
 
     public void print(final Line line)

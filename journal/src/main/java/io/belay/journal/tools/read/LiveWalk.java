@@ -13,9 +13,9 @@ public final class LiveWalk implements AutoCloseable
 {
     private final EntryWalk walk;
     private final EntryFilter filter;
-    private final DeadEntries dead;
-    private final boolean isDeadWanted;
-    private long framesLeft;
+    private final SupersededEntries superseded;
+    private final boolean includeSuperseded;
+    private long skippedFrames;
     private boolean isAtEnd;
 
     /**
@@ -23,11 +23,11 @@ public final class LiveWalk implements AutoCloseable
      *
      * @param files  the journal's files.
      * @param filter selects the entries.
-     * @param dead   the journal's superseded entries. The walk stops at {@link DeadEntries#nextSequence()}.
+     * @param superseded   the journal's superseded entries. The walk stops at {@link SupersededEntries#nextSequence()}.
      */
-    public LiveWalk(final JournalFiles files, final EntryFilter filter, final DeadEntries dead)
+    public LiveWalk(final JournalFiles files, final EntryFilter filter, final SupersededEntries superseded)
     {
-        this(files, filter, dead, false);
+        this(files, filter, superseded, false);
     }
 
     /**
@@ -35,16 +35,16 @@ public final class LiveWalk implements AutoCloseable
      *
      * @param files        the journal's files.
      * @param filter       selects the entries.
-     * @param dead         the journal's superseded entries. The walk stops at {@link DeadEntries#nextSequence()}.
-     * @param isDeadWanted whether to include superseded entries.
+     * @param superseded         the journal's superseded entries. The walk stops at {@link SupersededEntries#nextSequence()}.
+     * @param includeSuperseded whether to include superseded entries.
      */
     public LiveWalk(
-        final JournalFiles files, final EntryFilter filter, final DeadEntries dead, final boolean isDeadWanted)
+        final JournalFiles files, final EntryFilter filter, final SupersededEntries superseded, final boolean includeSuperseded)
     {
-        this.isDeadWanted = isDeadWanted;
+        this.includeSuperseded = includeSuperseded;
         this.walk = new EntryWalk(files);
         this.filter = filter;
-        this.dead = dead;
+        this.superseded = superseded;
     }
 
     /**
@@ -73,19 +73,19 @@ public final class LiveWalk implements AutoCloseable
             if (EntryWalk.Step.ENTRY == step)
             {
                 final EntryView entry = walk.entry();
-                if (filter.isBehindAll(entry) || entry.sequence() == dead.nextSequence())
+                if (filter.isPastLastSequence(entry) || entry.sequence() == superseded.nextSequence())
                 {
                     return false;
                 }
 
                 if (entry.hasPrefix() && entry.takesPosition() && filter.matches(entry))
                 {
-                    if (isDeadWanted || !dead.contains(entry))
+                    if (includeSuperseded || !superseded.contains(entry))
                     {
                         return true;
                     }
 
-                    framesLeft += entry.isFrame() ? 1 : 0;
+                    skippedFrames += entry.isFrame() ? 1 : 0;
                 }
             }
             else if (EntryWalk.Step.END == step || EntryWalk.Step.DEFECT == step)
@@ -100,9 +100,9 @@ public final class LiveWalk implements AutoCloseable
     /**
      * Returns the number of matching frames that were skipped because they are superseded.
      */
-    public long framesLeft()
+    public long skippedFrames()
     {
-        return framesLeft;
+        return skippedFrames;
     }
 
     /**
@@ -120,15 +120,15 @@ public final class LiveWalk implements AutoCloseable
      * @return the data loss or unacknowledged tail at that point, if any.
      * @throws IOException if a file cannot be read.
      */
-    public Hole judgeEnd(final JournalFiles files) throws IOException
+    public JournalEnd classifyEnd(final JournalFiles files) throws IOException
     {
-        return null == walk.finding() ? Hole.judgeEnd(files, walk) : Hole.judge(files, walk.finding());
+        return null == walk.finding() ? JournalEnd.classifyEnd(files, walk) : JournalEnd.classify(files, walk.finding());
     }
 
     /** Creates a finding for corruption in the current entry that its checksum did not reveal. */
     public Finding finding(final String what)
     {
-        return Finding.damage(file(), offset(), walk.entry().sequence(), what);
+        return Finding.corruption(file(), offset(), walk.entry().sequence(), what);
     }
 
     public Path file()

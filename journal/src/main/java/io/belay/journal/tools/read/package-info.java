@@ -4,8 +4,8 @@
  * <p>
  * {@code EntryWalk} iterates over all entries in sequence order, and stops at corruption with a {@code Finding}. {@code LiveWalk}
  * omits the entries that a later owner has superseded. These are known only at the end of the journal, so
- * {@link io.belay.journal.tools.read.DeadEntries} makes a first pass to find them. That pass skips files whose summary shows as
- * many positions as entries, because nothing was superseded in them.
+ * {@link io.belay.journal.tools.read.SupersededEntries} makes a first pass to find them. That pass skips files whose summary
+ * shows as many positions as entries, because nothing was superseded in them.
  * <p>
  * Each cycle file embeds the SBE schema of its messages. {@code SchemaIr} reads that schema, so that entries written by another
  * version are printed with the fields that they actually have.

@@ -7,10 +7,10 @@ import java.util.List;
 import io.belay.journal.ClientWindows;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
+import io.belay.journal.DeduplicationTableDiff;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
-import io.belay.journal.WindowsDifference;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.wire.Entry;
@@ -25,7 +25,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class ClientsCheck
 {
-    private static final int LOOKS = 3;
+    private static final int ATTEMPTS = 3;
 
     private final Long2LongHashMap lowestTxids = new Long2LongHashMap(0);
     private long checked;
@@ -62,7 +62,7 @@ final class ClientsCheck
         final Long2ObjectHashMap<ClientWindows> file = ClientsFile.read(cycleFile, summary);
         if (null == file)
         {
-            return ClientsFile.isThere(cycleFile) ? "the .clients file of this cycle, which holds the deduplication tables, is " +
+            return ClientsFile.exists(cycleFile) ? "the .clients file of this cycle, which holds the deduplication tables, is " +
                 "corrupt or belongs to another cycle" : null;
         }
 
@@ -70,7 +70,7 @@ final class ClientsCheck
         for (final MarketHistory market : markets.all())
         {
             final long lowest = lowestTxids.get(market.marketId());
-            final String difference = WindowsDifference.of(
+            final String difference = DeduplicationTableDiff.of(
                 file, market, isFromTheBeginning ? 1 : 0 == lowest ? Long.MAX_VALUE : lowest);
             if (null != difference)
             {
@@ -91,7 +91,7 @@ final class ClientsCheck
      */
     static boolean isLost(final JournalFiles files) throws IOException
     {
-        for (int look = 0; look < LOOKS; look++)
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++)
         {
             files.refresh();
             final List<Cycle> cycles = files.cycles();

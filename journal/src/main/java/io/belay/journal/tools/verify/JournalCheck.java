@@ -11,7 +11,7 @@ import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
 import io.belay.journal.tools.read.Finding;
-import io.belay.journal.tools.read.Hole;
+import io.belay.journal.tools.read.JournalEnd;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -32,8 +32,8 @@ public final class JournalCheck
     private final Crc32c crc = new Crc32c();
     private final SummaryCheck summaryCheck = new SummaryCheck();
     private final ClientsCheck clientsCheck = new ClientsCheck();
-    private final Long2ObjectHashMap<MarketCheck> markets = new Long2ObjectHashMap<>();
-    private final CheckFigures figures = new CheckFigures();
+    private final Long2ObjectHashMap<MarketHistoryCheck> markets = new Long2ObjectHashMap<>();
+    private final JournalCheckCounts counts = new JournalCheckCounts();
     private final EntryWalk walk;
     private final Consumer<EntryView> onSuperseded;
     private Path first;
@@ -100,7 +100,7 @@ public final class JournalCheck
 
                 if (EntryWalk.Step.ENTRY == step && 0 == read % REPORT_INTERVAL)
                 {
-                    onBytes.accept(figures.bytes + walk.cursor().offset());
+                    onBytes.accept(counts.bytes + walk.cursor().offset());
                 }
             }
         }
@@ -108,8 +108,8 @@ public final class JournalCheck
 
     private Finding onFile() throws IOException
     {
-        figures.cycles++;
-        figures.firstSequence = 0 == figures.firstSequence ? walk.nextSequence() : figures.firstSequence;
+        counts.cycles++;
+        counts.firstSequence = 0 == counts.firstSequence ? walk.nextSequence() : counts.firstSequence;
         summaryCheck.onFile(walk.nextSequence());
         if (null != first)
         {
@@ -117,14 +117,14 @@ public final class JournalCheck
         }
 
         first = walk.file().path();
-        final String stranger = stranger();
-        final String loss = null == stranger ? files.lossBefore(walk.file()) : stranger;
+        final String journalIdMismatch = journalIdMismatch();
+        final String loss = null == journalIdMismatch ? files.lossBefore(walk.file()) : journalIdMismatch;
 
-        return null == loss ? null : Finding.damage(first, 0, walk.nextSequence(), loss);
+        return null == loss ? null : Finding.corruption(first, 0, walk.nextSequence(), loss);
     }
 
     /** Checks the first file against the identity file, since all cycle files might have come from a different journal. */
-    private String stranger() throws IOException
+    private String journalIdMismatch() throws IOException
     {
         final long expected = files.journalId();
         final long found = walk.file().journalId();
@@ -137,12 +137,12 @@ public final class JournalCheck
     {
         final EntryView entry = walk.entry();
         read++;
-        figures.entries += isWanted(entry) ? 1 : 0;
-        figures.lastSequence = entry.sequence();
-        final String defect = defect(entry);
-        if (null != defect)
+        counts.entries += isWanted(entry) ? 1 : 0;
+        counts.lastSequence = entry.sequence();
+        final String entryProblem = entryProblem(entry);
+        if (null != entryProblem)
         {
-            return Finding.damage(walk.file().path(), walk.cursor().offset(), entry.sequence(), defect);
+            return Finding.corruption(walk.file().path(), walk.cursor().offset(), entry.sequence(), entryProblem);
         }
 
         if (entry.length() >= Entry.PREFIX_LENGTH)
@@ -154,19 +154,19 @@ public final class JournalCheck
         return null;
     }
 
-    private String defect(final EntryView entry)
+    private String entryProblem(final EntryView entry)
     {
         final Defect form = Entry.check(entry.buffer(), entry.offset(), entry.length());
-        final boolean isOfLaterVersion = Defect.NEWER_VERSION == form ||
+        final boolean isFromNewerVersion = Defect.NEWER_VERSION == form ||
             Defect.UNKNOWN_TEMPLATE == form || Defect.WRONG_SCHEMA == form;
-        if (Defect.NONE != form && !isOfLaterVersion)
+        if (Defect.NONE != form && !isFromNewerVersion)
         {
             return "a malformed entry: " + form;
         }
 
         if (!entry.hasPrefix())
         {
-            figures.unknown += isWanted(entry) ? 1 : 0;
+            counts.unknown += isWanted(entry) ? 1 : 0;
 
             return null;
         }
@@ -177,7 +177,7 @@ public final class JournalCheck
                 "was appended";
         }
 
-        return isWanted(entry) ? historyDefect(entry) : null;
+        return isWanted(entry) ? historyProblem(entry) : null;
     }
 
     private boolean isWanted(final EntryView entry)
@@ -185,33 +185,33 @@ public final class JournalCheck
         return marketIds.isEmpty() || (entry.hasPrefix() && marketIds.contains(entry.marketId()));
     }
 
-    private String historyDefect(final EntryView entry)
+    private String historyProblem(final EntryView entry)
     {
-        final MarketCheck market = markets.computeIfAbsent(entry.marketId(), this::newMarket);
+        final MarketHistoryCheck market = markets.computeIfAbsent(entry.marketId(), this::newMarket);
         if (!entry.isKnown())
         {
-            figures.unknown++;
+            counts.unknown++;
             market.onUnknownEntry(entry);
 
             return null;
         }
 
-        figures.frames += entry.isFrame() ? 1 : 0;
-        figures.superseded -= market.superseded();
-        final String defect = market.onEntry(entry);
-        figures.superseded += market.superseded();
+        counts.frames += entry.isFrame() ? 1 : 0;
+        counts.superseded -= market.superseded();
+        final String entryProblem = market.onEntry(entry);
+        counts.superseded += market.superseded();
         if (entry.isSuperseded())
         {
             onSuperseded.accept(entry);
         }
 
-        return null == defect ? null : "market " + names.show(entry.marketId()) + ": " + defect;
+        return null == entryProblem ? null : "market " + names.show(entry.marketId()) + ": " + entryProblem;
     }
 
     /** Creates the check for a market. Entries deleted by retention may have set its ceiling, which the first summary records. */
-    private MarketCheck newMarket(final long marketId)
+    private MarketHistoryCheck newMarket(final long marketId)
     {
-        final MarketCheck market = new MarketCheck();
+        final MarketHistoryCheck market = new MarketHistoryCheck();
         if (summaryCheck.isFromTheBeginning())
         {
             market.onCeilingKnown(0);
@@ -233,15 +233,15 @@ public final class JournalCheck
         }
     }
 
-    private void learnCeiling(final MarketCheck market, final long marketId)
+    private void learnCeiling(final MarketHistoryCheck market, final long marketId)
     {
-        final CycleSummary.Market said = firstSummary.market(marketId);
-        market.onCeilingKnown(null == said ? 0 : said.ceilingMs());
+        final CycleSummary.Market summarized = firstSummary.market(marketId);
+        market.onCeilingKnown(null == summarized ? 0 : summarized.ceilingMs());
     }
 
     private Finding onFileEnd() throws IOException
     {
-        figures.bytes += walk.cursor().nextOffset();
+        counts.bytes += walk.cursor().nextOffset();
 
         return checkSummary();
     }
@@ -251,37 +251,37 @@ public final class JournalCheck
         final CycleSummary summary = SummaryFile.read(walk.file().path());
         if (null == summary)
         {
-            figures.unsummarized++;
+            counts.unsummarized++;
 
             return null;
         }
 
-        figures.summaries++;
+        counts.summaries++;
         String difference = summaryCheck.check(summary, walk.file(), walk.cursor());
         if (null == difference)
         {
             learnCeilings(summary);
             difference = clientsCheck.check(
                 walk.file().path(), summary, summaryCheck.markets(), summaryCheck.isFromTheBeginning());
-            figures.clients = clientsCheck.checked();
+            counts.clients = clientsCheck.checked();
         }
 
         return null == difference ? null :
-            Finding.damage(walk.file().path(), walk.cursor().offset(), walk.nextSequence() - 1, difference);
+            Finding.corruption(walk.file().path(), walk.cursor().offset(), walk.nextSequence() - 1, difference);
     }
 
     private Finding onEnd() throws IOException
     {
         final boolean isNew = null != walk.file() && !walk.isBetweenFiles();
-        figures.bytes += isNew ? walk.cursor().nextOffset() : 0;
-        final Finding finding = isNew && walk.isMarked() ? checkSummary() : null;
+        counts.bytes += isNew ? walk.cursor().nextOffset() : 0;
+        final Finding finding = isNew && walk.hasEofMarker() ? checkSummary() : null;
 
         if (null != finding)
         {
             return finding;
         }
 
-        final Finding loss = take(Hole.judgeEnd(files, walk));
+        final Finding loss = recordEnd(JournalEnd.classifyEnd(files, walk));
 
         return null == loss ? missingBase() : loss;
     }
@@ -292,41 +292,42 @@ public final class JournalCheck
      */
     private Finding missingBase() throws IOException
     {
-        final boolean isMissing = figures.firstSequence > 1 && 0 == figures.summaries && files.isJournal() &&
+        final boolean isMissing = counts.firstSequence > 1 && 0 == counts.summaries && files.isJournal() &&
             first.equals(files.paths().get(0));
 
         if (isMissing)
         {
-            return Finding.damage(first, 0, figures.firstSequence, "the state of the markets before this sequence is unknown: " +
+            return Finding.corruption(first, 0, counts.firstSequence,
+                "the state of the markets before this sequence is unknown: " +
                 "retention deleted their entries and no intact .summary file is left");
         }
 
-        final boolean areClientsLost = figures.firstSequence > 1 && 0 < figures.summaries && files.isJournal() &&
+        final boolean areClientsLost = counts.firstSequence > 1 && 0 < counts.summaries && files.isJournal() &&
             ClientsCheck.isLost(files);
 
-        return areClientsLost ? Finding.damage(first, 0, figures.firstSequence, "the deduplication state of clients that " +
+        return areClientsLost ? Finding.corruption(first, 0, counts.firstSequence, "the deduplication state of clients that " +
             "appended before this sequence is lost: retention deleted their entries and no intact .clients file is left. The " +
             "node can still start, but rejects clients that it does not know as forgotten") : null;
     }
 
-    private Finding onHole(final Finding place) throws IOException
+    private Finding onHole(final Finding problem) throws IOException
     {
         final boolean isNew = null != walk.file() && !walk.isBetweenFiles();
-        figures.bytes += isNew ? walk.cursor().nextOffset() : 0;
+        counts.bytes += isNew ? walk.cursor().nextOffset() : 0;
 
-        return take(Hole.judge(files, place));
+        return recordEnd(JournalEnd.classify(files, problem));
     }
 
-    private Finding take(final Hole hole)
+    private Finding recordEnd(final JournalEnd journalEnd)
     {
-        figures.tailBytes = hole.tailBytes();
+        counts.tailBytes = journalEnd.tailBytes();
 
-        return hole.finding();
+        return journalEnd.finding();
     }
 
-    public CheckFigures figures()
+    public JournalCheckCounts counts()
     {
-        return figures;
+        return counts;
     }
 
     /**

@@ -51,16 +51,16 @@ final class SummaryCheck
         market.entries++;
         if (entry.takesPosition())
         {
-            market.firstPosition = least(market.firstPosition, entry.position());
+            market.firstPosition = minNonZero(market.firstPosition, entry.position());
         }
 
         if (Entry.WAL_FRAME == entry.templateId())
         {
-            market.firstTxid = least(market.firstTxid, entry.txid());
+            market.firstTxid = minNonZero(market.firstTxid, entry.txid());
         }
     }
 
-    private static long least(final long known, final long found)
+    private static long minNonZero(final long known, final long found)
     {
         return 0 == known || Long.compareUnsigned(found, known) < 0 ? found : known;
     }
@@ -174,10 +174,10 @@ final class SummaryCheck
 
     private String checkMarket(final CycleSummary.Market market, final MarketHistory history)
     {
-        final InFile here = inFile.get(market.marketId());
+        final InFile stats = inFile.get(market.marketId());
         final String inFileDifference = firstDifference(
-            "entries", market.entries(), null == here ? 0 : here.entries,
-            "first position", market.firstPosition(), null == here ? 0 : here.firstPosition);
+            "entries", market.entries(), null == stats ? 0 : stats.entries,
+            "first position", market.firstPosition(), null == stats ? 0 : stats.firstPosition);
         if (null != inFileDifference)
         {
             return inFileDifference;
@@ -194,7 +194,7 @@ final class SummaryCheck
         }
 
         final String firstDifference = firstDifference(
-            "first txid", market.firstTxid(), null == here ? 0 : here.firstTxid,
+            "first txid", market.firstTxid(), null == stats ? 0 : stats.firstTxid,
             "last epoch", market.lastEpoch(), isFromTheBeginning ? history.lastEpoch() : market.lastEpoch());
         if (null != firstDifference)
         {
@@ -206,11 +206,11 @@ final class SummaryCheck
 
     private String checkHighest(final CycleSummary.Market market, final MarketHistory history)
     {
-        final String clock = higher(
+        final String clock = compareHighWatermarks(
             "timestamp", market.lastHlc(), history.lastHlc(),
             "committed txid", market.committedTxid(), history.committedTxid());
 
-        return null != clock ? clock : higher(
+        return null != clock ? clock : compareHighWatermarks(
             "highest epoch", market.highestEpoch(), history.highestEpoch(),
             "ceiling", market.ceilingMs(), history.ceilingMs());
     }
@@ -219,31 +219,31 @@ final class SummaryCheck
      * Compares two pairs of values. After retention the summary's values may be higher, because deleted entries may have raised
      * them.
      */
-    private String higher(
-        final String name, final long said, final long found,
-        final String otherName, final long otherSaid, final long otherFound)
+    private String compareHighWatermarks(
+        final String name, final long inSummary, final long found,
+        final String otherName, final long otherInSummary, final long otherFound)
     {
         return firstDifference(
-            name, said, isFromTheBeginning || Long.compareUnsigned(said, found) < 0 ? found : said,
-            otherName, otherSaid,
-            isFromTheBeginning || Long.compareUnsigned(otherSaid, otherFound) < 0 ? otherFound : otherSaid);
+            name, inSummary, isFromTheBeginning || Long.compareUnsigned(inSummary, found) < 0 ? found : inSummary,
+            otherName, otherInSummary,
+            isFromTheBeginning || Long.compareUnsigned(otherInSummary, otherFound) < 0 ? otherFound : otherInSummary);
     }
 
     private static String firstDifference(
-        final String name, final long said, final long found,
-        final String otherName, final long otherSaid, final long otherFound)
+        final String name, final long inSummary, final long found,
+        final String otherName, final long otherInSummary, final long otherFound)
     {
-        if (said != found)
+        if (inSummary != found)
         {
-            return differs(name, said, found);
+            return differs(name, inSummary, found);
         }
 
-        return otherSaid != otherFound ? differs(otherName, otherSaid, otherFound) : null;
+        return otherInSummary != otherFound ? differs(otherName, otherInSummary, otherFound) : null;
     }
 
-    private static String differs(final String name, final long said, final long found)
+    private static String differs(final String name, final long inSummary, final long found)
     {
-        return "the summary says " + name + " " + Long.toUnsignedString(said) + ", the file has " +
+        return "the summary says " + name + " " + Long.toUnsignedString(inSummary) + ", the file has " +
             Long.toUnsignedString(found);
     }
 }

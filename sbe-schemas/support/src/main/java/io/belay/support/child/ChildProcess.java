@@ -40,7 +40,7 @@ public final class ChildProcess implements AutoCloseable
     private final Consumer<String> listener;
     private final CountDownLatch readyOrEnded = new CountDownLatch(1);
     private final Deque<String> lastLines = new ArrayDeque<>();
-    private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> queuedLines = new LinkedBlockingQueue<>();
     private final Thread pump;
     private volatile String readyLine;
 
@@ -110,7 +110,7 @@ public final class ChildProcess implements AutoCloseable
         }
         finally
         {
-            heard.add(END);
+            queuedLines.add(END);
             readyOrEnded.countDown();
         }
     }
@@ -126,7 +126,7 @@ public final class ChildProcess implements AutoCloseable
 
         if (null == listener)
         {
-            heard.add(line);
+            queuedLines.add(line);
         }
         else
         {
@@ -149,11 +149,11 @@ public final class ChildProcess implements AutoCloseable
     /** Returns the next line of a process that has no listener: {@link #END} after the last one, null after the timeout. */
     public String nextLine(final long timeoutNs) throws InterruptedException
     {
-        return heard.poll(timeoutNs, TimeUnit.NANOSECONDS);
+        return queuedLines.poll(timeoutNs, TimeUnit.NANOSECONDS);
     }
 
     /** Writes a line to the process's standard input. The line is lost if the process has exited. */
-    public void tell(final String line)
+    public void writeLine(final String line)
     {
         new PrintWriter(process.getOutputStream(), true, StandardCharsets.UTF_8).println(line);
     }
@@ -177,7 +177,7 @@ public final class ChildProcess implements AutoCloseable
      * @return whether the process has exited.
      * @throws InterruptedException if the current thread is interrupted.
      */
-    public boolean awaitEnd(final long timeoutMs) throws InterruptedException
+    public boolean awaitExit(final long timeoutMs) throws InterruptedException
     {
         if (!process.waitFor(timeoutMs, TimeUnit.MILLISECONDS))
         {
@@ -226,7 +226,7 @@ public final class ChildProcess implements AutoCloseable
     /**
      * Returns the last few lines of output, for error messages.
      */
-    public String lastWords()
+    public String lastOutput()
     {
         synchronized (lastLines)
         {

@@ -36,11 +36,11 @@ public final class Jvm
     /** Returns the arguments, after the JVM's flags, that run a main class with the module access that Belay needs. */
     public static List<String> mainArguments(final String classPath, final String main, final List<String> arguments)
     {
-        final List<String> words = new ArrayList<>(OPENS);
-        words.addAll(List.of("-cp", classPath, main));
-        words.addAll(arguments);
+        final List<String> jvmArguments = new ArrayList<>(OPENS);
+        jvmArguments.addAll(List.of("-cp", classPath, main));
+        jvmArguments.addAll(arguments);
 
-        return words;
+        return jvmArguments;
     }
 
     /** Returns the command of a small JVM with the class path of this process. */
@@ -83,9 +83,9 @@ public final class Jvm
             "-Xshare:dump", "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + temporary, "-Xlog:disable"));
         try (ChildProcess process = ChildProcess.start("class archive", dump, ChildProcess.END, null, null))
         {
-            if (!process.awaitEnd(ARCHIVE_TIMEOUT_MS) || 0 != process.exitCode())
+            if (!process.awaitExit(ARCHIVE_TIMEOUT_MS) || 0 != process.exitCode())
             {
-                throw new IOException("cannot create the class archive " + archive + ": " + process.lastWords());
+                throw new IOException("cannot create the class archive " + archive + ": " + process.lastOutput());
             }
         }
 

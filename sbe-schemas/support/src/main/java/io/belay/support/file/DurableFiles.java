@@ -14,7 +14,7 @@ public final class DurableFiles
     }
 
     /** Fsyncs a file, or the entries of a directory. */
-    public static void force(final Path path) throws IOException
+    public static void fsync(final Path path) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path))
         {
@@ -26,8 +26,8 @@ public final class DurableFiles
     public static void replace(final Path file, final String temporarySuffix, final byte[] content) throws IOException
     {
         final Path temporary = Files.write(file.resolveSibling(file.getFileName() + temporarySuffix), content);
-        force(temporary);
+        fsync(temporary);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        force(file.toAbsolutePath().getParent());
+        fsync(file.toAbsolutePath().getParent());
     }
 }

@@ -39,7 +39,7 @@ public final class NativeLibraries
         throws IOException
     {
         final String named = System.getProperty(USER_PROPERTY);
-        final Path unpacked = firstThatExecutes(library, null == named ? directories : List.of(Path.of(named)));
+        final Path unpacked = createExecutableDirectory(library, null == named ? directories : List.of(Path.of(named)));
         final Locale format = Locale.getDefault(Locale.Category.FORMAT);
         final Map<String, String> before = new HashMap<>();
         try
@@ -57,23 +57,24 @@ public final class NativeLibraries
     }
 
     /** Returns a new subdirectory of the first directory that is writable and allows execution. */
-    private static Path firstThatExecutes(final String library, final List<Path> places) throws IOException
+    private static Path createExecutableDirectory(final String library, final List<Path> candidates) throws IOException
     {
-        for (final Path place : places.stream().filter(Files::isWritable).toList())
+        for (final Path candidate : candidates.stream().filter(Files::isWritable).toList())
         {
-            final Path folder = Files.createTempDirectory(place, "belay-native-");
+            final Path directory = Files.createTempDirectory(candidate, "belay-native-");
             final Path probe = Files.createFile(
-                folder.resolve("probe"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                directory.resolve("probe"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             if (Files.isExecutable(probe))
             {
-                return folder;
+                return directory;
             }
 
-            IoUtil.delete(folder.toFile(), true);
+            IoUtil.delete(directory.toFile(), true);
         }
 
         throw new IOException(library + " needs to extract native code, which cannot be written and executed in " +
-            places.stream().map(Path::toString).collect(Collectors.joining(" or ")) + " (mounted noexec?). Specify a directory " +
+            candidates.stream().map(Path::toString).collect(Collectors.joining(" or ")) +
+            " (mounted noexec?). Specify a directory " +
             "that allows it: JAVA_OPTS=-D" + USER_PROPERTY + "=DIR");
     }
 }

@@ -20,7 +20,7 @@ public final class ServiceManager
      * @param environment the environment variables of this process.
      * @param err         receives a warning if the notification cannot be sent.
      */
-    public static void tellReady(final Map<String, String> environment, final PrintWriter err)
+    public static void notifyReady(final Map<String, String> environment, final PrintWriter err)
     {
         if (!environment.containsKey("NOTIFY_SOCKET"))
         {

@@ -17,7 +17,7 @@ public final class StandardOutput extends OutputStream
     /** The exit statuses that take precedence over lost output. With any other status, a script might trust the output. */
     private static final Set<Integer> WORSE_THAN_LOST_OUTPUT =
         Set.of(ExitCode.CORRUPTION, ExitCode.NOT_DURABLE, ExitCode.INTERNAL);
-    private static final StandardOutput OF_PROCESS = new StandardOutput();
+    private static final StandardOutput INSTANCE = new StandardOutput();
 
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     private volatile IOException failure;
@@ -27,9 +27,9 @@ public final class StandardOutput extends OutputStream
     }
 
     /** Replaces {@link System#out} with this stream. Call it first, because other code may cache the previous stream. */
-    public static void watch()
+    public static void install()
     {
-        System.setOut(new PrintStream(OF_PROCESS, false, StandardCharsets.UTF_8));
+        System.setOut(new PrintStream(INSTANCE, false, StandardCharsets.UTF_8));
     }
 
     /**
@@ -39,23 +39,23 @@ public final class StandardOutput extends OutputStream
      * @param err      receives the error message.
      * @return 74 if output was lost, unless the command's status reports something worse; otherwise the command's status.
      */
-    public static int conclude(final int exitCode, final PrintStream err)
+    public static int finalExitStatus(final int exitCode, final PrintStream err)
     {
         System.out.flush();
-        final IOException failure = OF_PROCESS.failure;
-        if (null == failure || OutputReader.isGone(failure))
+        final IOException failure = INSTANCE.failure;
+        if (null == failure || OutputPipeMonitor.isClosed(failure))
         {
             return exitCode;
         }
 
-        err.println("belay: " + words(failure));
+        err.println("belay: " + failureMessage(failure));
         err.flush();
 
         return WORSE_THAN_LOST_OUTPUT.contains(exitCode) ? exitCode : ExitCode.OUTPUT_LOST;
     }
 
     /** Returns the error message for a failed write. */
-    public static String words(final IOException failure)
+    public static String failureMessage(final IOException failure)
     {
         return "cannot write to standard output: " + failure.getMessage() + ". The output is incomplete";
     }

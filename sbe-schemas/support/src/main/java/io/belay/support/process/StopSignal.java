@@ -15,51 +15,51 @@ import java.util.concurrent.TimeUnit;
 public final class StopSignal implements AutoCloseable
 {
     /** Supervisors and users expect the process to exit within two seconds. */
-    private static final long FAREWELL_MS = 1_500;
+    private static final long GRACE_PERIOD_MS = 1_500;
 
     /** Longer than a shutdown takes on a busy disk. */
-    private static final long HANG_MS = 15_000;
+    private static final long HALT_TIMEOUT_MS = 15_000;
 
-    private final Semaphore words = new Semaphore(0);
+    private final Semaphore requests = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final ShutdownHook hook = new ShutdownHook("belay-stop", this::onProcessEnds);
-    private volatile boolean isProcessEnding;
+    private final ShutdownHook hook = new ShutdownHook("belay-stop", this::onShutdown);
+    private volatile boolean isProcessExiting;
 
     /** Registers a shutdown hook, so that a signal does not terminate the process immediately. */
     public StopSignal()
     {
         if (!hook.tryRegister())
         {
-            isProcessEnding = true; // The signal has already arrived.
+            isProcessExiting = true; // The signal has already arrived.
         }
     }
 
-    private void onProcessEnds()
+    private void onShutdown()
     {
-        isProcessEnding = true;
+        isProcessExiting = true;
         raise();
-        isClosedWithin(FAREWELL_MS);
+        isClosedWithin(GRACE_PERIOD_MS);
     }
 
     /** Wakes a thread in {@link #await}. Thread-safe. */
     public void raise()
     {
-        words.release();
+        requests.release();
     }
 
     /** Blocks until {@link #raise} is called, consuming one call. Returns immediately if the process is exiting. */
     public void await()
     {
-        if (!isProcessEnding)
+        if (!isProcessExiting)
         {
-            words.acquireUninterruptibly();
+            requests.acquireUninterruptibly();
         }
     }
 
     /** Waits for this object to be closed, and halts the process with the given status if that takes longer than 15 s. */
     public void haltUnlessClosed(final int exitCode)
     {
-        if (!isClosedWithin(HANG_MS))
+        if (!isClosedWithin(HALT_TIMEOUT_MS))
         {
             Runtime.getRuntime().halt(exitCode);
         }
@@ -78,14 +78,14 @@ public final class StopSignal implements AutoCloseable
     {
         try (StopSignal stop = new StopSignal())
         {
-            return stop.isProcessEnding() ? 0 : exitCode;
+            return stop.isProcessExiting() ? 0 : exitCode;
         }
     }
 
     /** Returns whether the process has begun to exit, usually because of a signal. */
-    public boolean isProcessEnding()
+    public boolean isProcessExiting()
     {
-        return isProcessEnding;
+        return isProcessExiting;
     }
 
     @Override

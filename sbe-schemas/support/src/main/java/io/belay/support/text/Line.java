@@ -152,11 +152,11 @@ public abstract class Line
         return out;
     }
 
-    /** Returns the finished line, and starts the next one with the first {@code keptLength} characters of this one. */
-    public final String take(final int keptLength)
+    /** Returns the finished line, and starts the next one with the first {@code prefixLength} characters of this one. */
+    public final String take(final int prefixLength)
     {
         final String line = out.toString();
-        out.setLength(keptLength);
+        out.setLength(prefixLength);
         isFirst = true;
 
         return line;

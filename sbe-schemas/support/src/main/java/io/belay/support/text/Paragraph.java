@@ -67,9 +67,9 @@ public final class Paragraph
         {
             if (column > lead.length())
             {
-                final boolean hasRoom = column + 1 + word.length() <= COLUMNS;
-                lines.append(hasRoom ? " " : System.lineSeparator() + " ".repeat(lead.length()));
-                column = hasRoom ? column + 1 : lead.length();
+                final boolean fits = column + 1 + word.length() <= COLUMNS;
+                lines.append(fits ? " " : System.lineSeparator() + " ".repeat(lead.length()));
+                column = fits ? column + 1 : lead.length();
             }
 
             lines.append(word);

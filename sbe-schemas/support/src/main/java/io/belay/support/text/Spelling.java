@@ -8,7 +8,7 @@ import java.util.Locale;
  */
 public final class Spelling
 {
-    private static final int LIKE_DISTANCE_MAX = 4;
+    private static final int SUGGESTION_DISTANCE_MAX = 4;
     private static final int TYPO_DISTANCE_MAX = 2;
 
     private Spelling()
@@ -25,7 +25,7 @@ public final class Spelling
     public static String nearest(final String key, final Collection<String> candidates)
     {
         String best = null;
-        int bestDistance = LIKE_DISTANCE_MAX + 1;
+        int bestDistance = SUGGESTION_DISTANCE_MAX + 1;
         for (final String candidate : candidates)
         {
             final int distance = distance(key, candidate);
@@ -54,8 +54,8 @@ public final class Spelling
     /** Returns the Levenshtein distance, ignoring case and treating '.', '_' and '-' as equal. */
     private static int distance(final String one, final String other)
     {
-        final String a = plain(one);
-        final String b = plain(other);
+        final String a = normalise(one);
+        final String b = normalise(other);
         int[] previous = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++)
         {
@@ -78,7 +78,7 @@ public final class Spelling
         return previous[b.length()];
     }
 
-    private static String plain(final String key)
+    private static String normalise(final String key)
     {
         return key.toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
     }

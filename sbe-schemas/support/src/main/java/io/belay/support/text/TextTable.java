@@ -17,7 +17,7 @@ public final class TextTable<T>
 {
     private static final int GAP_DEFAULT = 2;
 
-    private final List<T> shown;
+    private final List<T> elements;
     private final int gap;
     private final List<Column> columns = new ArrayList<>();
 
@@ -67,15 +67,15 @@ public final class TextTable<T>
         }
     }
 
-    public TextTable(final List<T> shown)
+    public TextTable(final List<T> elements)
     {
-        this(shown, GAP_DEFAULT);
+        this(elements, GAP_DEFAULT);
     }
 
     /** @param gap the number of spaces between columns. */
-    public TextTable(final List<T> shown, final int gap)
+    public TextTable(final List<T> elements, final int gap)
     {
-        this.shown = shown;
+        this.elements = elements;
         this.gap = gap;
     }
 
@@ -91,7 +91,7 @@ public final class TextTable<T>
 
     private Column column(final String heading, final Function<T, String> cell, final boolean isRight)
     {
-        final Column column = new Column(Stream.concat(Stream.of(heading), shown.stream().map(cell)).toList(), isRight, gap);
+        final Column column = new Column(Stream.concat(Stream.of(heading), elements.stream().map(cell)).toList(), isRight, gap);
         columns.add(column);
 
         return column;
@@ -156,7 +156,7 @@ public final class TextTable<T>
     private void printNotes(final int width, final PrintWriter out)
     {
         final Map<String, List<String>> namesByNote = new LinkedHashMap<>();
-        for (int row = 1; row <= shown.size(); row++)
+        for (int row = 1; row <= elements.size(); row++)
         {
             namesByNote.computeIfAbsent(columns.get(columns.size() - 1).cells.get(row).strip(), (note) -> new ArrayList<>())
                 .add(columns.get(0).cells.get(row).strip());
@@ -174,7 +174,7 @@ public final class TextTable<T>
 
     private void print(final List<Column> part, final PrintWriter out)
     {
-        if (!shown.isEmpty())
+        if (!elements.isEmpty())
         {
             lines(part).map(String::stripTrailing).forEach(out::println);
         }
@@ -182,7 +182,7 @@ public final class TextTable<T>
 
     private Stream<String> lines(final List<Column> part)
     {
-        return IntStream.rangeClosed(0, shown.size()).mapToObj((row) ->
+        return IntStream.rangeClosed(0, elements.size()).mapToObj((row) ->
         {
             final StringBuilder line = new StringBuilder();
             for (int i = 0; i < part.size(); i++)

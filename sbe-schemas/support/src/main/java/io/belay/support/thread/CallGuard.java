@@ -66,7 +66,7 @@ public final class CallGuard
                     other.getName() + "' was using it. A " + subject + " is not thread-safe: use one for each thread, or a lock");
             }
 
-            awaitTurn();
+            awaitExclusiveAccess();
         }
 
         return true;
@@ -131,7 +131,7 @@ public final class CallGuard
         final long startNs = System.nanoTime();
         while (!isReleased && !isInCall())
         {
-            awaitTurn();
+            awaitExclusiveAccess();
             final Thread lentTo = borrower;
             exit(true);
             if (!isReleased && null != lentTo)
@@ -141,7 +141,7 @@ public final class CallGuard
         }
     }
 
-    private void awaitTurn()
+    private void awaitExclusiveAccess()
     {
         final long startNs = System.nanoTime();
         for (Thread other; null != (other = caller.compareAndExchange(null, Thread.currentThread()));)

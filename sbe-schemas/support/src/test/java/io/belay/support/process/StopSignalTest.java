@@ -28,7 +28,7 @@ class StopSignalTest
         {
             try (StopSignal stop = new StopSignal())
             {
-                System.out.println("waiting, " + stop.isProcessEnding());
+                System.out.println("waiting, " + stop.isProcessExiting());
                 stop.await();
                 System.out.println("would end with " + StopSignal.unlessSignalled(4));
                 new CountDownLatch(1).await();

@@ -70,47 +70,47 @@ public final class Diff
 
     private Divergence find(final long marketId) throws IOException
     {
-        final MarketSpan mine = a.span(marketId);
-        final MarketSpan theirs = b.span(marketId);
-        if (null == mine || null == theirs)
+        final MarketSpan inA = a.span(marketId);
+        final MarketSpan inB = b.span(marketId);
+        if (null == inA || null == inB)
         {
-            return onlyCommon ? null : onlyInOne(marketId, null == mine ? b : a, null == mine ? a : b);
+            return onlyCommon ? null : onlyInOne(marketId, null == inA ? b : a, null == inA ? a : b);
         }
 
-        final long first = DiffSide.firstCommon(mine, theirs);
-        final long last = DiffSide.lastCommon(mine, theirs);
+        final long first = DiffSide.firstCommon(inA, inB);
+        final long last = DiffSide.lastCommon(inA, inB);
         if (Long.compareUnsigned(first, last) > 0)
         {
             return new Divergence(
-                marketId, Divergence.Kind.APART, first, "no position is in both journals: A has " + mine + ", B has " + theirs,
+                marketId, Divergence.Kind.APART, first, "no position is in both journals: A has " + inA + ", B has " + inB,
                 null, null);
         }
 
         final int block = a.digests(marketId).firstDifference(b.digests(marketId));
         final Divergence divergence = block < 0 ? null : search(marketId, block, last);
 
-        return null == divergence && mine.last() != theirs.last() && !onlyCommon ?
-            ends(marketId, mine, theirs) : divergence;
+        return null == divergence && inA.last() != inB.last() && !onlyCommon ?
+            ends(marketId, inA, inB) : divergence;
     }
 
-    private static Divergence onlyInOne(final long marketId, final DiffSide there, final DiffSide absent)
+    private static Divergence onlyInOne(final long marketId, final DiffSide present, final DiffSide absent)
     {
-        final MarketSpan span = there.span(marketId);
+        final MarketSpan span = present.span(marketId);
 
-        return new Divergence(marketId, Divergence.Kind.ONLY_IN_ONE, span.first(), "only " + there.name() +
+        return new Divergence(marketId, Divergence.Kind.ONLY_IN_ONE, span.first(), "only " + present.name() +
             " has the market, at positions " + span + "; " + absent.name() + " has no entry of it", null, null);
     }
 
-    private Divergence ends(final long marketId, final MarketSpan mine, final MarketSpan theirs)
+    private Divergence ends(final long marketId, final MarketSpan inA, final MarketSpan inB)
     {
-        final boolean isMineShorter = Long.compareUnsigned(mine.last(), theirs.last()) < 0;
-        final long end = isMineShorter ? mine.last() : theirs.last();
+        final boolean isAShorter = Long.compareUnsigned(inA.last(), inB.last()) < 0;
+        final long end = isAShorter ? inA.last() : inB.last();
 
         return new Divergence(
             marketId, Divergence.Kind.ENDS, end + 1,
-            (isMineShorter ? a : b).name() + " ends at position " + Long.toUnsignedString(end) + ", " +
-                (isMineShorter ? b : a).name() + " continues to " +
-                Long.toUnsignedString(isMineShorter ? theirs.last() : mine.last()) + "; the common entries are identical",
+            (isAShorter ? a : b).name() + " ends at position " + Long.toUnsignedString(end) + ", " +
+                (isAShorter ? b : a).name() + " continues to " +
+                Long.toUnsignedString(isAShorter ? inB.last() : inA.last()) + "; the common entries are identical",
             null, null);
     }
 
@@ -129,27 +129,27 @@ public final class Diff
                 hasRight = advance(right, marketId, from, last);
             }
 
-            final DiffPlace mine = hasLeft ? DiffPlace.of(left) : null;
-            final DiffPlace theirs = hasRight ? DiffPlace.of(right) : null;
+            final DiffEntry inA = hasLeft ? DiffEntry.of(left) : null;
+            final DiffEntry inB = hasRight ? DiffEntry.of(right) : null;
 
-            return null == mine && null == theirs ? null : divergence(marketId, mine, theirs);
+            return null == inA && null == inB ? null : divergence(marketId, inA, inB);
         }
     }
 
-    private Divergence divergence(final long marketId, final DiffPlace mine, final DiffPlace theirs)
+    private Divergence divergence(final long marketId, final DiffEntry inA, final DiffEntry inB)
     {
-        if (null != mine && null != theirs && mine.position() == theirs.position())
+        if (null != inA && null != inB && inA.position() == inB.position())
         {
             return new Divergence(
-                marketId, Divergence.Kind.DIFFERS, mine.position(), mine.difference(theirs), mine, theirs);
+                marketId, Divergence.Kind.DIFFERS, inA.position(), inA.difference(inB), inA, inB);
         }
 
-        final boolean isMine = null == theirs ||
-            (null != mine && Long.compareUnsigned(mine.position(), theirs.position()) < 0);
+        final boolean isOnlyInA = null == inB ||
+            (null != inA && Long.compareUnsigned(inA.position(), inB.position()) < 0);
 
         return new Divergence(
-            marketId, Divergence.Kind.MISSING, isMine ? mine.position() : theirs.position(),
-            "only " + (isMine ? a : b).name() + " has this position", isMine ? mine : null, isMine ? null : theirs);
+            marketId, Divergence.Kind.MISSING, isOnlyInA ? inA.position() : inB.position(),
+            "only " + (isOnlyInA ? a : b).name() + " has this position", isOnlyInA ? inA : null, isOnlyInA ? null : inB);
     }
 
     /** Advances to a market's next entry at or after {@code from}. Returns false if there is none up to {@code last}. */
@@ -197,7 +197,7 @@ public final class Diff
     /**
      * @return the number of markets that start later in one journal, so that their first entries could not be compared.
      */
-    public long laterBegun()
+    public long marketsStartingLater()
     {
         return marketIds().stream()
             .filter(marketId -> null != a.span(marketId) && null != b.span(marketId) &&

@@ -3,11 +3,11 @@ package io.belay.cli.journal.diff;
 import java.io.IOException;
 
 import io.belay.journal.JournalFiles;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
-import io.belay.journal.tools.read.Hole;
+import io.belay.journal.tools.read.JournalEnd;
 import io.belay.journal.tools.read.LiveWalk;
 import io.belay.journal.tools.read.MarketSpan;
+import io.belay.journal.tools.read.SupersededEntries;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -20,19 +20,19 @@ public final class DiffSide
     private final String name;
     private final JournalFiles files;
     private final EntryFilter filter;
-    private final DeadEntries dead;
+    private final SupersededEntries superseded;
     private final Long2ObjectHashMap<MarketSpan> spans = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<BlockDigests> digests = new Long2ObjectHashMap<>();
-    private Hole hole;
+    private JournalEnd journalEnd;
     private long entries;
     private long checkedEntries;
 
-    private DiffSide(final String name, final JournalFiles files, final EntryFilter filter, final DeadEntries dead)
+    private DiffSide(final String name, final JournalFiles files, final EntryFilter filter, final SupersededEntries superseded)
     {
         this.name = name;
         this.files = files;
         this.filter = filter;
-        this.dead = dead;
+        this.superseded = superseded;
     }
 
     /**
@@ -46,18 +46,18 @@ public final class DiffSide
      */
     public static DiffSide open(final String name, final JournalFiles files, final EntryFilter filter) throws IOException
     {
-        return new DiffSide(name, files, filter, DeadEntries.find(files, 1));
+        return new DiffSide(name, files, filter, SupersededEntries.find(files, 1));
     }
 
     /** Receives periodic progress updates. */
     @FunctionalInterface
-    public interface Ticker
+    public interface ProgressListener
     {
         void tick(long entries);
     }
 
     /** Scans the journal to find the range of positions of each market. */
-    public void span(final Ticker ticker) throws IOException
+    public void span(final ProgressListener listener) throws IOException
     {
         try (LiveWalk walk = newWalk(1))
         {
@@ -71,29 +71,29 @@ public final class DiffSide
                 }
 
                 span.onEntry(walk.entry().position());
-                tick(ticker);
+                tick(listener);
             }
         }
     }
 
-    private void tick(final Ticker ticker)
+    private void tick(final ProgressListener listener)
     {
         if (0 == (++entries & PROGRESS_MASK))
         {
-            ticker.tick(entries);
+            listener.tick(entries);
         }
     }
 
     /** Computes the digests of the positions that both journals have, and verifies the checksum of every entry that it reads. */
-    public void digest(final DiffSide other, final Ticker ticker) throws IOException
+    public void digest(final DiffSide other, final ProgressListener listener) throws IOException
     {
         for (final long marketId : spans.keySet())
         {
-            final MarketSpan theirs = other.span(marketId);
-            if (null != theirs)
+            final MarketSpan otherSpan = other.span(marketId);
+            if (null != otherSpan)
             {
                 digests.put(marketId, new BlockDigests(
-                    firstCommon(span(marketId), theirs), lastCommon(span(marketId), theirs)));
+                    firstCommon(span(marketId), otherSpan), lastCommon(span(marketId), otherSpan)));
             }
         }
 
@@ -108,12 +108,12 @@ public final class DiffSide
                 }
 
                 checkedEntries++;
-                tick(ticker);
+                tick(listener);
             }
 
             if (walk.isAtEnd())
             {
-                hole = walk.judgeEnd(files);
+                journalEnd = walk.classifyEnd(files);
             }
         }
 
@@ -138,7 +138,7 @@ public final class DiffSide
 
     LiveWalk newWalk(final long sequence) throws IOException
     {
-        final LiveWalk walk = new LiveWalk(files, filter, dead);
+        final LiveWalk walk = new LiveWalk(files, filter, superseded);
         walk.startNear(sequence);
 
         return walk;
@@ -177,14 +177,14 @@ public final class DiffSide
      */
     public long count()
     {
-        return dead.nextSequence() - files.firstSequence();
+        return superseded.nextSequence() - files.firstSequence();
     }
 
     /**
      * @return what was found at the end of the readable journal, or null if reading stopped earlier.
      */
-    public Hole hole()
+    public JournalEnd journalEnd()
     {
-        return hole;
+        return journalEnd;
     }
 }

@@ -11,11 +11,11 @@ import io.belay.wire.MarketNames;
  * @param marketId the market's id.
  * @param kind     the kind of difference.
  * @param position the first position that differs.
- * @param what     a description of the difference.
+ * @param description     a description of the difference.
  * @param a        the entry in the first journal, or null.
  * @param b        the entry in the second journal, or null.
  */
-public record Divergence(long marketId, Kind kind, long position, String what, DiffPlace a, DiffPlace b)
+public record Divergence(long marketId, Kind kind, long position, String description, DiffEntry a, DiffEntry b)
 {
     /** The ways in which a market can differ between two journals. */
     enum Kind
@@ -49,7 +49,7 @@ public record Divergence(long marketId, Kind kind, long position, String what, D
 
         line.lead("result", kind.word);
         line.unsigned("position", position);
-        line.text("what", what);
+        line.text("what", description);
         if (null != a)
         {
             a.print(line, "a");

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 
 import io.belay.journal.tools.CommandException;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.process.OutputReader;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.process.StandardOutput;
 
 /**
@@ -25,9 +25,9 @@ public final class Output
     }
 
     /** Throws an exception without a message, which ends the command silently, if standard output has been closed. */
-    public static void requireReader() throws CommandException
+    public static void requireOpen() throws CommandException
     {
-        if (OutputReader.isGone())
+        if (OutputPipeMonitor.isClosed())
         {
             throw new CommandException(ExitCodes.OUTPUT_CLOSED, null);
         }
@@ -39,10 +39,10 @@ public final class Output
      * @param failure the failure of the write.
      * @return an exception with the exit status, and without a message if the reader closed the output.
      */
-    public static CommandException refusal(final IOException failure)
+    public static CommandException writeFailure(final IOException failure)
     {
-        return OutputReader.isGone(failure) ? new CommandException(ExitCodes.OUTPUT_CLOSED, null, failure) :
-            new CommandException(ExitCodes.OUTPUT_LOST, StandardOutput.words(failure), failure);
+        return OutputPipeMonitor.isClosed(failure) ? new CommandException(ExitCodes.OUTPUT_CLOSED, null, failure) :
+            new CommandException(ExitCodes.OUTPUT_LOST, StandardOutput.failureMessage(failure), failure);
     }
 
     public void line(final String line)
@@ -60,7 +60,7 @@ public final class Output
         {
             out.append(pending);
             pending.setLength(0);
-            isClosed |= OutputReader.isGone(out); // The check also flushes.
+            isClosed |= OutputPipeMonitor.isClosed(out); // The check also flushes.
         }
     }
 
@@ -69,6 +69,6 @@ public final class Output
      */
     public boolean isClosed()
     {
-        return isClosed || OutputReader.isGone();
+        return isClosed || OutputPipeMonitor.isClosed();
     }
 }

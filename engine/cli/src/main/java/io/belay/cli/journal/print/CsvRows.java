@@ -41,7 +41,7 @@ public final class CsvRows implements RowFormat
             return;
         }
 
-        if (!value.isEmpty() && value.chars().noneMatch(CsvRows::wantsQuotes))
+        if (!value.isEmpty() && value.chars().noneMatch(CsvRows::needsQuotes))
         {
             row.append(value);
 
@@ -51,7 +51,7 @@ public final class CsvRows implements RowFormat
         row.append('"').append(value.replace("\"", "\"\"")).append('"');
     }
 
-    private static boolean wantsQuotes(final int character)
+    private static boolean needsQuotes(final int character)
     {
         return ',' == character || '"' == character || '\r' == character || '\n' == character;
     }

@@ -22,7 +22,7 @@ import org.agrona.DirectBuffer;
 public final class EntryPrinter
 {
     private final Line line;
-    private final boolean isForPeople;
+    private final boolean isText;
     private final MarketNames names;
     private final MessagePrinter messages;
     private final Payload payload;
@@ -35,17 +35,17 @@ public final class EntryPrinter
     public EntryPrinter(final Format format, final MarketNames names, final Payload payload)
     {
         this.line = format.newLine();
-        this.isForPeople = Format.TEXT == format;
+        this.isText = Format.TEXT == format;
         this.names = names;
         this.payload = payload;
-        this.messages = new MessagePrinter(line, payload, hidden(isForPeople));
+        this.messages = new MessagePrinter(line, payload, hidden(isText));
     }
 
     /** Returns the fields to omit. Text output also omits those that the start of the line already shows, and the checksum. */
-    private static Set<String> hidden(final boolean isForPeople)
+    private static Set<String> hidden(final boolean isText)
     {
         final Set<String> hidden = new HashSet<>(Set.of("reserved"));
-        if (isForPeople)
+        if (isText)
         {
             hidden.addAll(List.of("marketId", "hlc", "crc32c"));
         }
@@ -57,12 +57,12 @@ public final class EntryPrinter
      * Formats an entry.
      *
      * @param entry  the entry.
-     * @param isDead whether a later entry has superseded it.
+     * @param isSuperseded whether a later entry has superseded it.
      * @return the line, without a line terminator.
      */
-    public String print(final EntryView entry, final boolean isDead)
+    public String print(final EntryView entry, final boolean isSuperseded)
     {
-        printLead(entry, isDead);
+        printLead(entry, isSuperseded);
         final List<IrToken> layout = entry.ir().message(entry.templateId());
         if (null == layout)
         {
@@ -78,7 +78,7 @@ public final class EntryPrinter
         catch (final IllegalArgumentException ex)
         {
             line.take(); // Discard the partial line, and print the raw bytes of a message that violates its schema.
-            printLead(entry, isDead);
+            printLead(entry, isSuperseded);
             line.text("undecodable", ex.getMessage());
             printRaw(entry);
         }
@@ -97,20 +97,20 @@ public final class EntryPrinter
         messages.print(layout, entry.buffer(), entry.offset(), entry.length());
     }
 
-    private void printLead(final EntryView entry, final boolean isDead)
+    private void printLead(final EntryView entry, final boolean isSuperseded)
     {
         line.lead("sequence", entry.sequence());
         line.lead("time", entry.hasTime() ? HlcText.instant(entry.hlc()) : null);
 
         String market = entry.hasPrefix() ? names.name(entry.marketId()) : null;
-        if (null == market && isForPeople && entry.hasPrefix())
+        if (null == market && isText && entry.hasPrefix())
         {
             market = MarketId.toHex(entry.marketId());
         }
 
         line.lead("market", market);
         line.lead("kind", kind(entry));
-        if (isDead)
+        if (isSuperseded)
         {
             line.flag("dead", true);
         }

@@ -22,18 +22,18 @@ public final class ExportRow
     private final RowFormat format;
     private final MarketNames names;
     private final Payload payload;
-    private final boolean tellsSuperseded;
+    private final boolean hasSupersededColumn;
 
     /**
      * @param format          the row format.
      * @param names           the known market names.
      * @param payload         how to encode a frame's payload.
-     * @param tellsSuperseded whether to add the {@code superseded} column.
+     * @param hasSupersededColumn whether to add the {@code superseded} column.
      */
     public ExportRow(
-        final RowFormat format, final MarketNames names, final Payload payload, final boolean tellsSuperseded)
+        final RowFormat format, final MarketNames names, final Payload payload, final boolean hasSupersededColumn)
     {
-        this.tellsSuperseded = tellsSuperseded;
+        this.hasSupersededColumn = hasSupersededColumn;
         this.format = format;
         this.names = names;
         this.payload = payload;
@@ -42,7 +42,7 @@ public final class ExportRow
     public List<String> columns()
     {
         final List<String> columns = new ArrayList<>(COLUMNS);
-        if (tellsSuperseded)
+        if (hasSupersededColumn)
         {
             columns.add("superseded");
         }
@@ -68,26 +68,26 @@ public final class ExportRow
         format.unsigned("clientId", Entry.firstWord(frame.buffer(), frame.offset()));
         format.unsigned("clientSequence", Entry.secondWord(frame.buffer(), frame.offset()));
         format.unsigned("payloadLength", frame.payloadLength());
-        if (tellsSuperseded)
+        if (hasSupersededColumn)
         {
             format.text("superseded", isSuperseded ? "true" : "false");
         }
 
         if (Payload.NONE != payload)
         {
-            final Payload.Shown shown = show(frame);
-            format.text("payloadEncoding", shown.encoding());
-            format.text("payload", shown.text());
+            final Payload.Encoded encoded = encodePayload(frame);
+            format.text("payloadEncoding", encoded.encoding());
+            format.text("payload", encoded.text());
         }
 
         return format.take();
     }
 
-    private Payload.Shown show(final ReplayFrame frame)
+    private Payload.Encoded encodePayload(final ReplayFrame frame)
     {
-        final Payload.Shown shown = payload.show(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
+        final Payload.Encoded encoded = payload.encode(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
 
-        return Payload.TEXT != payload || format.isSafe(shown.text()) ? shown :
-            Payload.HEX.show(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
+        return Payload.TEXT != payload || format.isSafe(encoded.text()) ? encoded :
+            Payload.HEX.encode(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
     }
 }

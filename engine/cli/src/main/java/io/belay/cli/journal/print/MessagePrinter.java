@@ -75,7 +75,7 @@ final class MessagePrinter
     /** Prints a fixed-length block, followed by its repeating groups and variable-length data. */
     private void printBody(final int first, final int last, final int blockLength)
     {
-        final int block = take(blockLength, "block");
+        final int block = consume(blockLength, "block");
         for (int i = first; i < last; i += Math.max(1, tokens.get(i).spanTokens()))
         {
             final IrToken token = tokens.get(i);
@@ -108,7 +108,7 @@ final class MessagePrinter
     {
         final IrToken group = tokens.get(i);
         final IrToken dimensions = tokens.get(i + 1);
-        final int at = take(dimensions.size(), group.name());
+        final int at = consume(dimensions.size(), group.name());
         final int blockLength = (int)read(tokens.get(i + GROUP_LENGTH_TOKEN), at);
         final long count = read(tokens.get(i + GROUP_COUNT_TOKEN), at);
         final int first = i + 1 + dimensions.spanTokens();
@@ -136,14 +136,14 @@ final class MessagePrinter
 
         final IrToken bytes = tokens.get(i + DATA_BYTES_TOKEN);
         final IrToken lengthToken = tokens.get(i + DATA_LENGTH_TOKEN);
-        final int at = take(bytes.offset(), composite.name());
+        final int at = consume(bytes.offset(), composite.name());
         final long length = read(lengthToken, at);
         if (length < 0 || length > end - next)
         {
-            throw shorter(data.name());
+            throw truncated(data.name());
         }
 
-        final int bytesAt = take((int)length, data.name());
+        final int bytesAt = consume((int)length, data.name());
         final Payload form = bytes.isText() ? Payload.TEXT : payload;
         if (!hidden.contains(data.name()))
         {
@@ -156,11 +156,11 @@ final class MessagePrinter
         return token.type().integer(buffer, base + token.offset(), token.bigEndian());
     }
 
-    private int take(final int length, final String what)
+    private int consume(final int length, final String partName)
     {
         if (length < 0 || length > end - next)
         {
-            throw shorter(what);
+            throw truncated(partName);
         }
 
         final int at = next;
@@ -169,9 +169,9 @@ final class MessagePrinter
         return at;
     }
 
-    private IllegalArgumentException shorter(final String what)
+    private IllegalArgumentException truncated(final String partName)
     {
         return new IllegalArgumentException(
-            "the message ends at byte " + (end - start) + ", before the end of its " + what);
+            "the message ends at byte " + (end - start) + ", before the end of its " + partName);
     }
 }

@@ -29,7 +29,7 @@ public enum Payload
      * @param encoding the name of the encoding: text, hex or base64.
      * @param text     the encoded bytes.
      */
-    record Shown(String encoding, String text)
+    record Encoded(String encoding, String text)
     {
     }
 
@@ -50,9 +50,9 @@ public enum Payload
             return;
         }
 
-        final Shown shown = show(buffer, offset, length);
-        line.word(name + "As", shown.encoding());
-        line.text(name, shown.text());
+        final Encoded encoded = encode(buffer, offset, length);
+        line.word(name + "As", encoded.encoding());
+        line.text(name, encoded.text());
     }
 
     /**
@@ -63,7 +63,7 @@ public enum Payload
      * @param length the number of bytes.
      * @return the text, and the encoding that was used.
      */
-    Shown show(final DirectBuffer buffer, final int offset, final int length)
+    Encoded encode(final DirectBuffer buffer, final int offset, final int length)
     {
         final byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
@@ -71,11 +71,11 @@ public enum Payload
         final String text = TEXT == this ? printable(bytes) : null;
         if (null != text)
         {
-            return new Shown("text", text);
+            return new Encoded("text", text);
         }
 
-        return BASE64 == this ? new Shown("base64", Base64.getEncoder().encodeToString(bytes)) :
-            new Shown("hex", HexFormat.of().formatHex(bytes));
+        return BASE64 == this ? new Encoded("base64", Base64.getEncoder().encodeToString(bytes)) :
+            new Encoded("hex", HexFormat.of().formatHex(bytes));
     }
 
     private static String printable(final byte[] bytes)

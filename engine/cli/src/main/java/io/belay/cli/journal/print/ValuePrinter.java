@@ -212,10 +212,10 @@ final class ValuePrinter
             return Double.isNaN(token.type().floating(buffer, index, token.bigEndian()));
         }
 
-        final long none = token.nullValue().capacity() >= token.type().size() ?
+        final long nullValue = token.nullValue().capacity() >= token.type().size() ?
             token.type().integer(token.nullValue(), 0, false) : token.type().nullValue();
 
-        return token.type().integer(buffer, index, token.bigEndian()) == none;
+        return token.type().integer(buffer, index, token.bigEndian()) == nullValue;
     }
 
     private static String characters(final DirectBuffer buffer, final int index, final int length)

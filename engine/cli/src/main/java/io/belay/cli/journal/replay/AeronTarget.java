@@ -47,7 +47,7 @@ final class AeronTarget implements ReplayTarget
                 stream.offer(frame.buffer(), order.isWhole() ? frame.offset() : frame.payloadOffset(), length);
             if (!isSent)
             {
-                lookWhy();
+                onOfferFailed();
             }
 
             return isSent;
@@ -59,7 +59,7 @@ final class AeronTarget implements ReplayTarget
         }
     }
 
-    private void lookWhy() throws CommandException
+    private void onOfferFailed() throws CommandException
     {
         if (!streams.isDriverAlive())
         {

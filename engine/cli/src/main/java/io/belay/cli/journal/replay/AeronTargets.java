@@ -76,11 +76,11 @@ public final class AeronTargets implements ReplayTargetProvider
     private static AeronStreams connect(final String directory) throws CommandException
     {
         final Aeron.Context context = new Aeron.Context().aeronDirectoryName(directory).clientName("belay-replay");
-        final String words = "no media driver runs in " + directory +
+        final String message = "no media driver runs in " + directory +
             "; start one with 'belay driver', or pass its directory with --aeron-dir";
         if (!BelayDriver.isAliveIn(directory))
         {
-            throw new CommandException(ExitCodes.UNREACHABLE, words);
+            throw new CommandException(ExitCodes.UNREACHABLE, message);
         }
 
         try
@@ -89,7 +89,7 @@ public final class AeronTargets implements ReplayTargetProvider
         }
         catch (final AeronException ex)
         {
-            throw new CommandException(ExitCodes.UNREACHABLE, words + " (" + ex.getMessage() + ")", ex);
+            throw new CommandException(ExitCodes.UNREACHABLE, message + " (" + ex.getMessage() + ")", ex);
         }
     }
 }

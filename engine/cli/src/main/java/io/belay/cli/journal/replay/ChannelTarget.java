@@ -20,36 +20,36 @@ final class ChannelTarget implements ReplayTarget
     private static final int BUFFER_LENGTH = 256 * 1024;
 
     private final WritableByteChannel channel;
-    private final boolean isWhole;
+    private final boolean includesHeader;
     private final Delimiter delimiter;
     private final ByteBuffer pending = ByteBuffer.allocateDirect(BUFFER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
 
     /**
      * @param channel   the channel to write to, which this target does not close.
-     * @param isWhole   whether to write complete SBE messages rather than only the payloads.
+     * @param includesHeader   whether to write complete SBE messages rather than only the payloads.
      * @param delimiter how frames are separated.
      */
-    ChannelTarget(final WritableByteChannel channel, final boolean isWhole, final Delimiter delimiter)
+    ChannelTarget(final WritableByteChannel channel, final boolean includesHeader, final Delimiter delimiter)
     {
         this.channel = channel;
-        this.isWhole = isWhole;
+        this.includesHeader = includesHeader;
         this.delimiter = delimiter;
     }
 
     @Override
     public boolean onFrame(final ReplayFrame frame) throws CommandException
     {
-        final int length = isWhole ? frame.length() : frame.payloadLength();
+        final int length = includesHeader ? frame.length() : frame.payloadLength();
         if (Delimiter.LENGTH == delimiter)
         {
-            room(Integer.BYTES);
+            ensureCapacity(Integer.BYTES);
             pending.putInt(length);
         }
 
-        put(frame.buffer(), isWhole ? frame.offset() : frame.payloadOffset(), length);
+        put(frame.buffer(), includesHeader ? frame.offset() : frame.payloadOffset(), length);
         if (Delimiter.NEWLINE == delimiter)
         {
-            room(1);
+            ensureCapacity(1);
             pending.put((byte)'\n');
         }
 
@@ -61,14 +61,14 @@ final class ChannelTarget implements ReplayTarget
         int done = 0;
         while (done < length)
         {
-            room(1);
+            ensureCapacity(1);
             final int step = Math.min(length - done, pending.remaining());
             buffer.getBytes(offset + done, pending, step);
             done += step;
         }
     }
 
-    private void room(final int length) throws CommandException
+    private void ensureCapacity(final int length) throws CommandException
     {
         if (pending.remaining() < length)
         {
@@ -89,7 +89,7 @@ final class ChannelTarget implements ReplayTarget
         }
         catch (final IOException ex)
         {
-            throw Output.refusal(ex);
+            throw Output.writeFailure(ex);
         }
         finally
         {

@@ -39,7 +39,7 @@ public final class Pacer
      * @param hlc the frame's timestamp.
      * @return the nanoseconds until the frame is due; 0 or less if it is due now.
      */
-    long leftNs(final long hlc)
+    long remainingNs(final long hlc)
     {
         if (!isPaced())
         {
@@ -67,7 +67,7 @@ public final class Pacer
      */
     void onSent(final long hlc)
     {
-        latenessMaxNs = Math.max(latenessMaxNs, -leftNs(hlc));
+        latenessMaxNs = Math.max(latenessMaxNs, -remainingNs(hlc));
     }
 
     /**

@@ -10,11 +10,11 @@ import io.belay.cli.journal.output.Progress;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.ReplayTarget;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryView;
-import io.belay.journal.tools.read.Hole;
+import io.belay.journal.tools.read.JournalEnd;
 import io.belay.journal.tools.read.LiveWalk;
+import io.belay.journal.tools.read.SupersededEntries;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -36,7 +36,7 @@ public final class Replay
     private final boolean isPaced;
     private final BooleanSupplier stop;
     private final long limit;
-    private final boolean isWhole;
+    private final boolean includesHeader;
     private final IdleStrategy idle = new BackoffIdleStrategy();
     private Progress progress = Progress.none();
     private long beginSequence;
@@ -45,11 +45,11 @@ public final class Replay
     private long resumeSequence;
     private long frames;
     private long bytes;
-    private long walked;
+    private long entriesRead;
     private boolean isStopped;
-    private Hole hole;
-    private boolean isDeadWanted;
-    private long framesLeft;
+    private JournalEnd journalEnd;
+    private boolean includesSuperseded;
+    private long supersededFrames;
 
     /**
      * @param filter  selects the frames.
@@ -57,7 +57,7 @@ public final class Replay
      * @param pacer   decides when each frame is due.
      * @param stop    returns true when the replay should stop early.
      * @param limit   the maximum number of frames to deliver.
-     * @param isWhole whether the byte count covers complete SBE messages rather than only the payloads.
+     * @param includesHeader whether the byte count covers complete SBE messages rather than only the payloads.
      */
     public Replay(
         final EntryFilter filter,
@@ -65,7 +65,7 @@ public final class Replay
         final Pacer pacer,
         final BooleanSupplier stop,
         final long limit,
-        final boolean isWhole)
+        final boolean includesHeader)
     {
         this.filter = filter;
         this.target = target;
@@ -73,35 +73,35 @@ public final class Replay
         this.isPaced = pacer.isPaced();
         this.stop = stop;
         this.limit = limit;
-        this.isWhole = isWhole;
+        this.includesHeader = includesHeader;
     }
 
     /** Makes the replay deliver superseded frames too. */
     public void includeSuperseded()
     {
-        isDeadWanted = true;
+        includesSuperseded = true;
     }
 
     /**
      * @return the number of frames that were skipped because they are superseded.
      */
-    public long framesLeft()
+    public long supersededFrames()
     {
-        return framesLeft;
+        return supersededFrames;
     }
 
     /**
      * Creates the progress display of this replay, which is active only if standard error is a terminal.
      *
      * @param files the journal's files.
-     * @param dead  the journal's superseded entries.
+     * @param superseded  the journal's superseded entries.
      * @param notes where to display the progress.
      * @return the display, which the caller must end.
      */
-    public Progress newProgress(final JournalFiles files, final DeadEntries dead, final PrintWriter notes)
+    public Progress newProgress(final JournalFiles files, final SupersededEntries superseded, final PrintWriter notes)
     {
         beginSequence = Math.max(filter.firstLiveSequence(files), files.firstSequence());
-        final long end = Math.min(dead.nextSequence(), filter.lastSequence());
+        final long end = Math.min(superseded.nextSequence(), filter.lastSequence());
         progress = new Progress(
             Progress.isTerminal() ? notes : null, SystemNanoClock.INSTANCE, end - beginSequence + 1, "frames");
 
@@ -112,23 +112,23 @@ public final class Replay
      * Replays the journal up to its current end.
      *
      * @param files the journal's files.
-     * @param dead  the journal's superseded entries.
+     * @param superseded  the journal's superseded entries.
      * @throws IOException      if the journal cannot be read.
      * @throws CommandException if the target fails, or a frame is malformed.
      */
-    public void run(final JournalFiles files, final DeadEntries dead) throws IOException, CommandException
+    public void run(final JournalFiles files, final SupersededEntries superseded) throws IOException, CommandException
     {
-        try (LiveWalk walk = new LiveWalk(files, filter, dead, isDeadWanted))
+        try (LiveWalk walk = new LiveWalk(files, filter, superseded, includesSuperseded))
         {
-            final long from = isDeadWanted ? filter.firstSequence() : filter.firstLiveSequence(files);
+            final long from = includesSuperseded ? filter.firstSequence() : filter.firstLiveSequence(files);
             resumeSequence = from;
             walk.startNear(from);
             if (run(walk))
             {
-                hole = walk.judgeEnd(files);
+                journalEnd = walk.classifyEnd(files);
             }
 
-            framesLeft = walk.framesLeft();
+            supersededFrames = walk.skippedFrames();
             target.flush();
         }
     }
@@ -147,16 +147,16 @@ public final class Replay
             }
 
             resumeSequence = entry.sequence() + 1;
-            if (0 == (++walked & PROGRESS_MASK))
+            if (0 == (++entriesRead & PROGRESS_MASK))
             {
-                tell();
+                updateProgress();
             }
         }
 
         return walk.isAtEnd();
     }
 
-    private void tell()
+    private void updateProgress()
     {
         progress.update(resumeSequence - beginSequence, frames);
     }
@@ -176,7 +176,7 @@ public final class Replay
             return false;
         }
 
-        if (!target.onFrame(frame) && !insist(frame))
+        if (!target.onFrame(frame) && !retryUntilAccepted(frame))
         {
             return false;
         }
@@ -192,7 +192,7 @@ public final class Replay
     }
 
     /** Retries a frame until the target's back pressure ends. Returns false if a stop was requested first. */
-    private boolean insist(final EntryView frame) throws CommandException
+    private boolean retryUntilAccepted(final EntryView frame) throws CommandException
     {
         idle.reset();
         do
@@ -202,7 +202,7 @@ public final class Replay
                 return false;
             }
 
-            tell();
+            updateProgress();
             idle.idle();
         }
         while (!target.onFrame(frame));
@@ -219,35 +219,35 @@ public final class Replay
 
         lastSequence = frame.sequence();
         frames++;
-        bytes += isWhole ? frame.length() : frame.payloadLength();
+        bytes += includesHeader ? frame.length() : frame.payloadLength();
     }
 
     private boolean awaitDue(final long hlc) throws CommandException
     {
-        long leftNs = pacer.leftNs(hlc);
-        if (leftNs > SPIN_NS)
+        long remainingNs = pacer.remainingNs(hlc);
+        if (remainingNs > SPIN_NS)
         {
             target.flush();
         }
 
-        while (leftNs > 0)
+        while (remainingNs > 0)
         {
             if (stop.getAsBoolean())
             {
                 return false;
             }
 
-            tell();
-            if (leftNs > SPIN_NS)
+            updateProgress();
+            if (remainingNs > SPIN_NS)
             {
-                LockSupport.parkNanos(Math.min(leftNs - SPIN_NS, PARK_NS_MAX));
+                LockSupport.parkNanos(Math.min(remainingNs - SPIN_NS, PARK_NS_MAX));
             }
             else
             {
                 Thread.onSpinWait();
             }
 
-            leftNs = pacer.leftNs(hlc);
+            remainingNs = pacer.remainingNs(hlc);
         }
 
         return true;
@@ -258,7 +258,7 @@ public final class Replay
         return isStopped;
     }
 
-    public String resumeWords()
+    public String resumeAdvice()
     {
         final String next = Long.toUnsignedString(resumeSequence);
 
@@ -303,8 +303,8 @@ public final class Replay
     /**
      * @return what was found at the end of the readable journal, or null if the replay stopped earlier.
      */
-    public Hole hole()
+    public JournalEnd journalEnd()
     {
-        return hole;
+        return journalEnd;
     }
 }

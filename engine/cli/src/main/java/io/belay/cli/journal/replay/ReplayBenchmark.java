@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.EntryWalk;
+import io.belay.journal.tools.read.SupersededEntries;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
 import org.agrona.concurrent.SystemNanoClock;
@@ -30,9 +30,9 @@ public final class ReplayBenchmark
     private static final int WARM_UPS = 2;
     /** The minimum warm-up time, so that even a small journal is measured with JIT-compiled code. */
     private static final long WARM_UP_NS = 1_000_000_000L;
-    private static final double MUST = 0.3;
-    private static final double AIM = 0.7;
-    private static final double WHOLE_FROM = 1_000;
+    private static final double MINIMUM_RATIO = 0.3;
+    private static final double TARGET_RATIO = 0.7;
+    private static final double INTEGER_FORMAT_MIN = 1_000;
 
     private final JournalFiles files;
     private final EntryFilter filter;
@@ -60,7 +60,7 @@ public final class ReplayBenchmark
         public String print(final Line line)
         {
             line.text("name", name);
-            if (value < WHOLE_FROM)
+            if (value < INTEGER_FORMAT_MIN)
             {
                 line.decimal("value", rounded(value));
             }
@@ -145,14 +145,14 @@ public final class ReplayBenchmark
         final double mbPerNs = fileBytes * 1_000.0;
 
         return List.of(
-            row("replay at max speed: frames/s and MB/s against a plain sequential read", ratios, MUST, AIM),
-            row("replay at max speed, frames/s", over(framesPerNs, replayed), Double.NaN, Double.NaN),
-            row("replay at max speed, MB/s of journal", over(mbPerNs, replayed), Double.NaN, Double.NaN),
-            row("plain sequential read, frames/s", over(framesPerNs, read), Double.NaN, Double.NaN),
-            row("plain sequential read, MB/s of journal", over(mbPerNs, read), Double.NaN, Double.NaN));
+            row("replay at max speed: frames/s and MB/s against a plain sequential read", ratios, MINIMUM_RATIO, TARGET_RATIO),
+            row("replay at max speed, frames/s", rates(framesPerNs, replayed), Double.NaN, Double.NaN),
+            row("replay at max speed, MB/s of journal", rates(mbPerNs, replayed), Double.NaN, Double.NaN),
+            row("plain sequential read, frames/s", rates(framesPerNs, read), Double.NaN, Double.NaN),
+            row("plain sequential read, MB/s of journal", rates(mbPerNs, read), Double.NaN, Double.NaN));
     }
 
-    private static double[] over(final double work, final double[] ns)
+    private static double[] rates(final double work, final double[] ns)
     {
         return Arrays.stream(ns).map(value -> work / value).toArray();
     }
@@ -199,14 +199,14 @@ public final class ReplayBenchmark
     private long replayNs() throws IOException, CommandException
     {
         final long beginNs = System.nanoTime();
-        final DeadEntries dead = DeadEntries.find(files, filter.firstSequence());
+        final SupersededEntries superseded = SupersededEntries.find(files, filter.firstSequence());
         final Replay replay = new Replay(
-            filter, new NoTarget(), new Pacer(Speed.MAX, SystemNanoClock.INSTANCE), () -> false, Long.MAX_VALUE, true);
-        replay.run(files, dead);
+            filter, new DiscardTarget(), new Pacer(Speed.MAX, SystemNanoClock.INSTANCE), () -> false, Long.MAX_VALUE, true);
+        replay.run(files, superseded);
         frames = replay.frames();
-        if (null != replay.hole() && replay.hole().isLoss())
+        if (null != replay.journalEnd() && replay.journalEnd().isLoss())
         {
-            throw new CommandException(ExitCodes.CORRUPTION, "corrupt: " + replay.hole().finding());
+            throw new CommandException(ExitCodes.CORRUPTION, "corrupt: " + replay.journalEnd().finding());
         }
 
         return System.nanoTime() - beginNs;

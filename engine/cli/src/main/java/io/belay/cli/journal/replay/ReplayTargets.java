@@ -25,7 +25,7 @@ public final class ReplayTargets
     static final String NONE = "none";
 
     private final WritableByteChannel stdout;
-    private final List<ReplayTargetProvider> added = new ArrayList<>();
+    private final List<ReplayTargetProvider> providers = new ArrayList<>();
 
     /**
      * @param stdout the channel for the {@code stdout} target, or null for the process's standard output.
@@ -33,7 +33,7 @@ public final class ReplayTargets
     public ReplayTargets(final WritableByteChannel stdout)
     {
         this.stdout = stdout;
-        ServiceLoader.load(ReplayTargetProvider.class).forEach(added::add);
+        ServiceLoader.load(ReplayTargetProvider.class).forEach(providers::add);
     }
 
     public ReplayTarget open(final ReplayOrder order, final Delimiter delimiter) throws CommandException
@@ -48,10 +48,10 @@ public final class ReplayTargets
 
         if (NONE.equals(order.name()))
         {
-            return new NoTarget();
+            return new DiscardTarget();
         }
 
-        for (final ReplayTargetProvider provider : added)
+        for (final ReplayTargetProvider provider : providers)
         {
             if (provider.isMeant(order.name()))
             {
@@ -64,7 +64,7 @@ public final class ReplayTargets
 
     private String forms()
     {
-        return STDOUT + ", " + NONE + added.stream()
+        return STDOUT + ", " + NONE + providers.stream()
             .map(provider -> ", " + provider.form())
             .collect(Collectors.joining());
     }

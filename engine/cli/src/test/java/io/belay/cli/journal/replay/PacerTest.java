@@ -37,34 +37,34 @@ class PacerTest
     void shouldNeverWaitAtMaxSpeed()
     {
         final Pacer pacer = new Pacer(Speed.parse("max"), () -> nowNs);
-        assertEquals(0, pacer.leftNs(hlc(0)));
-        assertEquals(0, pacer.leftNs(hlc(1_000_000)));
+        assertEquals(0, pacer.remainingNs(hlc(0)));
+        assertEquals(0, pacer.remainingNs(hlc(1_000_000)));
     }
 
     @Test
     void shouldKeepTheTimesOfTheFramesShortenedByTheSpeed()
     {
         final Pacer pacer = new Pacer(Speed.parse("10x"), () -> nowNs);
-        assertEquals(0, pacer.leftNs(hlc(0)));
-        assertEquals(ms(10), pacer.leftNs(hlc(100)));
+        assertEquals(0, pacer.remainingNs(hlc(0)));
+        assertEquals(ms(10), pacer.remainingNs(hlc(100)));
 
         nowNs += ms(4);
-        assertEquals(ms(6), pacer.leftNs(hlc(100)));
-        assertEquals(ms(20_000) - ms(4), new Pacer(Speed.parse("0.5x"), () -> nowNs).leftNs(hlc(0)) +
-            pacer.leftNs(hlc(200_000)));
+        assertEquals(ms(6), pacer.remainingNs(hlc(100)));
+        assertEquals(ms(20_000) - ms(4), new Pacer(Speed.parse("0.5x"), () -> nowNs).remainingNs(hlc(0)) +
+            pacer.remainingNs(hlc(200_000)));
     }
 
     @Test
     void shouldNotDriftWhenAFrameLeavesLate()
     {
         final Pacer pacer = new Pacer(Speed.parse("1x"), () -> nowNs);
-        pacer.leftNs(hlc(0));
+        pacer.remainingNs(hlc(0));
         pacer.onSent(hlc(0));
         nowNs += ms(130);
-        assertEquals(-ms(30), pacer.leftNs(hlc(100)));
+        assertEquals(-ms(30), pacer.remainingNs(hlc(100)));
         pacer.onSent(hlc(100));
 
-        assertEquals(ms(70), pacer.leftNs(hlc(200)));
+        assertEquals(ms(70), pacer.remainingNs(hlc(200)));
         nowNs += ms(70);
         pacer.onSent(hlc(200));
         assertEquals(ms(30), pacer.latenessMaxNs());
@@ -74,8 +74,8 @@ class PacerTest
     void shouldSendAtOnceWhatIsOlderThanTheFirstFrame()
     {
         final Pacer pacer = new Pacer(Speed.parse("1x"), () -> nowNs);
-        pacer.leftNs(hlc(100));
+        pacer.remainingNs(hlc(100));
 
-        assertEquals(-ms(40), pacer.leftNs(hlc(60)));
+        assertEquals(-ms(40), pacer.remainingNs(hlc(60)));
     }
 }

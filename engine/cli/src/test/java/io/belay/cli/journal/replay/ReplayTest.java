@@ -20,9 +20,9 @@ import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.ReplayFrame;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.WalEntries;
-import io.belay.journal.tools.read.Bound;
-import io.belay.journal.tools.read.DeadEntries;
 import io.belay.journal.tools.read.EntryFilter;
+import io.belay.journal.tools.read.RangeBound;
+import io.belay.journal.tools.read.SupersededEntries;
 import io.belay.node.cli.ExitCodes;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.SystemNanoClock;
@@ -104,21 +104,21 @@ class ReplayTest
         return JournalFiles.open(directory.resolve("journal"));
     }
 
-    private Replay replay(final ReplayTarget to, final BooleanSupplier stop, final Bound from)
+    private Replay replay(final ReplayTarget to, final BooleanSupplier stop, final RangeBound from)
     {
         return replay(to, stop, from, Long.MAX_VALUE);
     }
 
-    private Replay replay(final ReplayTarget to, final BooleanSupplier stop, final Bound from, final long limit)
+    private Replay replay(final ReplayTarget to, final BooleanSupplier stop, final RangeBound from, final long limit)
     {
         return new Replay(
             new EntryFilter(new LongHashSet(), from, null), to, new Pacer(Speed.MAX, SystemNanoClock.INSTANCE), stop,
             limit, false);
     }
 
-    private static DeadEntries dead(final JournalFiles files) throws IOException
+    private static SupersededEntries dead(final JournalFiles files) throws IOException
     {
-        return DeadEntries.find(files, 1);
+        return SupersededEntries.find(files, 1);
     }
 
     @Test
@@ -143,9 +143,9 @@ class ReplayTest
         assertEquals(List.of(1L, 2L), target.txids);
         assertEquals(2, target.flushed);
         assertEquals(3, replay.resumeSequence());
-        assertNull(replay.hole());
+        assertNull(replay.journalEnd());
 
-        replay(target, () -> false, Bound.parse("seq:" + replay.resumeSequence())).run(files(), dead(files()));
+        replay(target, () -> false, RangeBound.parse("seq:" + replay.resumeSequence())).run(files(), dead(files()));
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), target.txids);
     }
 
@@ -175,7 +175,7 @@ class ReplayTest
     @Test
     void shouldEndAtThePresentEndOfAJournalThatGoesOn() throws IOException, CommandException
     {
-        final DeadEntries dead = dead(files());
+        final SupersededEntries dead = dead(files());
         journal.append(btc.supersede(2, 2, btc.epoch()));
         journal.append(btc.frame("later"));
         final Replay replay = replay(target, () -> false, null);
@@ -198,21 +198,21 @@ class ReplayTest
         // One that is superseded, so that each frame is looked up among the dead.
         journal.append(btc.supersede(1, 1, btc.epoch()));
         final JournalFiles files = files();
-        final DeadEntries dead = dead(files);
+        final SupersededEntries dead = dead(files);
         // What is opened and parsed before the first frame costs the same for few frames and for many.
         final long few = leastAllocated(files, dead, 100);
         final long many = leastAllocated(files, dead, count);
         assertTrue(many - few < count, () -> (many - few) + " bytes for " + (count - 100) + " more frames");
     }
 
-    private long leastAllocated(final JournalFiles files, final DeadEntries dead, final long limit)
+    private long leastAllocated(final JournalFiles files, final SupersededEntries dead, final long limit)
         throws IOException, CommandException
     {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         long least = Long.MAX_VALUE;
         for (int round = 0; round < 6; round++)
         {
-            final Replay replay = replay(new NoTarget(), () -> false, null, limit);
+            final Replay replay = replay(new DiscardTarget(), () -> false, null, limit);
             final long before = threads.getCurrentThreadAllocatedBytes();
             replay.run(files, dead);
             least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);

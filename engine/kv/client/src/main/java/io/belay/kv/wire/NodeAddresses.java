@@ -25,8 +25,8 @@ public record NodeAddresses(String node, String appends, String store)
     public static List<NodeAddresses> parse(final String text)
     {
         return text.lines().map((line) -> line.split(" ", -1))
-            .filter((words) -> 3 == words.length && isAddress(words[1]) && isAddress(words[2]))
-            .map((words) -> new NodeAddresses(words[0], words[1], words[2])).toList();
+            .filter((fields) -> 3 == fields.length && isAddress(fields[1]) && isAddress(fields[2]))
+            .map((fields) -> new NodeAddresses(fields[0], fields[1], fields[2])).toList();
     }
 
     private static boolean isAddress(final String word)
@@ -35,7 +35,7 @@ public record NodeAddresses(String node, String appends, String store)
     }
 
     /** Adds each node that accepts remote appends to the client context, and returns the context. */
-    public static BelayClient.Context reach(final List<NodeAddresses> nodes, final BelayClient.Context context)
+    public static BelayClient.Context addRemoteNodes(final List<NodeAddresses> nodes, final BelayClient.Context context)
     {
         nodes.stream().filter((each) -> !each.appends.isEmpty()).forEach((each) -> context.remoteNode(each.node, each.appends));
 

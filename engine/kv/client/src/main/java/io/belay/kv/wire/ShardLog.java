@@ -30,5 +30,5 @@ public interface ShardLog
     int lengthMax();
 
     /** Returns why the last append or connection attempt failed, or an empty string if it succeeded. */
-    String trouble();
+    String lastError();
 }

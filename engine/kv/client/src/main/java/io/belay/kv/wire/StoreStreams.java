@@ -15,16 +15,16 @@ import io.belay.transport.Channels;
 public final class StoreStreams
 {
     /** Describes the rule of {@link #isName}, for error messages. */
-    public static final String NAME_IN_WORDS = "a store name must be 1 to 32 letters, digits, underscores or hyphens";
+    public static final String NAME_RULE = "a store name must be 1 to 32 letters, digits, underscores or hyphens";
     /** The maximum bytes of keys and values in a page. A longer value is sent in parts. */
     public static final int PAGE_BYTES = 48 << 10;
 
     private static final int REQUEST_STREAM_BIT = 0x2000_0000;
-    private static final int ANSWER_STREAM_BIT = 0x4000_0000;
+    private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
     private static final int MTU_BYTES = 1408;
     private static final int REQUEST_TERM_BYTES = 64 << 10;
     /** Aeron limits a message to an eighth of the term length. */
-    private static final int ANSWER_TERM_BYTES = 512 << 10;
+    private static final int RESPONSE_TERM_BYTES = 512 << 10;
     private static final String SUFFIX = ".lock";
 
     private StoreStreams()
@@ -38,13 +38,13 @@ public final class StoreStreams
     }
 
     /** Returns the lock file by which a replica registers itself in the directory of its media driver. */
-    public static Path file(final Path driverDirectory, final String store, final String node)
+    public static Path lockFile(final Path driverDirectory, final String store, final String node)
     {
         return driverDirectory.resolve("belay-kv-" + store + '@' + node + SUFFIX);
     }
 
     /** Returns, by store name, the nodes of the replicas that have registered with a media driver. Some may have exited. */
-    public static Map<String, List<String>> copiesAt(final Path driverDirectory)
+    public static Map<String, List<String>> replicasAt(final Path driverDirectory)
     {
         final Map<String, List<String>> nodes = new TreeMap<>();
         final String[] names = driverDirectory.toFile().list();
@@ -78,9 +78,9 @@ public final class StoreStreams
      * Maps a number into the range of response stream ids; an id in that range is unchanged. A replica applies this to the id
      * that a remote client requests, which could otherwise direct the responses into one of a node's streams.
      */
-    public static int answerStreamId(final long number)
+    public static int responseStreamId(final long number)
     {
-        return ANSWER_STREAM_BIT | (int)(number & (ANSWER_STREAM_BIT - 1));
+        return RESPONSE_STREAM_BIT | (int)(number & (RESPONSE_STREAM_BIT - 1));
     }
 
     /**
@@ -88,7 +88,7 @@ public final class StoreStreams
      *
      * @param endpoint the replica's endpoint; empty for a replica on this machine.
      */
-    public static String toCopy(final String endpoint)
+    public static String toReplica(final String endpoint)
     {
         return channel(endpoint, REQUEST_TERM_BYTES);
     }
@@ -100,7 +100,7 @@ public final class StoreStreams
      */
     public static String toClient(final String endpoint)
     {
-        return channel(endpoint, ANSWER_TERM_BYTES);
+        return channel(endpoint, RESPONSE_TERM_BYTES);
     }
 
     private static String channel(final String endpoint, final int termBytes)

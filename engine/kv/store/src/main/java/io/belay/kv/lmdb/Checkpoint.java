@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-import io.belay.kv.state.DamagedStoreException;
+import io.belay.kv.state.CorruptStoreException;
 import io.belay.support.file.DurableFiles;
 
 /**
@@ -28,9 +28,9 @@ final class Checkpoint
     {
     }
 
-    static boolean isIn(final Path folder)
+    static boolean existsIn(final Path directory)
     {
-        return Files.exists(folder.resolve(FILE));
+        return Files.exists(directory.resolve(FILE));
     }
 
     /** Returns the content of the checkpoint file for a transaction. Must be called immediately after its commit. */
@@ -41,7 +41,7 @@ final class Checkpoint
         {
             if (data.read(bytes, (transactionId & 1) * pageBytes + bytes.position()) < 0)
             {
-                throw new DamagedStoreException("the data file is truncated");
+                throw new CorruptStoreException("the data file is truncated");
             }
         }
 
@@ -59,34 +59,34 @@ final class Checkpoint
     }
 
     /** Stores a checkpoint durably. The data file must have been fsynced first. */
-    static void store(final Path folder, final byte[] checkpoint) throws IOException
+    static void store(final Path directory, final byte[] checkpoint) throws IOException
     {
-        DurableFiles.replace(folder.resolve(FILE), ".next", checkpoint);
+        DurableFiles.replace(directory.resolve(FILE), ".next", checkpoint);
     }
 
     /** Deletes the checkpoint durably, which invalidates the data file. */
-    static void remove(final Path folder) throws IOException
+    static void remove(final Path directory) throws IOException
     {
-        if (Files.deleteIfExists(folder.resolve(FILE)))
+        if (Files.deleteIfExists(directory.resolve(FILE)))
         {
-            DurableFiles.force(folder);
+            DurableFiles.fsync(directory);
         }
     }
 
     /** Rolls the data file back to the checkpoint. The data file must not be open. */
-    static void restore(final Path folder, final Path dataFile) throws IOException
+    static void restore(final Path directory, final Path dataFile) throws IOException
     {
-        final byte[] checkpoint = Files.readAllBytes(folder.resolve(FILE));
+        final byte[] checkpoint = Files.readAllBytes(directory.resolve(FILE));
         final int pageBytes = checkpoint.length - TRAILER_LENGTH;
         final ByteBuffer bytes = ByteBuffer.wrap(checkpoint);
         if (pageBytes <= 0 || bytes.getInt(pageBytes + Long.BYTES) != crcOf(checkpoint))
         {
-            throw new DamagedStoreException("the checkpoint file does not match its checksum");
+            throw new CorruptStoreException("the checkpoint file does not match its checksum");
         }
 
         if (dataFile.toFile().length() < bytes.getLong(pageBytes))
         {
-            throw new DamagedStoreException(dataFile.getFileName() + " is missing or truncated");
+            throw new CorruptStoreException(dataFile.getFileName() + " is missing or truncated");
         }
 
         try (RandomAccessFile data = new RandomAccessFile(dataFile.toFile(), "rw"))

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.kv.state.DamagedStoreException;
+import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.OrderedStore;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
@@ -62,13 +62,13 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      * The open transaction may use one part in this many of the free space, because the pages of two checkpoints are retained as
      * well and the transaction's size is only an estimate.
      */
-    private static final int SHARES = 6;
+    private static final int FREE_SPACE_DIVISOR = 6;
     private static final PutFlags[] NO_FLAGS = {};
-    private static final PutFlags[] AT_THE_END = { PutFlags.MDB_APPEND };
+    private static final PutFlags[] APPEND_FLAGS = { PutFlags.MDB_APPEND };
 
-    private final Path folder;
+    private final Path directory;
     private final long sizeBytes;
-    private final Executor syncer;
+    private final Executor fsyncExecutor;
     private final Env<DirectBuffer> env;
     private final FileChannel data;
     private final int pageBytes;
@@ -78,7 +78,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      * Cursors for gets and puts. An LMDB cursor checks its current page first, so reading and then writing a key takes one
      * search.
      */
-    private final Map<Table, org.lmdbjava.Cursor<DirectBuffer>> fingers = new EnumMap<>(Table.class);
+    private final Map<Table, org.lmdbjava.Cursor<DirectBuffer>> pointCursors = new EnumMap<>(Table.class);
     private Txn<DirectBuffer> transaction;
     private Txn<DirectBuffer> storedPin;
     private Txn<DirectBuffer> nextPin;
@@ -86,17 +86,17 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     private CompletableFuture<Void> frozen = checkpoint;
     private PutFlags[] putFlags = NO_FLAGS;
     private long usedBytes;
-    private long scatteredCount;
+    private long randomWriteCount;
     private long writtenBytes;
 
-    private LmdbStore(final Path folder, final long sizeBytes, final Executor syncer) throws IOException
+    private LmdbStore(final Path directory, final long sizeBytes, final Executor fsyncExecutor) throws IOException
     {
-        this.folder = folder;
+        this.directory = directory;
         this.sizeBytes = sizeBytes;
-        this.syncer = syncer;
+        this.fsyncExecutor = fsyncExecutor;
         env = Env.create(DirectBufferProxy.PROXY_DB).setMapSize(sizeBytes).setMaxDbs(Table.values().length)
             .setMaxReaders(READERS_MAX)
-            .open(folder.toFile(), EnvFlags.MDB_NOSYNC, EnvFlags.MDB_WRITEMAP, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD);
+            .open(directory.toFile(), EnvFlags.MDB_NOSYNC, EnvFlags.MDB_WRITEMAP, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD);
         try
         {
             pageBytes = env.stat().pageSize;
@@ -109,7 +109,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
             }
 
             measure();
-            data = FileChannel.open(folder.resolve(DATA_FILE), StandardOpenOption.READ);
+            data = FileChannel.open(directory.resolve(DATA_FILE), StandardOpenOption.READ);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -123,35 +123,35 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      * exclusive use of the directory.
      *
      * @param sizeBytes the size of the data file. A larger existing file is not shrunk.
-     * @param syncer    runs the fsyncs.
-     * @throws DamagedStoreException if the files are corrupt.
+     * @param fsyncExecutor    runs the fsyncs.
+     * @throws CorruptStoreException if the files are corrupt.
      */
-    public static LmdbStore open(final Path folder, final long sizeBytes, final Executor syncer) throws IOException
+    public static LmdbStore open(final Path directory, final long sizeBytes, final Executor fsyncExecutor) throws IOException
     {
-        Files.createDirectories(folder);
-        NativeCode.load(folder);
-        final Path file = folder.resolve(DATA_FILE);
-        final boolean isNew = !Checkpoint.isIn(folder);
-        Files.deleteIfExists(folder.resolve(LOCK_FILE));
+        Files.createDirectories(directory);
+        NativeCode.load(directory);
+        final Path file = directory.resolve(DATA_FILE);
+        final boolean isNew = !Checkpoint.existsIn(directory);
+        Files.deleteIfExists(directory.resolve(LOCK_FILE));
         try
         {
             if (isNew)
             {
                 Files.deleteIfExists(file);
-                requireRoom(folder, sizeBytes);
-                Env.create(DirectBufferProxy.PROXY_DB).open(folder.toFile(), EnvFlags.MDB_NOSYNC).close();
-                DurableFiles.force(folder.toAbsolutePath().getParent());
+                requireFreeSpace(directory, sizeBytes);
+                Env.create(DirectBufferProxy.PROXY_DB).open(directory.toFile(), EnvFlags.MDB_NOSYNC).close();
+                DurableFiles.fsync(directory.toAbsolutePath().getParent());
             }
             else
             {
-                Checkpoint.restore(folder, file);
-                requireRoom(folder, sizeBytes - Files.size(file));
+                Checkpoint.restore(directory, file);
+                requireFreeSpace(directory, sizeBytes - Files.size(file));
             }
 
             final long size = Math.max(Files.size(file), BitUtil.align(sizeBytes, 1L << 20));
-            NativeCode.reserve(file, size);
+            NativeCode.preallocate(file, size);
 
-            return new LmdbStore(folder, size, syncer);
+            return new LmdbStore(directory, size, fsyncExecutor);
         }
         catch (final LmdbException ex)
         {
@@ -161,7 +161,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
                 throw new IOException(file + " cannot be opened: " + ex.getMessage(), ex);
             }
 
-            throw new DamagedStoreException(ex.getMessage());
+            throw new CorruptStoreException(ex.getMessage());
         }
     }
 
@@ -169,30 +169,31 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      * Checks that the bytes can be allocated while 1 GiB, or a twentieth of a smaller disk, stays free. The disk may be shared
      * with a node, which rejects appends when it is full.
      */
-    public static void requireRoom(final Path folder, final long bytes) throws IOException
+    public static void requireFreeSpace(final Path directory, final long bytes) throws IOException
     {
-        final long kept = Math.min(FREE_BYTES_MIN, folder.toFile().getTotalSpace() / 20);
-        final long free = folder.toFile().getUsableSpace();
-        if (bytes > 0 && free - bytes < kept)
+        final long reserve = Math.min(FREE_BYTES_MIN, directory.toFile().getTotalSpace() / 20);
+        final long free = directory.toFile().getUsableSpace();
+        if (bytes > 0 && free - bytes < reserve)
         {
-            throw new IOException("the disk of " + folder + " has " + (free >> 20) + " MiB free, but " + (bytes >> 20) +
-                " MiB are needed in addition to a reserve of " + (kept >> 20) + " MiB: free disk space, or change belay.kv.dir " +
+            throw new IOException("the disk of " + directory + " has " + (free >> 20) + " MiB free, but " + (bytes >> 20) +
+                " MiB are needed in addition to a reserve of " + (reserve >> 20) +
+                " MiB: free disk space, or change belay.kv.dir " +
                 "or the store's size");
         }
     }
 
     /** Deletes the data, so that the next store opened in the directory is empty. */
-    public static void discard(final Path folder) throws IOException
+    public static void discard(final Path directory) throws IOException
     {
-        Checkpoint.remove(folder);
-        Files.deleteIfExists(folder.resolve(DATA_FILE));
+        Checkpoint.remove(directory);
+        Files.deleteIfExists(directory.resolve(DATA_FILE));
     }
 
     /** Returns whether an exception indicates that the data file is corrupt. */
-    public static boolean isDamage(final Throwable failure)
+    public static boolean isCorruption(final Throwable failure)
     {
-        return failure instanceof DamagedStoreException ||
-            (failure instanceof LmdbNativeException refusal && refusal.getResultCode() < 0);
+        return failure instanceof CorruptStoreException ||
+            (failure instanceof LmdbNativeException nativeError && nativeError.getResultCode() < 0);
     }
 
     private Txn<DirectBuffer> transaction()
@@ -221,30 +222,30 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     @Override
     public DirectBuffer get(final Table table, final DirectBuffer key)
     {
-        final org.lmdbjava.Cursor<DirectBuffer> finger = finger(table);
+        final org.lmdbjava.Cursor<DirectBuffer> pointCursor = pointCursor(table);
 
-        return finger.get(key, GetOp.MDB_SET_KEY) ? finger.val() : null;
+        return pointCursor.get(key, GetOp.MDB_SET_KEY) ? pointCursor.val() : null;
     }
 
-    private org.lmdbjava.Cursor<DirectBuffer> finger(final Table table)
+    private org.lmdbjava.Cursor<DirectBuffer> pointCursor(final Table table)
     {
-        org.lmdbjava.Cursor<DirectBuffer> finger = fingers.get(table);
-        if (null == finger)
+        org.lmdbjava.Cursor<DirectBuffer> pointCursor = pointCursors.get(table);
+        if (null == pointCursor)
         {
-            finger = tables.get(table).openCursor(transaction());
-            fingers.put(table, finger);
+            pointCursor = tables.get(table).openCursor(transaction());
+            pointCursors.put(table, pointCursor);
         }
 
-        return finger;
+        return pointCursor;
     }
 
     @Override
     public void put(final Table table, final DirectBuffer key, final DirectBuffer value)
     {
-        note(table, key.capacity() + value.capacity());
+        recordWrite(table, key.capacity() + value.capacity());
         try
         {
-            finger(table).put(key, value, putFlags);
+            pointCursor(table).put(key, value, putFlags);
         }
         catch (final Env.MapFullException ex)
         {
@@ -255,7 +256,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     @Override
     public void delete(final Table table, final DirectBuffer key)
     {
-        note(table, key.capacity());
+        recordWrite(table, key.capacity());
         try
         {
             tables.get(table).delete(transaction(), key);
@@ -266,9 +267,9 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
     }
 
-    private void note(final Table table, final int length)
+    private void recordWrite(final Table table, final int length)
     {
-        scatteredCount += Table.ANSWERS == table || Table.HISTORY == table ? 0 : 1;
+        randomWriteCount += Table.ANSWERS == table || Table.HISTORY == table ? 0 : 1;
         writtenBytes += length + Long.BYTES;
     }
 
@@ -277,13 +278,14 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      */
     public void expectKeysInOrder()
     {
-        putFlags = AT_THE_END;
+        putFlags = APPEND_FLAGS;
     }
 
     /** Returns whether the open transaction may grow further. The estimate assumes that each page is copied at most once. */
-    public boolean hasRoom()
+    public boolean hasTransactionSpace()
     {
-        return Math.min(usedBytes, 3 * scatteredCount * pageBytes / 2) + 2 * writtenBytes < (sizeBytes - usedBytes) / SHARES;
+        return Math.min(usedBytes, 3 * randomWriteCount * pageBytes / 2) +
+            2 * writtenBytes < (sizeBytes - usedBytes) / FREE_SPACE_DIVISOR;
     }
 
     /** Returns whether {@link #commit} can proceed without blocking. */
@@ -325,7 +327,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         try
         {
             final byte[] taken = Checkpoint.take(data, nextPin.getId(), pageBytes);
-            checkpoint = CompletableFuture.runAsync(() -> sync(taken), syncer);
+            checkpoint = CompletableFuture.runAsync(() -> fsyncAndStoreCheckpoint(taken), fsyncExecutor);
         }
         catch (final IOException ex)
         {
@@ -336,7 +338,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     private void measure()
     {
         usedBytes = 0;
-        scatteredCount = 0;
+        randomWriteCount = 0;
         writtenBytes = 0;
         for (final Dbi<DirectBuffer> table : tables.values())
         {
@@ -345,13 +347,13 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
     }
 
-    private void sync(final byte[] taken)
+    private void fsyncAndStoreCheckpoint(final byte[] taken)
     {
         try
         {
-            NativeCode.trickle(folder.resolve(DATA_FILE), (env.info().lastPageNumber + 1) * pageBytes);
+            NativeCode.writeBackGradually(directory.resolve(DATA_FILE), (env.info().lastPageNumber + 1) * pageBytes);
             env.sync(true);
-            Checkpoint.store(folder, taken);
+            Checkpoint.store(directory, taken);
         }
         catch (final IOException ex)
         {
@@ -372,7 +374,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
         catch (final CompletionException ex)
         {
-            final String what = Files.exists(folder) ? "fsync failed in " + folder : folder + " was deleted";
+            final String what = Files.exists(directory) ? "fsync failed in " + directory : directory + " was deleted";
 
             throw new UncheckedIOException(new IOException(what + ": " + ex.getCause().getMessage() +
                 "; restart this process, and the replica will recover from the log", ex.getCause()));
@@ -400,8 +402,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     {
         CloseHelper.quietCloseAll(cursors.values());
         cursors.clear();
-        CloseHelper.quietCloseAll(fingers.values());
-        fingers.clear();
+        CloseHelper.quietCloseAll(pointCursors.values());
+        pointCursors.clear();
     }
 
     /**

@@ -19,7 +19,7 @@ public final class NativeCode
     private static final int WRITE_AND_WAIT = 7;
     private static final long PIECE_BYTES_MIN = 256 << 10;
     private static final long PIECES_MAX = 1 << 15;
-    private static final long TRICKLE_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long WRITE_BACK_NS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     private static LibC libC;
 
@@ -44,10 +44,10 @@ public final class NativeCode
     /**
      * Loads LMDB and the C library. Only the first successful call in a process has an effect.
      *
-     * @param folder where to extract the library. If code cannot be executed there, the temporary directory is used.
+     * @param directory where to extract the library. If code cannot be executed there, the temporary directory is used.
      * @throws IOException if the library cannot be loaded.
      */
-    public static synchronized void load(final Path folder) throws IOException
+    public static synchronized void load(final Path directory) throws IOException
     {
         if (null != libC)
         {
@@ -56,7 +56,7 @@ public final class NativeCode
 
         try
         {
-            NativeLibraries.load("LMDB", List.of(folder, NativeLibraries.temporaryDirectory()), () ->
+            NativeLibraries.load("LMDB", List.of(directory, NativeLibraries.temporaryDirectory()), () ->
             {
                 Meta.version();
                 libC = LibraryLoader.create(LibC.class).failImmediately()
@@ -76,7 +76,7 @@ public final class NativeCode
      * long. This gives no durability guarantee and stops early on a slow disk: the following fsync writes the rest and reports
      * errors.
      */
-    static void trickle(final Path file, final long length)
+    static void writeBackGradually(final Path file, final long length)
     {
         final int descriptor = libC.open(file.toString(), O_WRONLY);
         if (descriptor < 0)
@@ -87,7 +87,7 @@ public final class NativeCode
         final long startNs = System.nanoTime();
         final long piece = Math.max(PIECE_BYTES_MIN, length / PIECES_MAX);
         long offset = 0;
-        while (offset < length && System.nanoTime() - startNs < TRICKLE_NS &&
+        while (offset < length && System.nanoTime() - startNs < WRITE_BACK_NS_MAX &&
             0 == libC.sync_file_range(descriptor, offset, piece, WRITE_AND_WAIT))
         {
             offset += piece;
@@ -97,7 +97,7 @@ public final class NativeCode
     }
 
     /** Preallocates the file. Otherwise a write to its memory mapping would crash the process when the disk is full. */
-    static synchronized void reserve(final Path file, final long length) throws IOException
+    static synchronized void preallocate(final Path file, final long length) throws IOException
     {
         final int descriptor = libC.open(file.toString(), O_WRONLY);
         if (descriptor < 0)

@@ -52,10 +52,10 @@ final class PageWriter
     }
 
     /** Encodes the result of a read and returns its length. The caller has checked the lengths of the range bounds. */
-    int write(final MutableDirectBuffer target, final KvReadDecoder asked, final long timestamp)
+    int write(final MutableDirectBuffer target, final KvReadDecoder request, final long timestamp)
     {
         begin();
-        read = asked.sbeRewind();
+        read = request.sbeRewind();
         at = timestamp;
         read.wrapFrom(from);
         read.wrapTo(to);
@@ -87,9 +87,10 @@ final class PageWriter
     private boolean onKey(final DirectBuffer key, final DirectBuffer version)
     {
         final boolean isAlive = Version.isAlive(version, at);
-        final boolean isOver = visitCount > 0 && visitCount + store.historyVisitCount() - historyVisitsBefore >= VISITS_MAX;
+        final boolean isLimitReached = visitCount > 0 &&
+            visitCount + store.historyVisitCount() - historyVisitsBefore >= VISITS_MAX;
         visitCount++;
-        if (isOver || (isAlive && count > 0 && key.capacity() + valueLength(version) > room()))
+        if (isLimitReached || (isAlive && count > 0 && key.capacity() + valueLength(version) > remainingBytes()))
         {
             resume.putBytes(0, key, 0, key.capacity());
             resume.putByte(key.capacity(), (byte)0);
@@ -106,7 +107,7 @@ final class PageWriter
         return count < read.countMax();
     }
 
-    private int room()
+    private int remainingBytes()
     {
         return StoreStreams.PAGE_BYTES - length - (count + 1) * ROW_BYTES;
     }
@@ -125,7 +126,7 @@ final class PageWriter
 
         final int valueLength = valueLength(version);
         final int offset = (int)Math.min(valueOffset, valueLength);
-        final int partLength = Math.min(valueLength - offset, room() - key.capacity());
+        final int partLength = Math.min(valueLength - offset, remainingBytes() - key.capacity());
         bytes.putBytes(length, key, 0, key.capacity());
         bytes.putBytes(length + key.capacity(), version, Version.HEAD_LENGTH + offset, partLength);
         length += key.capacity() + partLength;

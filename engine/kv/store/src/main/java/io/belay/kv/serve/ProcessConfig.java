@@ -11,12 +11,12 @@ import io.belay.kv.wire.NodeAddresses;
  * @param node            the name of the node.
  * @param nodeDirectory   the node's directory, which contains its snapshots.
  * @param driverDirectory the directory of the media driver that the node uses.
- * @param folder          the parent directory of the replicas; each has a subdirectory named after its store.
+ * @param directory          the parent directory of the replicas; each has a subdirectory named after its store.
  * @param nodes           all nodes of the cluster, including this one.
  * @param stores          the stores to serve.
  */
 public record ProcessConfig(
-    String node, Path nodeDirectory, String driverDirectory, Path folder, List<NodeAddresses> nodes, List<StoreConfig> stores)
+    String node, Path nodeDirectory, String driverDirectory, Path directory, List<NodeAddresses> nodes, List<StoreConfig> stores)
 {
     /** Returns the address on which to listen for remote clients, or an empty string if none is configured. */
     public String address()

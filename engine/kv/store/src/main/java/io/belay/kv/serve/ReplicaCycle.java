@@ -11,8 +11,8 @@ import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
-import io.belay.kv.state.UnfitLogException;
-import io.belay.kv.state.Verdict;
+import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.UnusableLogException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.ShardLog;
@@ -24,42 +24,42 @@ import org.agrona.CloseHelper;
  * The duty cycle of a store replica: it reads the log, applies commands, responds to clients and commits. It reads no clock,
  * never sleeps and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
  */
-public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
+public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseable
 {
     /** Returned by {@link #doWork} if more work is expected at once. */
     static final long BUSY = -1;
-    static final long CHORES_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final long PERIODIC_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int FRAMES_MAX = 256;
-    private static final int PUTS_A_TURN = 4;
+    private static final int PUTS_PER_YIELD = 4;
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** A standby node does not wake its replica, so the replica sleeps only this long while frames arrive or a client waits. */
-    private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long after the last frame the short sleeps continue. */
-    private static final long NAPS_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long SHORT_SLEEP_PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
     /** The fill level at which a warning is logged, and the level below which the warning is rearmed. */
     private static final int FULL_PERCENT = 90;
-    private static final int ROOMY_PERCENT = 75;
+    private static final int REARM_PERCENT = 75;
 
     private final StoreConfig config;
     private final Identity identity;
     private final Host host;
     private final VersionedStore store;
     private final Applier applier;
-    private final Upkeep upkeep;
+    private final StoreMaintenance storeMaintenance;
     private final StoreServer server;
     private final FrameHandler onFrame = this::onFrame;
     private NodeFollower reader;
-    private String readerTrouble = "";
+    private String readerProblem = "";
     private boolean hasCaughtUp;
     private boolean isOwner;
-    private boolean isSaidFull;
+    private boolean isFullLogged;
     private long committedTxid;
     private long foreignCount;
-    private long snapshotTick;
+    private long snapshotBarrier;
     private long nowNs;
     private long committedNs;
-    private long choresNs;
+    private long periodicTasksNs;
     private long readerNs;
     private long framesNs;
 
@@ -75,7 +75,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
     }
 
     /** Provides the streams, files and thread of a replica. */
-    public interface Host extends StoreServer.Opener
+    public interface Host extends StoreServer.ResponseStreamFactory
     {
         /** Passes waiting requests to the server, and returns their number. */
         int pollRequests(StoreServer server, long nowNs);
@@ -93,7 +93,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         void onReadable();
 
         /** Observes each command's result before it is sent. */
-        default void onVerdict(final Verdict verdict)
+        default void onResult(final CommandResult result)
         {
         }
 
@@ -104,7 +104,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         void letOthersRun();
 
         /** Returns whether the open transaction may grow further. */
-        boolean hasRoom();
+        boolean hasTransactionSpace();
 
         /** Returns whether a commit can proceed without waiting for the disk. */
         boolean mayCommit();
@@ -118,7 +118,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         long snapshotTxid();
 
         /** Returns why the last snapshot was not stored, or an empty string. */
-        String snapshotTrouble();
+        String snapshotProblem();
 
         void log(String text);
     }
@@ -135,13 +135,13 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         this.identity = identity;
         this.store = store;
         this.host = host;
-        applier = new Applier(store, this::onVerdict);
-        upkeep = new Upkeep(config, store, applier, log, identity.session(), startNs);
-        server = new StoreServer(store, upkeep, host, this, startNs);
+        applier = new Applier(store, this::onResult);
+        storeMaintenance = new StoreMaintenance(config, store, applier, log, identity.session(), startNs);
+        server = new StoreServer(store, storeMaintenance, host, this, startNs);
         committedTxid = store.state().txid();
         foreignCount = store.state().foreignCount();
         committedNs = startNs;
-        choresNs = startNs - CHORES_NS;
+        periodicTasksNs = startNs - PERIODIC_TASKS_NS;
         readerNs = startNs - READER_RETRY_NS;
         framesNs = startNs;
     }
@@ -159,17 +159,17 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
         host.wakeClients();
-        while (store.flushSome(PUTS_A_TURN))
+        while (store.flushSome(PUTS_PER_YIELD))
         {
             host.letOthersRun();
         }
 
-        final boolean isAwaited = server.answer(nowNs);
-        upkeep.doWork(isOwner, nowNs, nowMs);
-        if (nowNs - choresNs >= CHORES_NS)
+        final boolean hasWaitingClients = server.respond(nowNs);
+        storeMaintenance.doWork(isOwner, nowNs, nowMs);
+        if (nowNs - periodicTasksNs >= PERIODIC_TASKS_NS)
         {
-            choresNs = nowNs;
-            doChores(nowMs);
+            periodicTasksNs = nowNs;
+            runPeriodicTasks(nowMs);
         }
 
         framesNs = frameCount > 0 ? nowNs : framesNs;
@@ -178,9 +178,10 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
             return BUSY;
         }
 
-        final boolean isToNap = !isOwner && (isAwaited || nowNs - framesNs < NAPS_NS);
+        final boolean useShortSleep = !isOwner && (hasWaitingClients || nowNs - framesNs < SHORT_SLEEP_PERIOD_NS);
 
-        return Math.min(null == reader ? Long.MAX_VALUE : reader.patienceNs(), isToNap ? NAP_NS : CHORES_NS);
+        return Math.min(null == reader ? Long.MAX_VALUE : reader.maxSleepNs(),
+            useShortSleep ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
     }
 
     private int follow() throws IOException
@@ -194,7 +195,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         {
             if (null == reader)
             {
-                reader = host.openReader(store.state().place());
+                reader = host.openReader(store.state().readPosition());
             }
 
             // Check ownership before polling: a node that becomes the owner in between may have frames that were not read.
@@ -203,21 +204,21 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
             final boolean isAtHead = reader.isAtHead();
             hasCaughtUp |= isAtHead;
             isOwner = isAtOwner && (isOwner || isAtHead);
-            if (!readerTrouble.isEmpty() && (isAtHead || count > 0))
+            if (!readerProblem.isEmpty() && (isAtHead || count > 0))
             {
-                readerTrouble = "";
+                readerProblem = "";
                 host.onReadable();
             }
 
             return count;
         }
-        catch (final ReaderException | UnfitLogException ex)
+        catch (final ReaderException | UnusableLogException ex)
         {
             CloseHelper.quietClose(reader);
             reader = null;
             readerNs = nowNs;
             isOwner = false;
-            readerTrouble = host.onUnreadable(ex, store.state().txid());
+            readerProblem = host.onUnreadable(ex, store.state().txid());
             // The replica's data is valid, but becomes increasingly stale until the log is readable again.
             hasCaughtUp = false;
 
@@ -227,7 +228,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
 
     private void onFrame(final CommittedFrame frame)
     {
-        if (!host.hasRoom())
+        if (!host.hasTransactionSpace())
         {
             commit(); // This may block on the disk, because a frame must never be skipped.
         }
@@ -235,14 +236,14 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         applier.apply(frame);
     }
 
-    private void onVerdict(final Verdict verdict)
+    private void onResult(final CommandResult result)
     {
-        host.onVerdict(verdict);
-        server.onVerdict(verdict);
-        upkeep.onVerdict(verdict);
+        host.onResult(result);
+        server.onResult(result);
+        storeMaintenance.onResult(result);
     }
 
-    private void doChores(final long nowMs)
+    private void runPeriodicTasks(final long nowMs)
     {
         if (store.state().foreignCount() > 2 * foreignCount) // Log at exponentially growing intervals.
         {
@@ -251,21 +252,21 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
                 "to market '" + config.market() + "'");
         }
 
-        final boolean wasFull = isSaidFull;
-        isSaidFull = isReady() && isFilled(wasFull ? ROOMY_PERCENT : FULL_PERCENT);
-        if (isSaidFull && !wasFull)
+        final boolean wasFull = isFullLogged;
+        isFullLogged = isReady() && isFilled(wasFull ? REARM_PERCENT : FULL_PERCENT);
+        if (isFullLogged && !wasFull)
         {
-            host.log(fullInWords());
+            host.log(describeFullness());
         }
 
         final boolean isSnapshotDue = host.isSnapshotDue(isOwner && isReady(), nowNs, nowMs);
-        snapshotTick = !isSnapshotDue ? 0 : 0 == snapshotTick ? upkeep.askForTick() : snapshotTick;
+        snapshotBarrier = !isSnapshotDue ? 0 : 0 == snapshotBarrier ? storeMaintenance.requestReadBarrier() : snapshotBarrier;
         if (!host.mayCommit())
         {
             return;
         }
 
-        if (isSnapshotDue && upkeep.hasPassed(snapshotTick))
+        if (isSnapshotDue && storeMaintenance.hasPassed(snapshotBarrier))
         {
             commit();
             host.storeSnapshot();
@@ -297,16 +298,17 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
     public void describe(final KvStatusEncoder status)
     {
         status.conflicts(applier.conflictCount()).snapshotTxid(host.snapshotTxid())
-            .owner(isOwner ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market()).trouble(trouble())
+            .owner(isOwner ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market())
+            .trouble(describeProblem())
             .nodes(NodeAddresses.text(identity.nodes()));
     }
 
     /** Describes the replica's problem, if any. Clients prefix the text with a subject, so it must begin with a verb. */
-    private String trouble()
+    private String describeProblem()
     {
-        if (!readerTrouble.isEmpty())
+        if (!readerProblem.isEmpty())
         {
-            return readerTrouble;
+            return readerProblem;
         }
 
         if (null != reader && reader.nodeName().isEmpty())
@@ -314,9 +316,9 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
             return "is waiting for its node";
         }
 
-        if (!upkeep.trouble().isEmpty())
+        if (!storeMaintenance.lastError().isEmpty())
         {
-            return "cannot append: " + upkeep.trouble();
+            return "cannot append: " + storeMaintenance.lastError();
         }
 
         if (!isReady())
@@ -330,9 +332,10 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
             return "has a smaller file than the owner's replica: raise belay.kv." + config.name() + ".size";
         }
 
-        final String ofSnapshots = host.snapshotTrouble();
+        final String snapshotError = host.snapshotProblem();
 
-        return !isFilled(FULL_PERCENT) ? ofSnapshots : fullInWords() + (ofSnapshots.isEmpty() ? "" : ". It also " + ofSnapshots);
+        return !isFilled(FULL_PERCENT) ? snapshotError : describeFullness() +
+            (snapshotError.isEmpty() ? "" : ". It also " + snapshotError);
     }
 
     private boolean isFilled(final int percent)
@@ -340,7 +343,7 @@ public final class ReplicaCycle implements StoreServer.Self, AutoCloseable
         return 0 != store.state().capacity() && store.state().used() >= store.state().capacity() / 100 * percent;
     }
 
-    private String fullInWords()
+    private String describeFullness()
     {
         return "is " + 100 * store.state().used() / store.state().capacity() + " % full. It rejects puts that do not fit, and " +
             "above 112 % it compacts its oldest history early: raise belay.kv." + config.name() +

@@ -12,31 +12,31 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.belay.support.lock.LifeLocks;
+import io.belay.support.lock.LivenessLocks;
 import io.belay.support.thread.Daemons;
 
 /** Owns the threads of {@code belay kv serve}: one per store, and a pool for work that blocks on a disk or a node. */
 public final class StoreProcess implements AutoCloseable
 {
-    private static final long END_S = 15;
+    private static final long STOP_TIMEOUT_S = 15;
 
-    private final List<Shard> shards = new ArrayList<>();
-    private final LifeLocks.Held lock;
+    private final List<ShardRunner> shards = new ArrayList<>();
+    private final LivenessLocks.LockedFile lock;
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-kv helper"));
 
     /**
      * Starts the replicas, and returns when all are open. If the node or the media driver is not running, they wait for it in the
      * background.
      *
-     * @param words receives log messages, from any thread.
+     * @param logger receives log messages, from any thread.
      * @throws IOException if the directory is in use or a replica cannot be opened.
      */
-    public StoreProcess(final ProcessConfig config, final Consumer<String> words) throws IOException
+    public StoreProcess(final ProcessConfig config, final Consumer<String> logger) throws IOException
     {
-        lock = Shard.LOCKS.tryHold(Files.createDirectories(config.folder()).resolve("kv.lock"));
+        lock = ShardRunner.LOCKS.tryLock(Files.createDirectories(config.directory()).resolve("kv.lock"));
         if (null == lock)
         {
-            throw new IOException("another 'belay kv serve' uses " + config.folder() + ": stop that process, or set " +
+            throw new IOException("another 'belay kv serve' uses " + config.directory() + ": stop that process, or set " +
                 "belay.kv.dir");
         }
 
@@ -44,10 +44,10 @@ public final class StoreProcess implements AutoCloseable
         {
             for (final StoreConfig store : config.stores())
             {
-                final Shard shard = new Shard(config, store, executor, words);
-                shards.add(shard);
-                Daemons.create("belay-kv " + store.name(), shard::run).start();
-                join(shard.begun);
+                final ShardRunner shardRunner = new ShardRunner(config, store, executor, logger);
+                shards.add(shardRunner);
+                Daemons.create("belay-kv " + store.name(), shardRunner::run).start();
+                join(shardRunner.started);
             }
         }
         catch (final IOException | RuntimeException ex)
@@ -82,11 +82,11 @@ public final class StoreProcess implements AutoCloseable
      */
     public void check() throws IOException
     {
-        for (final Shard shard : shards)
+        for (final ShardRunner shardRunner : shards)
         {
-            if (shard.ended.isDone())
+            if (shardRunner.stopped.isDone())
             {
-                join(shard.ended);
+                join(shardRunner.stopped);
             }
         }
     }
@@ -95,11 +95,11 @@ public final class StoreProcess implements AutoCloseable
     @Override
     public void close()
     {
-        shards.forEach(Shard::end);
-        final boolean haveEnded = CompletableFuture.allOf(shards.stream().map((shard) -> shard.ended)
+        shards.forEach(ShardRunner::stop);
+        final boolean haveStopped = CompletableFuture.allOf(shards.stream().map((shardRunner) -> shardRunner.stopped)
             .toArray(CompletableFuture<?>[]::new)).handle((nothing, failure) -> true)
-            .completeOnTimeout(false, END_S, TimeUnit.SECONDS).join();
-        if (haveEnded) // Otherwise a thread still has its file open, so the lock is kept until the process exits.
+            .completeOnTimeout(false, STOP_TIMEOUT_S, TimeUnit.SECONDS).join();
+        if (haveStopped) // Otherwise a thread still has its file open, so the lock is kept until the process exits.
         {
             executor.shutdown();
             lock.close();

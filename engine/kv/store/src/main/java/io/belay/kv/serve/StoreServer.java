@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.clock.Hlc;
+import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.ShardState;
-import io.belay.kv.state.Verdict;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.BooleanType;
@@ -43,18 +43,18 @@ public final class StoreServer implements AutoCloseable
     private static final int REQUESTS_MAX = 64;
     private static final int READ_LENGTH_MAX = 2048;
     /** A session expires if its client has sent nothing for this long and is not subscribed to the responses. */
-    private static final long DEAF_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SESSION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FUTURE_MAX = Hlc.of(5_000, 0);
 
     private final VersionedStore store;
-    private final Upkeep upkeep;
-    private final Opener opener;
-    private final Self self;
+    private final StoreMaintenance storeMaintenance;
+    private final ResponseStreamFactory responseStreamFactory;
+    private final StatusSource statusSource;
     private final PageWriter pages;
-    private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, DEAF_NS);
+    private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, SESSION_TIMEOUT_NS);
     /** The sessions that are waiting for a status or a page. */
-    private final ArrayList<ClientSession> owed = new ArrayList<>();
+    private final ArrayList<ClientSession> pendingSessions = new ArrayList<>();
     private final MessageHandler onLocal =
         (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, sourceId, true);
     private final MessageHandler onRemote =
@@ -71,14 +71,14 @@ public final class StoreServer implements AutoCloseable
 
     /** Opens a response stream to a client without blocking. */
     @FunctionalInterface
-    public interface Opener
+    public interface ResponseStreamFactory
     {
         /** @param endpoint the client's address and port; empty for a client on this machine. */
         OutboundStream open(String endpoint, int streamId);
     }
 
     /** Provides the status of the replica. */
-    public interface Self
+    public interface StatusSource
     {
         /**
          * Returns whether the replica has caught up with its node. Until then it could return older data than before a restart.
@@ -95,16 +95,16 @@ public final class StoreServer implements AutoCloseable
         private final int sourceId;
         private final boolean isLocal;
         private final ExpandableArrayBuffer read = new ExpandableArrayBuffer();
-        private boolean follows;
-        private boolean isStatusOwed;
-        private boolean isPageOwed;
+        private boolean wantsResults;
+        private boolean isStatusPending;
+        private boolean isPagePending;
         private long ticket;
         /** The read barrier that the pending read is waiting for, or 0 if it has not requested one. */
-        private long tick;
+        private long readBarrier;
 
-        ClientSession(final OutboundStream answers, final int streamId, final int sourceId, final boolean isLocal)
+        ClientSession(final OutboundStream responses, final int streamId, final int sourceId, final boolean isLocal)
         {
-            super(answers);
+            super(responses);
             this.streamId = streamId;
             this.sourceId = sourceId;
             this.isLocal = isLocal;
@@ -118,25 +118,26 @@ public final class StoreServer implements AutoCloseable
 
         /** An idle client sends nothing, so its session lasts as long as it is subscribed. */
         @Override
-        protected boolean isOver(final long timeNs, final boolean isTimedOut)
+        protected boolean isExpired(final long timeNs, final boolean isTimedOut)
         {
             if (isTimedOut)
             {
-                owed.remove(this); // A client that was still waiting would have repeated its request.
-                isStatusOwed = false;
-                isPageOwed = false;
+                pendingSessions.remove(this); // A client that was still waiting would have repeated its request.
+                isStatusPending = false;
+                isPagePending = false;
             }
 
             return isTimedOut && !replies().isConnected();
         }
     }
 
-    public StoreServer(final VersionedStore store, final Upkeep upkeep, final Opener opener, final Self self, final long nowNs)
+    public StoreServer(final VersionedStore store, final StoreMaintenance storeMaintenance,
+        final ResponseStreamFactory responseStreamFactory, final StatusSource statusSource, final long nowNs)
     {
         this.store = store;
-        this.upkeep = upkeep;
-        this.opener = opener;
-        this.self = self;
+        this.storeMaintenance = storeMaintenance;
+        this.responseStreamFactory = responseStreamFactory;
+        this.statusSource = statusSource;
         pages = new PageWriter(store);
         sweptNs = nowNs;
     }
@@ -164,24 +165,25 @@ public final class StoreServer implements AutoCloseable
         return true;
     }
 
-    private void onHello(final KvHelloDecoder said, final int sourceId, final boolean isLocal)
+    private void onHello(final KvHelloDecoder request, final int sourceId, final boolean isLocal)
     {
-        final ClientSession known = sessions.find(said.session());
-        final ClientSession session = null != known ? known : open(said, sourceId, isLocal);
-        if (null == session || session.streamId != said.streamId() || !session.isFrom(sourceId, isLocal))
+        final ClientSession known = sessions.find(request.session());
+        final ClientSession session = null != known ? known : open(request, sourceId, isLocal);
+        if (null == session || session.streamId != request.streamId() || !session.isFrom(sourceId, isLocal))
         {
             return; // Rejected, or the client knows this replica by two addresses, or another client uses its session id.
         }
 
-        owe(session);
-        session.follows = BooleanType.T == said.follows();
-        session.isStatusOwed = true;
+        markPending(session);
+        session.wantsResults = BooleanType.T == request.follows();
+        session.isStatusPending = true;
     }
 
-    private ClientSession open(final KvHelloDecoder said, final int sourceId, final boolean isLocal)
+    private ClientSession open(final KvHelloDecoder request, final int sourceId, final boolean isLocal)
     {
-        return sessions.open(said.session(), said.endpoint(), isLocal, nowNs,
-            (endpoint) -> new ClientSession(opener.open(endpoint, said.streamId()), said.streamId(), sourceId, isLocal));
+        return sessions.open(request.session(), request.endpoint(), isLocal, nowNs,
+            (endpoint) -> new ClientSession(responseStreamFactory.open(endpoint, request.streamId()), request.streamId(),
+            sourceId, isLocal));
     }
 
     private void onRead(final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
@@ -190,32 +192,32 @@ public final class StoreServer implements AutoCloseable
         if (null != session && session.isFrom(sourceId, isLocal) &&
             read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
         {
-            owe(session);
+            markPending(session);
             // A repeated linearizable read keeps its barrier. A read of a future timestamp needs a new one, to advance the clock.
-            session.tick = session.ticket == read.ticket() && ReadMode.CURRENT == read.mode() ? session.tick : 0;
+            session.readBarrier = session.ticket == read.ticket() && ReadMode.CURRENT == read.mode() ? session.readBarrier : 0;
             session.ticket = read.ticket();
             session.read.putBytes(0, buffer, offset, length);
-            session.isPageOwed = true;
+            session.isPagePending = true;
         }
     }
 
-    private void owe(final ClientSession session)
+    private void markPending(final ClientSession session)
     {
-        session.onHeard(nowNs);
-        if (!session.isStatusOwed && !session.isPageOwed)
+        session.onReceived(nowNs);
+        if (!session.isStatusPending && !session.isPagePending)
         {
-            owed.add(session);
+            pendingSessions.add(session);
         }
     }
 
-    public void onVerdict(final Verdict verdict)
+    public void onResult(final CommandResult result)
     {
-        final ClientSession session = sessions.find(verdict.session());
-        if (null != session && session.follows)
+        final ClientSession session = sessions.find(result.session());
+        if (null != session && session.wantsResults)
         {
-            answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(verdict.ticket()).start(verdict.start())
-                .timestamp(verdict.timestamp()).count(verdict.count()).code(verdict.code())
-                .putKey(verdict.key(), 0, verdict.key().capacity());
+            answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(result.ticket()).start(result.start())
+                .timestamp(result.timestamp()).count(result.count()).code(result.code())
+                .putKey(result.key(), 0, result.key().capacity());
             send(session, answerEncoder.limit());
         }
     }
@@ -226,21 +228,21 @@ public final class StoreServer implements AutoCloseable
     }
 
     /** Sends the pending responses that are ready, and returns whether any client is still waiting. */
-    public boolean answer(final long timeNs)
+    public boolean respond(final long timeNs)
     {
         nowNs = timeNs;
-        for (int i = owed.size() - 1; i >= 0; i--)
+        for (int i = pendingSessions.size() - 1; i >= 0; i--)
         {
-            final ClientSession session = owed.get(i);
+            final ClientSession session = pendingSessions.get(i);
             if (session.replies().isConnected())
             {
-                session.isStatusOwed = session.isStatusOwed && !send(session, status());
-                session.isPageOwed = session.isPageOwed && !(self.isReady() && isReadAnswered(session));
+                session.isStatusPending = session.isStatusPending && !send(session, status());
+                session.isPagePending = session.isPagePending && !(statusSource.isReady() && tryServeRead(session));
             }
 
-            if (!session.isStatusOwed && !session.isPageOwed)
+            if (!session.isStatusPending && !session.isPagePending)
             {
-                ArrayListUtil.fastUnorderedRemove(owed, i);
+                ArrayListUtil.fastUnorderedRemove(pendingSessions, i);
             }
         }
 
@@ -250,27 +252,28 @@ public final class StoreServer implements AutoCloseable
             sessions.expire(nowNs);
         }
 
-        return !owed.isEmpty();
+        return !pendingSessions.isEmpty();
     }
 
     private int status()
     {
         final KvStatusEncoder status = new KvStatusEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
         store.state().encode(state);
-        self.describe(status.ready(self.isReady() ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity()));
+        statusSource.describe(status.ready(statusSource.isReady() ? BooleanType.T : BooleanType.F)
+            .putState(state, 0, state.capacity()));
 
         return status.limit();
     }
 
-    private boolean isReadAnswered(final ClientSession session)
+    private boolean tryServeRead(final ClientSession session)
     {
         final ReadMode mode = read.wrapAndApplyHeader(session.read, 0, header).mode();
         final long clock = store.state().clock();
         final boolean isAhead = read.timestamp() > clock;
         if (ReadMode.CURRENT == mode || (ReadMode.AT == mode && isAhead))
         {
-            session.tick = 0 == session.tick ? upkeep.askForTick() : session.tick;
-            if (!upkeep.hasPassed(session.tick))
+            session.readBarrier = 0 == session.readBarrier ? storeMaintenance.requestReadBarrier() : session.readBarrier;
+            if (!storeMaintenance.hasPassed(session.readBarrier))
             {
                 return false;
             }
@@ -306,6 +309,6 @@ public final class StoreServer implements AutoCloseable
     public void close()
     {
         sessions.close();
-        owed.clear();
+        pendingSessions.clear();
     }
 }

@@ -3,7 +3,7 @@ package io.belay.kv.state;
 import java.util.function.Consumer;
 
 import io.belay.fanout.CommittedFrame;
-import io.belay.kv.wire.Bundle;
+import io.belay.kv.wire.CommandBundle;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvUpkeepDecoder;
@@ -25,33 +25,33 @@ public final class Applier
 
     private final VersionedStore store;
     private final ShardState state;
-    private final Consumer<Verdict> listener;
-    private final Verdict verdict = new Verdict();
-    private final Ops ops = new Ops();
-    private final Bundle bundle = new Bundle();
-    private final Judge judge;
-    private final KeptAnswers answers;
+    private final Consumer<CommandResult> listener;
+    private final CommandResult result = new CommandResult();
+    private final CommandOps commandOps = new CommandOps();
+    private final CommandBundle commandBundle = new CommandBundle();
+    private final TransactionValidator transactionValidator;
+    private final CommandDeduplicationTable deduplication;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final KvUpkeepDecoder upkeep = new KvUpkeepDecoder();
-    private final Scratch place = new Scratch(Scratch.KEY_BYTES);
+    private final KvUpkeepDecoder maintenanceDecoder = new KvUpkeepDecoder();
+    private final ScratchBuffer foundKey = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
     private final VersionedStore.Visitor toNextAlive = this::toNextAlive;
     private DirectBuffer found;
     private long conflictCount;
 
     /** @param listener receives the result of each command and maintenance frame after it is applied. */
-    public Applier(final VersionedStore store, final Consumer<Verdict> listener)
+    public Applier(final VersionedStore store, final Consumer<CommandResult> listener)
     {
         this.store = store;
         this.listener = listener;
         state = store.state();
-        judge = new Judge(store, verdict);
-        answers = new KeptAnswers(store);
+        transactionValidator = new TransactionValidator(store, result);
+        deduplication = new CommandDeduplicationTable(store);
     }
 
     /**
      * Applies the next frame.
      *
-     * @throws UnfitLogException if frames are missing before this one, or the market's first frame is not a store command.
+     * @throws UnusableLogException if frames are missing before this one, or the market's first frame is not a store command.
      */
     public void apply(final CommittedFrame frame)
     {
@@ -70,41 +70,43 @@ public final class Applier
     {
         if (txid != state.txid + 1)
         {
-            throw new UnfitLogException(false, "the replica has applied txid " + state.txid + ", but the next txid at its node " +
+            throw new UnusableLogException(false,
+                "the replica has applied txid " + state.txid + ", but the next txid at its node " +
                 "is " + txid);
         }
 
-        if (0 == state.txid && 0 == ownTemplate(buffer, offset, length, hlc))
+        if (0 == state.txid && 0 == validTemplateId(buffer, offset, length, hlc))
         {
-            throw new UnfitLogException(true, "the first frame of the market is not a store command");
+            throw new UnusableLogException(true, "the first frame of the market is not a store command");
         }
 
         state.epoch = epoch;
         state.position = position;
         state.txid = txid;
         state.hlc = hlc;
-        if (!bundle.decode(buffer, offset, length))
+        if (!commandBundle.decode(buffer, offset, length))
         {
             onMessage(buffer, offset, length);
 
             return;
         }
 
-        for (int i = 0; i < bundle.count(); i++)
+        for (int i = 0; i < commandBundle.count(); i++)
         {
-            final DirectBuffer part = bundle.part(i);
+            final DirectBuffer part = commandBundle.part(i);
             onMessage(part, 0, part.capacity());
         }
     }
 
     /**
-     * Returns the template id of a valid command or maintenance frame, or 0. For a command, also wraps {@link #ops} around it.
+     * Returns the template id of a valid command or maintenance frame, or 0. For a command, also wraps {@link #commandOps} around
+     * it.
      */
-    private int ownTemplate(final DirectBuffer buffer, final int offset, final int length, final long timestamp)
+    private int validTemplateId(final DirectBuffer buffer, final int offset, final int length, final long timestamp)
     {
         final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
-        final boolean isCommand = KvCommandDecoder.TEMPLATE_ID == template && ops.wrap(buffer, offset) &&
-            ops.command.start() >= 0 && ops.command.start() < timestamp;
+        final boolean isCommand = KvCommandDecoder.TEMPLATE_ID == template && commandOps.wrap(buffer, offset) &&
+            commandOps.command.start() >= 0 && commandOps.command.start() < timestamp;
 
         return isCommand || KvUpkeepDecoder.TEMPLATE_ID == template ? template : 0;
     }
@@ -112,7 +114,7 @@ public final class Applier
     private void onMessage(final DirectBuffer buffer, final int offset, final int length)
     {
         final long timestamp = Math.max(state.hlc, state.clock + 1);
-        final int template = ownTemplate(buffer, offset, length, timestamp);
+        final int template = validTemplateId(buffer, offset, length, timestamp);
         if (0 == template)
         {
             state.foreignCount++;
@@ -124,21 +126,21 @@ public final class Applier
         state.clock = timestamp;
         if (KvCommandDecoder.TEMPLATE_ID == template)
         {
-            onCommand(ops.command);
+            onCommand(commandOps.command);
         }
         else
         {
-            onUpkeep(upkeep.wrapAndApplyHeader(buffer, offset, header));
+            onMaintenance(maintenanceDecoder.wrapAndApplyHeader(buffer, offset, header));
         }
 
         assert state.compacted <= state.clock : "compaction limit " + state.compacted + " is above the clock, " + state.clock;
-        listener.accept(verdict);
+        listener.accept(result);
     }
 
     private void onCommand(final KvCommandDecoder command)
     {
-        verdict.begin(command.session(), command.ticket(), command.start(), state.clock);
-        if (answers.recall(command, verdict))
+        result.reset(command.session(), command.ticket(), command.start(), state.clock);
+        if (deduplication.lookUp(command, result))
         {
             return;
         }
@@ -146,34 +148,34 @@ public final class Applier
         if (command.start() < state.compacted)
         {
             // The limit never decreases, so a retry gets the same result without a deduplication entry.
-            verdict.code = KvCode.COMPACTED;
+            result.code = KvCode.COMPACTED;
             return;
         }
 
         // The usage matters only above the capacity, and in that case the check has made it exact.
         final long usedBefore = store.isAbove(state.capacity) ? state.used : 0;
-        judge.judge(ops);
-        conflictCount += KvCode.CONFLICT == verdict.code ? 1 : 0;
-        for (ops.rewind(); KvCode.DONE == verdict.code && ops.next();)
+        transactionValidator.validate(commandOps);
+        conflictCount += KvCode.CONFLICT == result.code ? 1 : 0;
+        for (commandOps.rewind(); KvCode.DONE == result.code && commandOps.next();)
         {
-            verdict.count += write();
+            result.count += write();
         }
 
-        answers.keep(command, verdict);
-        makeRoom(usedBefore);
+        deduplication.save(command, result);
+        compactIfOverCapacity(usedBefore);
     }
 
     private int write()
     {
-        return switch (ops.kind())
+        return switch (commandOps.kind())
         {
             case PUT ->
             {
-                store.put(ops.key, ops.value, state.clock, ops.expiry(state.clock));
+                store.put(commandOps.key, commandOps.value, state.clock, commandOps.expiry(state.clock));
                 yield 1;
             }
-            case EXPIRE -> store.expire(ops.key, state.clock, ops.expiry(state.clock)) ? 1 : 0;
-            case DELETE -> store.delete(ops.key, state.clock) ? 1 : 0;
+            case EXPIRE -> store.expire(commandOps.key, state.clock, commandOps.expiry(state.clock)) ? 1 : 0;
+            case DELETE -> store.delete(commandOps.key, state.clock) ? 1 : 0;
             case DELETE_RANGE -> deleteRange();
             default -> 0;
         };
@@ -182,7 +184,7 @@ public final class Applier
     private int deleteRange()
     {
         int count = 0;
-        for (DirectBuffer key = nextAlive(ops.key); null != key; key = nextAlive(key))
+        for (DirectBuffer key = nextAlive(commandOps.key); null != key; key = nextAlive(key))
         {
             store.delete(key, state.clock);
             count++;
@@ -194,14 +196,14 @@ public final class Applier
     private DirectBuffer nextAlive(final DirectBuffer from)
     {
         found = null;
-        store.scan(from, ops.value, false, state.clock, toNextAlive);
+        store.scan(from, commandOps.value, false, state.clock, toNextAlive);
 
         return found;
     }
 
     private boolean toNextAlive(final DirectBuffer key, final DirectBuffer version)
     {
-        found = Version.isAlive(version, state.clock) ? place.copy(0, key) : null;
+        found = Version.isAlive(version, state.clock) ? foundKey.copy(0, key) : null;
         return null == found;
     }
 
@@ -210,19 +212,19 @@ public final class Applier
      * and rejected commands use space even in a full store. If they could fill the file, the replica would never reach the frame
      * that frees space.
      */
-    private void makeRoom(final long usedBefore)
+    private void compactIfOverCapacity(final long usedBefore)
     {
         final long usedMax = Math.max(usedBefore, state.capacity + state.capacity / 8);
-        while (0 != state.capacity && store.isAbove(usedMax) && firstDue() <= state.clock)
+        while (0 != state.capacity && store.isAbove(usedMax) && firstCompactable() <= state.clock)
         {
-            state.compacted = Math.max(state.compacted, firstDue());
+            state.compacted = Math.max(state.compacted, firstCompactable());
             sweep();
         }
     }
 
-    private void onUpkeep(final KvUpkeepDecoder frame)
+    private void onMaintenance(final KvUpkeepDecoder frame)
     {
-        verdict.begin(frame.session(), frame.ticket(), 0, state.clock);
+        result.reset(frame.session(), frame.ticket(), 0, state.clock);
         if (UpkeepKind.CAPACITY == frame.kind() && frame.number() > 0)
         {
             state.capacity = Math.min(frame.number(), Long.MAX_VALUE / 2);
@@ -230,23 +232,23 @@ public final class Applier
         else if (UpkeepKind.COMPACT == frame.kind())
         {
             state.compacted = Math.max(state.compacted, Math.min(frame.number(), state.clock));
-            verdict.timestamp = state.compacted;
-            while (verdict.count < SWEEP_MAX && sweep())
+            result.timestamp = state.compacted;
+            while (result.count < SWEEP_MAX && sweep())
             {
-                verdict.count++;
+                result.count++;
             }
         }
     }
 
     private boolean sweep()
     {
-        return answers.sweep() || store.sweep();
+        return deduplication.sweep() || store.sweep();
     }
 
     /** Returns the lowest compaction limit that would remove an entry, or {@link Version#NEVER} if there is none. */
-    public long firstDue()
+    public long firstCompactable()
     {
-        return Math.min(store.firstDue(), answers.firstDue());
+        return Math.min(store.firstCompactable(), deduplication.firstCompactable());
     }
 
     /** Returns the number of conflicts since this object was created. */

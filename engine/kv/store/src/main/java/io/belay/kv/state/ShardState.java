@@ -22,7 +22,7 @@ public final class ShardState
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvStateEncoder.BLOCK_LENGTH;
 
     /** The format version of the tables. It is the key of the state entry, and the last character of a snapshot's magic. */
-    static final byte FORM = 3;
+    static final byte FORMAT_VERSION = 3;
     /** The stored length, including a trailing CRC32C. The digest covers only the other entries. */
     static final int STORED_LENGTH = LENGTH + Integer.BYTES;
 
@@ -48,7 +48,7 @@ public final class ShardState
     private final Crc32c crc = new Crc32c();
 
     /** Appends the checksum to an encoded state, and returns the stored length. */
-    static int seal(final MutableDirectBuffer buffer)
+    static int appendChecksum(final MutableDirectBuffer buffer)
     {
         buffer.putInt(LENGTH, new Crc32c().compute(buffer, 0, LENGTH), LITTLE_ENDIAN);
         return STORED_LENGTH;
@@ -119,7 +119,7 @@ public final class ShardState
     }
 
     /** Returns the position of the last applied frame. */
-    public ReadPosition place()
+    public ReadPosition readPosition()
     {
         return new ReadPosition(epoch, position, txid, hlc);
     }

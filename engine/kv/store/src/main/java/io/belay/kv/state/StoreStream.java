@@ -28,7 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class StoreStream
 {
-    private static final byte[] MAGIC = ("BELAYKV" + ShardState.FORM).getBytes(US_ASCII);
+    private static final byte[] MAGIC = ("BELAYKV" + ShardState.FORMAT_VERSION).getBytes(US_ASCII);
     private static final int END = 0xFF;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Table> IN_ORDER = Stream.of(Table.values()).sorted(Comparator.comparingInt(Table::number)).toList();
@@ -54,10 +54,10 @@ public final class StoreStream
 
     private static ShardState stateIn(final DirectBuffer key, final DirectBuffer value, final long marketId)
     {
-        final ShardState state = ShardState.FORM == key.getByte(0) ? ShardState.decode(value) : null;
+        final ShardState state = ShardState.FORMAT_VERSION == key.getByte(0) ? ShardState.decode(value) : null;
         if (null == state || marketId != state.marketId)
         {
-            throw new DamagedStoreException(
+            throw new CorruptStoreException(
                 null == state ? "the state entry is corrupt or has another format version" :
                 "the data belongs to another market");
         }
@@ -68,7 +68,7 @@ public final class StoreStream
     /**
      * Reads all entries and checks them against the state.
      *
-     * @throws DamagedStoreException if the entries do not match the state's digest and size.
+     * @throws CorruptStoreException if the entries do not match the state's digest and size.
      */
     public static void verify(final Tables tables, final long marketId) throws IOException
     {
@@ -79,7 +79,7 @@ public final class StoreStream
      * Writes the tables to a stream.
      *
      * @return the state that was written.
-     * @throws DamagedStoreException as for {@link #verify}; the stream then lacks its end marker.
+     * @throws CorruptStoreException as for {@link #verify}; the stream then lacks its end marker.
      */
     public static ShardState write(final Tables tables, final long marketId, final OutputStream target) throws IOException
     {
@@ -96,7 +96,7 @@ public final class StoreStream
     {
         final ShardState state = stateOf(tables, marketId);
         final ShardState sum = new ShardState();
-        final byte[] bytes = new byte[Scratch.KEY_BYTES + Scratch.VALUE_BYTES];
+        final byte[] bytes = new byte[ScratchBuffer.KEY_BYTES + ScratchBuffer.VALUE_BYTES];
         final UnsafeBuffer key = new UnsafeBuffer(bytes);
         final UnsafeBuffer value = new UnsafeBuffer(bytes);
         for (final Table table : IN_ORDER)
@@ -129,9 +129,9 @@ public final class StoreStream
 
     private static void requireLengths(final int keyLength, final int valueLength)
     {
-        if (keyLength < 1 || keyLength >= Scratch.KEY_BYTES || valueLength < 0 || valueLength > Scratch.VALUE_BYTES)
+        if (keyLength < 1 || keyLength >= ScratchBuffer.KEY_BYTES || valueLength < 0 || valueLength > ScratchBuffer.VALUE_BYTES)
         {
-            throw new DamagedStoreException("an entry has a key of " + keyLength + " and a value of " + valueLength + " bytes");
+            throw new CorruptStoreException("an entry has a key of " + keyLength + " and a value of " + valueLength + " bytes");
         }
     }
 
@@ -139,7 +139,7 @@ public final class StoreStream
     {
         if (state.digest != sum.digest || state.used != sum.used)
         {
-            throw new DamagedStoreException("the entries do not match the stored digest");
+            throw new CorruptStoreException("the entries do not match the stored digest");
         }
     }
 
@@ -152,7 +152,7 @@ public final class StoreStream
     /**
      * Loads the entries of a stream into empty tables, without committing.
      *
-     * @throws DamagedStoreException if the stream is corrupt, incomplete, or not from this market's store.
+     * @throws CorruptStoreException if the stream is corrupt, incomplete, or not from this market's store.
      */
     public static void load(final InputStream source, final long marketId, final OrderedStore target) throws IOException
     {
@@ -164,7 +164,7 @@ public final class StoreStream
         final DataInputStream in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         if (!Arrays.equals(MAGIC, in.readNBytes(MAGIC.length)))
         {
-            throw new DamagedStoreException("the file is not a store snapshot, or has another format version");
+            throw new CorruptStoreException("the file is not a store snapshot, or has another format version");
         }
 
         try
@@ -173,7 +173,7 @@ public final class StoreStream
         }
         catch (final EOFException ex)
         {
-            throw new DamagedStoreException("the snapshot is truncated");
+            throw new CorruptStoreException("the snapshot is truncated");
         }
     }
 
@@ -181,42 +181,43 @@ public final class StoreStream
         throws IOException
     {
         final ShardState sum = new ShardState();
-        final Scratch keyRoom = new Scratch(Scratch.KEY_BYTES);
-        final Scratch valueRoom = new Scratch(null == target ? ShardState.STORED_LENGTH : Scratch.VALUE_BYTES);
-        final byte[] bytes = new byte[valueRoom.room.capacity() + Scratch.KEY_BYTES];
-        final Scratch lastRoom = new Scratch(1 + Scratch.KEY_BYTES);
-        final Scratch placeRoom = new Scratch(1 + Scratch.KEY_BYTES);
-        DirectBuffer last = lastRoom.first(0);
+        final ScratchBuffer keyBuffer = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
+        final ScratchBuffer valueBuffer =
+            new ScratchBuffer(null == target ? ShardState.STORED_LENGTH : ScratchBuffer.VALUE_BYTES);
+        final byte[] bytes = new byte[valueBuffer.buffer.capacity() + ScratchBuffer.KEY_BYTES];
+        final ScratchBuffer lastKeyBuffer = new ScratchBuffer(1 + ScratchBuffer.KEY_BYTES);
+        final ScratchBuffer sortKeyBuffer = new ScratchBuffer(1 + ScratchBuffer.KEY_BYTES);
+        DirectBuffer last = lastKeyBuffer.first(0);
         ShardState state = null;
         for (int number = in.readUnsignedByte(); END != number || null == state; number = in.readUnsignedByte())
         {
             final int keyLength = in.readUnsignedShort();
             final int valueLength = in.readInt();
             requireLengths(keyLength, valueLength);
-            if (number >= IN_ORDER.size() || (null == state) != (0 == number) || valueLength > valueRoom.room.capacity())
+            if (number >= IN_ORDER.size() || (null == state) != (0 == number) || valueLength > valueBuffer.buffer.capacity())
             {
-                throw new DamagedStoreException("an entry of table " + number + " is invalid at this position");
+                throw new CorruptStoreException("an entry of table " + number + " is invalid at this position");
             }
 
             in.readFully(bytes, 0, keyLength + valueLength);
-            keyRoom.room.putBytes(0, bytes, 0, keyLength);
-            valueRoom.room.putBytes(0, bytes, keyLength, valueLength);
-            state = null == state ? stateIn(keyRoom.first(keyLength), valueRoom.first(valueLength), marketId) : state;
+            keyBuffer.buffer.putBytes(0, bytes, 0, keyLength);
+            valueBuffer.buffer.putBytes(0, bytes, keyLength, valueLength);
+            state = null == state ? stateIn(keyBuffer.first(keyLength), valueBuffer.first(valueLength), marketId) : state;
             if (null == target)
             {
                 return state;
             }
 
-            placeRoom.room.putByte(0, (byte)number);
-            final DirectBuffer place = placeRoom.copy(1, keyRoom.first(keyLength));
-            if (Keys.compare(place, last) <= 0)
+            sortKeyBuffer.buffer.putByte(0, (byte)number);
+            final DirectBuffer sortKey = sortKeyBuffer.copy(1, keyBuffer.first(keyLength));
+            if (Keys.compare(sortKey, last) <= 0)
             {
-                throw new DamagedStoreException("an entry of table " + number + " is out of order");
+                throw new CorruptStoreException("an entry of table " + number + " is out of order");
             }
 
-            last = lastRoom.copy(0, place);
-            sum.count(0 == number ? 0 : 1, IN_ORDER.get(number), keyRoom.first(keyLength), valueRoom.first(valueLength));
-            target.put(IN_ORDER.get(number), keyRoom.first(keyLength), valueRoom.first(valueLength));
+            last = lastKeyBuffer.copy(0, sortKey);
+            sum.count(0 == number ? 0 : 1, IN_ORDER.get(number), keyBuffer.first(keyLength), valueBuffer.first(valueLength));
+            target.put(IN_ORDER.get(number), keyBuffer.first(keyLength), valueBuffer.first(valueLength));
         }
 
         requireEqual(state, sum);

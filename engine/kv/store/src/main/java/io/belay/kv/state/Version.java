@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The layout of a stored version: int64 timestamp, int64 expiry, its run in the {@link History} (int64 start and two int8
+ * The layout of a stored version: int64 timestamp, int64 expiry, its run in the {@link VersionHistory} (int64 start and two int8
  * heights), an int32 checksum of key and value, an int32 hash of all preceding fields, and the value. A tombstone is a version
  * whose expiry equals its timestamp.
  */
@@ -57,14 +57,14 @@ public final class Version
      * Verifies the header and returns the version, which may be null. Unlike verifying the value, this is cheap enough for every
      * key of a scan.
      *
-     * @throws DamagedStoreException if the header is corrupt, which could make this replica decide differently from the others.
+     * @throws CorruptStoreException if the header is corrupt, which could make this replica decide differently from the others.
      */
     static DirectBuffer checked(final DirectBuffer version)
     {
         if (null != version &&
             (version.capacity() < HEAD_LENGTH || hashOf(version) != version.getInt(HASH_OFFSET, LITTLE_ENDIAN)))
         {
-            throw new DamagedStoreException("the timestamps of a version do not match their hash");
+            throw new CorruptStoreException("the timestamps of a version do not match their hash");
         }
 
         return version;

@@ -16,15 +16,15 @@ public final class VersionedStore
 
     private final OrderedStore tables;
     private final ShardState state;
-    private final History history;
+    private final VersionHistory versionHistory;
     private final Crc32c crc = new Crc32c();
-    private final WaitingPuts waiting = new WaitingPuts(this::write);
-    private final Scratch key = new Scratch(Scratch.KEY_BYTES);
-    private final Scratch dueKey = new Scratch(Scratch.KEY_BYTES);
-    private final Scratch oldVersion = new Scratch(Scratch.VALUE_BYTES);
-    private final Scratch newVersion = new Scratch(Scratch.VALUE_BYTES);
+    private final PutBuffer putBuffer = new PutBuffer(this::write);
+    private final ScratchBuffer key = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
+    private final ScratchBuffer expiryKey = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
+    private final ScratchBuffer oldVersion = new ScratchBuffer(ScratchBuffer.VALUE_BYTES);
+    private final ScratchBuffer newVersion = new ScratchBuffer(ScratchBuffer.VALUE_BYTES);
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
-    private final DirectBuffer nothing = new Scratch(1).first(0);
+    private final DirectBuffer emptyBuffer = new ScratchBuffer(1).first(0);
 
     /** Receives the keys of a scan. */
     @FunctionalInterface
@@ -37,13 +37,13 @@ public final class VersionedStore
     /**
      * Resumes from the state stored in the tables.
      *
-     * @throws DamagedStoreException if the tables belong to another market or have another format version.
+     * @throws CorruptStoreException if the tables belong to another market or have another format version.
      */
     public VersionedStore(final OrderedStore tables, final long marketId)
     {
         this.tables = tables;
         state = StoreStream.stateOf(tables, marketId);
-        history = new History(this);
+        versionHistory = new VersionHistory(this);
     }
 
     /** Returns the state. Its counts and digest exclude buffered puts until {@link #flush} is called. */
@@ -58,13 +58,13 @@ public final class VersionedStore
      */
     public void flush()
     {
-        waiting.writeAll();
+        putBuffer.writeAll();
     }
 
     /** Writes at most {@code count} buffered puts, and returns whether more remain. */
     public boolean flushSome(final int count)
     {
-        return waiting.write(count);
+        return putBuffer.write(count);
     }
 
     /**
@@ -73,7 +73,7 @@ public final class VersionedStore
      */
     boolean isAbove(final long bytes)
     {
-        if (state.used + waiting.costMax() > bytes)
+        if (state.used + putBuffer.costMax() > bytes)
         {
             flush();
         }
@@ -87,9 +87,9 @@ public final class VersionedStore
     public void commit()
     {
         flush();
-        state.encode(newVersion.room);
-        key.room.putByte(0, ShardState.FORM);
-        tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.seal(newVersion.room)));
+        state.encode(newVersion.buffer);
+        key.buffer.putByte(0, ShardState.FORMAT_VERSION);
+        tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.appendChecksum(newVersion.buffer)));
         tables.commit();
     }
 
@@ -97,35 +97,35 @@ public final class VersionedStore
      * Returns the newest version of a key up to a timestamp, even if it is a tombstone or has expired, or null if none is
      * retained.
      */
-    public DirectBuffer get(final DirectBuffer wanted, final long at)
+    public DirectBuffer get(final DirectBuffer userKey, final long at)
     {
         flush();
-        return history.find(wanted, tables.get(Table.CURRENT, key.copy(0, wanted)), at);
+        return versionHistory.find(userKey, tables.get(Table.CURRENT, key.copy(0, userKey)), at);
     }
 
     /**
      * Verifies the checksum of a value before it is used, because LMDB has no checksums of its own.
      *
-     * @throws DamagedStoreException if the key or the value is corrupt.
+     * @throws CorruptStoreException if the key or the value is corrupt.
      */
-    public void verify(final DirectBuffer ofKey, final DirectBuffer version)
+    public void verify(final DirectBuffer userKey, final DirectBuffer version)
     {
-        if (checksum(ofKey, version) != version.getInt(Version.CHECKSUM_OFFSET, LITTLE_ENDIAN))
+        if (checksum(userKey, version) != version.getInt(Version.CHECKSUM_OFFSET, LITTLE_ENDIAN))
         {
-            throw new DamagedStoreException("a value does not match its checksum");
+            throw new CorruptStoreException("a value does not match its checksum");
         }
     }
 
-    private int checksum(final DirectBuffer ofKey, final DirectBuffer version)
+    private int checksum(final DirectBuffer userKey, final DirectBuffer version)
     {
-        return crc.compute(ofKey, 0, ofKey.capacity()) +
+        return crc.compute(userKey, 0, userKey.capacity()) +
             crc.compute(version, Version.HEAD_LENGTH, version.capacity() - Version.HEAD_LENGTH);
     }
 
     /** Returns the number of old versions looked up since this object was created. */
     public long historyVisitCount()
     {
-        return history.visitCount();
+        return versionHistory.visitCount();
     }
 
     /**
@@ -152,80 +152,80 @@ public final class VersionedStore
         {
             final DirectBuffer found = cursor.key();
             isAtKey = (0 == end.capacity() || isReverse == (Keys.compare(found, end) >= 0)) &&
-                visitor.onKey(found, history.find(found, cursor.value(), at)) &&
+                visitor.onKey(found, versionHistory.find(found, cursor.value(), at)) &&
                 (isReverse ? cursor.previous() : cursor.next());
         }
     }
 
     /** Buffers a put. For this and the other writes, the timestamp must not be lower than that of any existing version. */
-    void put(final DirectBuffer written, final DirectBuffer value, final long timestamp, final long expiry)
+    void put(final DirectBuffer userKey, final DirectBuffer value, final long timestamp, final long expiry)
     {
-        waiting.add(written, value, timestamp, expiry);
+        putBuffer.add(userKey, value, timestamp, expiry);
     }
 
-    private void write(final DirectBuffer written, final DirectBuffer value, final long timestamp, final long expiry)
+    private void write(final DirectBuffer userKey, final DirectBuffer value, final long timestamp, final long expiry)
     {
-        newVersion.room.putLong(0, timestamp, LITTLE_ENDIAN);
-        newVersion.room.putLong(Long.BYTES, expiry, LITTLE_ENDIAN);
+        newVersion.buffer.putLong(0, timestamp, LITTLE_ENDIAN);
+        newVersion.buffer.putLong(Long.BYTES, expiry, LITTLE_ENDIAN);
         final DirectBuffer version = newVersion.copy(Version.HEAD_LENGTH, value);
-        final DirectBuffer own = key.copy(0, written);
-        newVersion.room.putInt(Version.CHECKSUM_OFFSET, checksum(own, version), LITTLE_ENDIAN);
-        final DirectBuffer current = tables.get(Table.CURRENT, own);
+        final DirectBuffer tableKey = key.copy(0, userKey);
+        newVersion.buffer.putInt(Version.CHECKSUM_OFFSET, checksum(tableKey, version), LITTLE_ENDIAN);
+        final DirectBuffer current = tables.get(Table.CURRENT, tableKey);
         final DirectBuffer replaced = null == current ? null : oldVersion.copy(0, current);
         if (null != replaced)
         {
-            verify(own, Version.checked(replaced));
-            retire(own, replaced);
+            verify(tableKey, Version.checked(replaced));
+            unaccount(tableKey, replaced);
         }
 
-        history.replace(own, replaced, newVersion.room);
-        Version.putHash(newVersion.room);
-        insert(Table.CURRENT, own, version);
+        versionHistory.replace(tableKey, replaced, newVersion.buffer);
+        Version.putHash(newVersion.buffer);
+        insert(Table.CURRENT, tableKey, version);
         state.keys += Version.isTombstone(version) ? 0 : 1;
         if (Version.NEVER != expiry)
         {
-            insert(Table.EXPIRIES, dueKey.timed(expiry, own), nothing);
+            insert(Table.EXPIRIES, expiryKey.timestampedKey(expiry, tableKey), emptyBuffer);
         }
     }
 
     /** Removes a version that is about to be overwritten from the accounting and the expiry index. */
-    private void retire(final DirectBuffer own, final DirectBuffer version)
+    private void unaccount(final DirectBuffer tableKey, final DirectBuffer version)
     {
-        state.count(-1, Table.CURRENT, own, version);
+        state.count(-1, Table.CURRENT, tableKey, version);
         state.keys -= Version.isTombstone(version) ? 0 : 1;
         if (Version.NEVER != Version.expiry(version))
         {
-            remove(Table.EXPIRIES, dueKey.timed(Version.expiry(version), own), nothing);
+            remove(Table.EXPIRIES, expiryKey.timestampedKey(Version.expiry(version), tableKey), emptyBuffer);
         }
     }
 
     /** Writes a new version with another expiry if the key has a value, and returns whether it had one. */
-    boolean expire(final DirectBuffer written, final long timestamp, final long expiry)
+    boolean expire(final DirectBuffer userKey, final long timestamp, final long expiry)
     {
-        final DirectBuffer current = get(written, timestamp);
+        final DirectBuffer current = get(userKey, timestamp);
         if (!Version.isAlive(current, timestamp))
         {
             return false;
         }
 
         part.wrap(current, Version.HEAD_LENGTH, expiry == timestamp ? 0 : current.capacity() - Version.HEAD_LENGTH);
-        put(written, part, timestamp, expiry);
+        put(userKey, part, timestamp, expiry);
 
         return true;
     }
 
-    boolean delete(final DirectBuffer written, final long timestamp)
+    boolean delete(final DirectBuffer userKey, final long timestamp)
     {
-        return expire(written, timestamp, timestamp);
+        return expire(userKey, timestamp, timestamp);
     }
 
     /** Returns the lowest compaction limit that would remove a version, or {@link Version#NEVER} if there is none. */
-    long firstDue()
+    long firstCompactable()
     {
-        return Math.min(firstDue(Table.HISTORY), firstDue(Table.EXPIRIES));
+        return Math.min(firstCompactable(Table.HISTORY), firstCompactable(Table.EXPIRIES));
     }
 
-    long firstDue(final Table table)
+    long firstCompactable(final Table table)
     {
         flush();
         final Tables.Cursor cursor = tables.cursor(table);
@@ -239,7 +239,7 @@ public final class VersionedStore
         flush();
         final Tables.Cursor cursor = tables.cursor(Table.EXPIRIES);
 
-        return cursor.seek(dueKey.timed(state.clock + 1, nothing)) ?
+        return cursor.seek(expiryKey.timestampedKey(state.clock + 1, emptyBuffer)) ?
             cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
     }
 
@@ -250,23 +250,23 @@ public final class VersionedStore
     boolean sweep()
     {
         flush();
-        return history.sweep() || sweepExpired();
+        return versionHistory.sweep() || sweepExpired();
     }
 
     private boolean sweepExpired()
     {
-        if (firstDue(Table.EXPIRIES) > state.compacted)
+        if (firstCompactable(Table.EXPIRIES) > state.compacted)
         {
             return false;
         }
 
-        final DirectBuffer note = dueKey.copy(0, tables.cursor(Table.EXPIRIES).key());
-        remove(Table.EXPIRIES, note, nothing);
-        part.wrap(note, Long.BYTES, note.capacity() - Long.BYTES);
+        final DirectBuffer indexKey = expiryKey.copy(0, tables.cursor(Table.EXPIRIES).key());
+        remove(Table.EXPIRIES, indexKey, emptyBuffer);
+        part.wrap(indexKey, Long.BYTES, indexKey.capacity() - Long.BYTES);
         final DirectBuffer version = Version.checked(tables.get(Table.CURRENT, part));
         if (null == version)
         {
-            throw new DamagedStoreException("the expiry index refers to a missing version");
+            throw new CorruptStoreException("the expiry index refers to a missing version");
         }
 
         state.keys -= Version.isTombstone(version) ? 0 : 1;
@@ -280,15 +280,15 @@ public final class VersionedStore
         return tables;
     }
 
-    void insert(final Table table, final DirectBuffer own, final DirectBuffer value)
+    void insert(final Table table, final DirectBuffer tableKey, final DirectBuffer value)
     {
-        state.count(1, table, own, value);
-        tables.put(table, own, value);
+        state.count(1, table, tableKey, value);
+        tables.put(table, tableKey, value);
     }
 
-    void remove(final Table table, final DirectBuffer own, final DirectBuffer value)
+    void remove(final Table table, final DirectBuffer tableKey, final DirectBuffer value)
     {
-        state.count(-1, table, own, value);
-        tables.delete(table, own);
+        state.count(-1, table, tableKey, value);
+        tables.delete(table, tableKey);
     }
 }

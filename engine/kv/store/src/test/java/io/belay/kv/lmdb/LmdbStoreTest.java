@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-import io.belay.kv.state.DamagedStoreException;
+import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.TestShard;
@@ -124,7 +124,7 @@ class LmdbStoreTest
             cut.setLength(length);
         }
 
-        assertThrows(DamagedStoreException.class, this::open);
+        assertThrows(CorruptStoreException.class, this::open);
     }
 
     @Test
@@ -133,7 +133,7 @@ class LmdbStoreTest
         commitAll("a");
         close();
         overwrite("checkpoint", 100, new byte[]{ 0x55, 0x55 });
-        assertThrows(DamagedStoreException.class, this::open);
+        assertThrows(CorruptStoreException.class, this::open);
 
         LmdbStore.discard(directory);
         open();

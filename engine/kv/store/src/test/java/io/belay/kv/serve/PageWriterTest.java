@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.belay.kv.state.DamagedStoreException;
+import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.TestCommand;
@@ -80,12 +80,12 @@ class PageWriterTest
         version[version.length - 4] = '9';
         tables.put(Table.CURRENT, TestCommand.bytes("limit"), new UnsafeBuffer(version));
 
-        assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.GET, "limit", "")));
-        assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "o", "")));
-        assertThrows(DamagedStoreException.class, () -> shard.apply(new TestCommand().add(OpKind.EXPIRE, "limit", "", 5)));
+        assertThrows(CorruptStoreException.class, () -> page(TestPage.read(ReadKind.GET, "limit", "")));
+        assertThrows(CorruptStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "o", "")));
+        assertThrows(CorruptStoreException.class, () -> shard.apply(new TestCommand().add(OpKind.EXPIRE, "limit", "", 5)));
 
         final TestShard restarted = new TestShard(tables); // The write that has failed still waits in the other one.
-        assertThrows(DamagedStoreException.class, () -> restarted.apply(TestCommand.putting("limit", "3000").frame(99, 0)));
+        assertThrows(CorruptStoreException.class, () -> restarted.apply(TestCommand.putting("limit", "3000").frame(99, 0)));
     }
 
     @Test
@@ -99,8 +99,8 @@ class PageWriterTest
             version[bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
             tables.put(Table.CURRENT, TestCommand.bytes("limit"), new UnsafeBuffer(version));
 
-            assertThrows(DamagedStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "", "").keysOnly(BooleanType.T)));
-            assertThrows(DamagedStoreException.class, () -> shard.apply(new TestCommand().expect("limit", written)));
+            assertThrows(CorruptStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "", "").keysOnly(BooleanType.T)));
+            assertThrows(CorruptStoreException.class, () -> shard.apply(new TestCommand().expect("limit", written)));
         }
     }
 

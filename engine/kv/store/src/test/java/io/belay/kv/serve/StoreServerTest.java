@@ -41,7 +41,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class StoreServerTest implements StoreServer.Self
+class StoreServerTest implements StoreServer.StatusSource
 {
     private static final String CHANNEL = "memory";
     private static final int REQUESTS = 1;
@@ -54,10 +54,11 @@ class StoreServerTest implements StoreServer.Self
     private final InboundStream answers = streams.inbound(CHANNEL, ANSWERS, SourceListener.NONE);
     private final TestShard shard = new TestShard(new MemoryStore());
     private final TestLog log = new TestLog();
-    private final Upkeep upkeep =
-        new Upkeep(new StoreConfig("stock", "stock", 64 << 20, Long.MAX_VALUE, 1), shard.store, shard.applier, log, -1, 0);
+    private final StoreMaintenance storeMaintenance =
+        new StoreMaintenance(new StoreConfig("stock", "stock", 64 << 20, Long.MAX_VALUE, 1), shard.store, shard.applier, log, -1,
+        0);
     private final StoreServer server =
-        new StoreServer(shard.store, upkeep, (endpoint, streamId) -> streams.outbound(CHANNEL, streamId), this, 0);
+        new StoreServer(shard.store, storeMaintenance, (endpoint, streamId) -> streams.outbound(CHANNEL, streamId), this, 0);
     private final List<String> said = new ArrayList<>();
     private boolean isReady = true;
     private boolean isLocal = true;
@@ -81,18 +82,18 @@ class StoreServerTest implements StoreServer.Self
     void begin()
     {
         first = shard.put("a", "1");
-        shard.tell((verdict) ->
+        shard.tell((result) ->
         {
-            server.onVerdict(verdict);
-            upkeep.onVerdict(verdict);
+            server.onResult(result);
+            storeMaintenance.onResult(result);
         });
     }
 
     private void work()
     {
         server.poll(heard, isLocal, nowNs);
-        isAwaited = server.answer(nowNs);
-        upkeep.doWork(false, nowNs, shard.nowMs());
+        isAwaited = server.respond(nowNs);
+        storeMaintenance.doWork(false, nowNs, shard.nowMs());
     }
 
     /** Answers what the client hears. */
@@ -260,7 +261,7 @@ class StoreServerTest implements StoreServer.Self
     void shouldReadCurrentOnlyBehindATickThatWasSentAfterTheRequest()
     {
         hello();
-        upkeep.askForTick();
+        storeMaintenance.requestReadBarrier();
         cycle();
         assertEquals(List.of(), get(ReadMode.CURRENT, 0));
         assertEquals(List.of(), afterTick());

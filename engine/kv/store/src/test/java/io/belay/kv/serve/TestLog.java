@@ -55,7 +55,7 @@ final class TestLog implements ShardLog
     }
 
     @Override
-    public String trouble()
+    public String lastError()
     {
         return isOpen ? "" : "no owner";
     }

@@ -36,7 +36,7 @@ class ApplierAllocationTest
         try (LmdbStore file = LmdbStore.open(directory, 8 << 20, Runnable::run))
         {
             final VersionedStore store = new VersionedStore(file, TestShard.MARKET_ID);
-            final Applier applier = new Applier(store, (verdict) -> assertEquals(KvCode.DONE, verdict.code()));
+            final Applier applier = new Applier(store, (result) -> assertEquals(KvCode.DONE, result.code()));
             final UnsafeBuffer capacity = new UnsafeBuffer(TestCommand.upkeep(UpkeepKind.CAPACITY, 2 << 20));
             applier.apply(1, 1, 1, TestShard.FIRST_HLC, capacity, 0, capacity.capacity());
             long least = Long.MAX_VALUE;

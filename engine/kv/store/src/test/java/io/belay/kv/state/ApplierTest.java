@@ -53,7 +53,7 @@ class ApplierTest
     @Test
     void shouldRefuseAMarketThatBeginsWithSomethingElse()
     {
-        assertTrue(assertThrows(UnfitLogException.class, () -> shard.apply(FOREIGN)).isForeign());
+        assertTrue(assertThrows(UnusableLogException.class, () -> shard.apply(FOREIGN)).isForeign());
         assertEquals(0, shard.state.txid());
     }
 
@@ -65,7 +65,7 @@ class ApplierTest
         final String before = shard.summary();
         final UnsafeBuffer frame = new UnsafeBuffer(TestCommand.putting("a", "2").frame(2, 0));
 
-        assertFalse(assertThrows(UnfitLogException.class,
+        assertFalse(assertThrows(UnusableLogException.class,
             () -> shard.applier.apply(1, 9, txid, TestShard.FIRST_HLC, frame, 0, frame.capacity())).isForeign());
         assertEquals(before, shard.summary());
     }
@@ -76,7 +76,7 @@ class ApplierTest
         final long clock = shard.put("a", "0");
         final byte[] first = new TestCommand().expect("a", clock).put("a", "1").frame(7, clock);
         final List<String> answers = new ArrayList<>();
-        shard.tell((verdict) -> answers.add(verdict.code() + "+" + (verdict.timestamp() - clock)));
+        shard.tell((result) -> answers.add(result.code() + "+" + (result.timestamp() - clock)));
 
         shard.apply(TestCommand.bundle(List.of(first, new TestCommand().expect("a", clock).put("a", "2").frame(8, clock),
             FOREIGN, new byte[0], first, TestCommand.putting("b", "3").frame(9, clock))));
@@ -204,7 +204,7 @@ class ApplierTest
         fill(1_200);
         final long limit = shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "k1000001", "", 0)).timestamp();
         final List<Integer> counts = new ArrayList<>();
-        while (shard.applier.firstDue() <= limit)
+        while (shard.applier.firstCompactable() <= limit)
         {
             counts.add(shard.upkeep(UpkeepKind.COMPACT, limit).count());
             shard.put("k1001199", "again");
@@ -220,7 +220,7 @@ class ApplierTest
     @Test
     void shouldRefuseRangesOfTooManyKeys()
     {
-        fill(Judge.KEYS_MAX / 10);
+        fill(TransactionValidator.KEYS_MAX / 10);
         final TestCommand command = new TestCommand();
         IntStream.range(0, 10).forEach((i) -> command.add(OpKind.READ_RANGE, "", "", 0));
         assertEquals(KvCode.DONE, shard.apply(command).code());

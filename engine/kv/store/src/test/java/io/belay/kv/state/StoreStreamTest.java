@@ -70,28 +70,28 @@ class StoreStreamTest
         {
             final byte[] altered = stream.clone();
             altered[i] ^= 1;
-            assertThrows(DamagedStoreException.class, () -> loaded(altered, new MemoryStore()), "byte " + i);
+            assertThrows(CorruptStoreException.class, () -> loaded(altered, new MemoryStore()), "byte " + i);
         }
     }
 
     @Test
     void shouldRefuseAnotherFormOrMarket()
     {
-        assertThrows(DamagedStoreException.class,
+        assertThrows(CorruptStoreException.class,
             () -> StoreStream.load(new ByteArrayInputStream(stream), 43, new MemoryStore()));
-        assertThrows(DamagedStoreException.class, () -> new VersionedStore(tables, 43));
+        assertThrows(CorruptStoreException.class, () -> new VersionedStore(tables, 43));
 
         stream[7]++;
-        assertThrows(DamagedStoreException.class, () -> loaded(stream, new MemoryStore()));
+        assertThrows(CorruptStoreException.class, () -> loaded(stream, new MemoryStore()));
     }
 
     @Test
     void shouldRefuseTablesOfAnotherForm()
     {
         tables.put(Table.STATE, TestCommand.bytes("\0"),
-            tables.get(Table.STATE, TestCommand.bytes(Character.toString(ShardState.FORM))));
+            tables.get(Table.STATE, TestCommand.bytes(Character.toString(ShardState.FORMAT_VERSION))));
 
-        assertThrows(DamagedStoreException.class, () -> new TestShard(tables));
+        assertThrows(CorruptStoreException.class, () -> new TestShard(tables));
     }
 
     @Test
@@ -100,7 +100,7 @@ class StoreStreamTest
         for (int length = 0; length < stream.length; length += length < 16 || length > stream.length - 16 ? 1 : 7)
         {
             final byte[] part = Arrays.copyOf(stream, length);
-            assertThrows(DamagedStoreException.class, () -> loaded(part, new MemoryStore()));
+            assertThrows(CorruptStoreException.class, () -> loaded(part, new MemoryStore()));
         }
     }
 
@@ -109,8 +109,8 @@ class StoreStreamTest
     {
         tables.delete(Table.CURRENT, TestCommand.bytes("c"));
 
-        assertThrows(DamagedStoreException.class, () -> StoreStream.verify(tables, TestShard.MARKET_ID));
-        assertThrows(DamagedStoreException.class, () -> streamOf(tables));
+        assertThrows(CorruptStoreException.class, () -> StoreStream.verify(tables, TestShard.MARKET_ID));
+        assertThrows(CorruptStoreException.class, () -> streamOf(tables));
     }
 
     @Test
@@ -121,7 +121,7 @@ class StoreStreamTest
         try (LmdbStore file = LmdbStore.open(directory, 1 << 20, Runnable::run))
         {
             file.expectKeysInOrder();
-            assertThrows(DamagedStoreException.class, () -> loaded(stream, file));
+            assertThrows(CorruptStoreException.class, () -> loaded(stream, file));
         }
     }
 
@@ -140,7 +140,7 @@ class StoreStreamTest
 
                 return false;
             }
-            catch (final DamagedStoreException ex)
+            catch (final CorruptStoreException ex)
             {
                 return true;
             }
@@ -152,7 +152,7 @@ class StoreStreamTest
     {
         final ShardState state = StoreStream.stateOf(new ByteArrayInputStream(stream, 0, 150), TestShard.MARKET_ID);
 
-        assertEquals(shard.state.place(), state.place());
+        assertEquals(shard.state.readPosition(), state.readPosition());
     }
 
     @Test

@@ -22,7 +22,7 @@ public final class TestShard
     public final VersionedStore store;
     public final ShardState state;
     public final Applier applier;
-    private Consumer<Verdict> listener = (verdict) -> { };
+    private Consumer<CommandResult> listener = (result) -> { };
     private Told told;
     private long hlc;
 
@@ -39,13 +39,13 @@ public final class TestShard
         hlc = Math.max(FIRST_HLC, state.hlc);
     }
 
-    private void onVerdict(final Verdict verdict)
+    private void onVerdict(final CommandResult result)
     {
-        told = new Told(verdict.code(), verdict.timestamp(), verdict.count(), TestCommand.text(verdict.key()));
-        listener.accept(verdict);
+        told = new Told(result.code(), result.timestamp(), result.count(), TestCommand.text(result.key()));
+        listener.accept(result);
     }
 
-    public void tell(final Consumer<Verdict> next)
+    public void tell(final Consumer<CommandResult> next)
     {
         listener = next;
     }

@@ -1,0 +1,93 @@
+package io.belay.cli.watch;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+
+/**
+ * Exports the nodes, markets and readers that the cluster is expected to have, so that alerts can detect a missing one. The names
+ * come from the configuration and from the running nodes. Thread-safe.
+ */
+public final class ExpectedResources
+{
+    /**
+     * The number of scrapes in which a reader must be missing before it is forgotten. One is not enough, because a stopping media
+     * driver may delete the readers' files during a scrape.
+     */
+    private static final int MISSES_TO_FORGET = 2;
+
+    private final Collection<String> nodes;
+    private final List<String> markets;
+    private final List<String> readers;
+    /**
+     * The readers observed so far, by name. They are remembered here because a restart of the media driver erases its record of
+     * them.
+     */
+    private final Map<String, Observation> observedReaders = new TreeMap<>();
+
+    private record Observation(String node, long driverStartMs, int misses)
+    {
+    }
+
+    public ExpectedResources(final Settings settings)
+    {
+        nodes = settings.between("belay.node.", ".id");
+        markets = nodes.isEmpty() ? List.of() : namesIn(settings, "belay.markets");
+        readers = namesIn(settings, NodeConfig.EXPECTED_READERS);
+    }
+
+    private static List<String> namesIn(final Settings settings, final String key)
+    {
+        return Stream.of(settings.text(key, "").split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty()).toList();
+    }
+
+    synchronized void write(final List<NodeStatus> running, final MetricWriter out)
+    {
+        final Set<String> allNodes = new TreeSet<>(nodes);
+        final Set<String> allMarkets = new TreeSet<>(markets);
+        for (final NodeStatus node : running)
+        {
+            node.markets().forEach((market) -> allMarkets.add(market.name()));
+            allNodes.addAll(MonitoredNodes.configuredAt(node).keySet());
+            rememberReaders(node);
+        }
+
+        final Set<String> allReaders = new TreeSet<>(readers);
+        allReaders.addAll(observedReaders.keySet());
+        family("node", "a node that the cluster is configured to have", allNodes, out);
+        family("market", "a market that the cluster is configured to have", allMarkets, out);
+        family("reader", "a reader that is configured, or was observed on this machine and has not been removed with 'belay " +
+            "readers forget'", allReaders, out);
+    }
+
+    private void rememberReaders(final NodeStatus node)
+    {
+        final DriverCounters driver = DriverCounters.read(Path.of(node.aeronDirectory()));
+        if (null == driver)
+        {
+            return;
+        }
+
+        // A reader that disappears while its driver keeps running was removed by 'belay readers forget'.
+        observedReaders.replaceAll((name, last) -> last.node.equals(node.nodeName()) && last.driverStartMs == driver.startMs() ?
+            new Observation(last.node, last.driverStartMs, last.misses + 1) : last);
+        node.readers().stream().filter((reader) -> !reader.name().equals(Long.toString(reader.pid())))
+            .forEach((reader) -> observedReaders.put(reader.name(), new Observation(node.nodeName(), driver.startMs(), 0)));
+        observedReaders.values().removeIf((last) -> last.misses >= MISSES_TO_FORGET);
+    }
+
+    private static void family(final String label, final String help, final Set<String> names, final MetricWriter out)
+    {
+        out.begin("belay_expected_" + label, "gauge", "always 1: " + help);
+        names.forEach((name) -> out.sample(MetricWriter.labels(label, name), 1));
+    }
+}

@@ -1,0 +1,145 @@
+package io.belay.client;
+
+/**
+ * What a client knows about the owner of one market, and the state of the search for that owner.
+ */
+final class OwnerLocation
+{
+    private static final long QUERY_ALL_AFTER_NS = 100_000_000;
+
+    private Session session;
+    private long epoch;
+    private String ownerName = "";
+    private long reportedEpoch;
+    private long lostNs;
+    private long searchStartNs;
+    private boolean isSearching;
+    private boolean isFenced;
+    private BelayException.Code errorCode;
+    private String errorMessage;
+
+    /** Returns the session with the market's owner, or null while the owner is being searched for. */
+    Session session()
+    {
+        return session;
+    }
+
+    /** Returns the name of the last reported owner; empty if there is none. */
+    String ownerName()
+    {
+        return ownerName;
+    }
+
+    boolean isAt(final Session other)
+    {
+        return session == other;
+    }
+
+    boolean isSearching()
+    {
+        return isSearching;
+    }
+
+    /** Starts querying for the owner, unless this client is fenced. The current owner, if any, is queried first. */
+    void startSearch(final long nowNs)
+    {
+        searchStartNs = isSearching ? searchStartNs : nowNs;
+        isSearching = !isFenced;
+    }
+
+    /** Returns whether all nodes must be queried, because the previous owner is gone or has not responded. */
+    boolean isLost(final long nowNs)
+    {
+        return isSearching && (null == session || nowNs - searchStartNs >= QUERY_ALL_AFTER_NS);
+    }
+
+    /** Returns the time since which the market has had no reachable owner. */
+    long lostNs()
+    {
+        return lostNs;
+    }
+
+    /**
+     * Processes a node's claim to own the market. A deposed owner may still make that claim, so replacing the current owner
+     * requires a higher epoch.
+     *
+     * @return true if the known owner has changed.
+     */
+    boolean onOwnershipClaim(final Session owner, final long ofEpoch)
+    {
+        final boolean isOwnerChange = !isFenced && owner != session && (null == session || ofEpoch > epoch);
+        if (isOwnerChange || owner == session)
+        {
+            session = owner;
+            epoch = ofEpoch;
+            reportedEpoch = Math.max(reportedEpoch, ofEpoch);
+            ownerName = owner.nodeName();
+            isSearching = false;
+            errorCode = null;
+        }
+
+        return isOwnerChange;
+    }
+
+    /** Records the owner that a node has reported. Returns false, and ignores the report, if a higher epoch is already known. */
+    boolean onOwnerReported(final String owner, final long ofEpoch)
+    {
+        if (ofEpoch < reportedEpoch)
+        {
+            return false;
+        }
+
+        reportedEpoch = ofEpoch;
+        ownerName = owner;
+
+        return true;
+    }
+
+    void onOwnerLost(final long nowNs)
+    {
+        if (!isFenced && (null != session || !isSearching))
+        {
+            session = null;
+            lostNs = nowNs;
+            errorCode = null;
+        }
+
+        startSearch(nowNs);
+    }
+
+    /** Records an error that appends throw until an owner is found. */
+    void setError(final BelayException.Code code, final String why)
+    {
+        errorCode = code;
+        errorMessage = why;
+    }
+
+    /** Records a permanent error: this client may no longer append to the market on any node. */
+    void fence(final BelayException.Code code, final String why)
+    {
+        isFenced = true;
+        isSearching = false;
+        session = null;
+        setError(code, why);
+    }
+
+    /** Clears a non-permanent error and restarts the timeout, because the application is trying again. */
+    void resetError(final long nowNs)
+    {
+        errorCode = isFenced ? errorCode : null;
+        lostNs = nowNs;
+    }
+
+    boolean hasError()
+    {
+        return null != errorCode;
+    }
+
+    void throwIfError()
+    {
+        if (null != errorCode)
+        {
+            throw new BelayException(errorCode, errorMessage);
+        }
+    }
+}

@@ -1,0 +1,356 @@
+package io.belay.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Tracks which node owns each market of a client. While an owner is unknown or unresponsive, this class repeatedly queries all
+ * reachable nodes until one claims the market.
+ */
+final class OwnerLocator
+{
+    private static final long QUERY_INTERVAL_NS = 5_000_000;
+    /** Added to the query interval for each market, which limits a node to 10,000 queries per second with 1,000 markets. */
+    private static final long INTERVAL_PER_MARKET_NS = 100_000;
+    private static final long PROBE_INTERVAL_NS = 100_000_000;
+    private static final long PREPARE_NS = 100_000_000;
+
+    private final long timeoutNs;
+    private final long deadAfterNs;
+    private final Sessions sessions;
+    private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
+    private final List<Market> searchedMarkets = new ArrayList<>();
+    private final Predicate<Session> isOwner = this::isOwner;
+    private final Consumer<Session> queryAction = this::query;
+    private boolean isStarted;
+    private boolean isPreparing;
+    private long preparedNs;
+    private long nowNs;
+    private long nextQueryNs;
+    private long nextProbeNs;
+    private long lastOpenNs;
+    private long lastSearchNs;
+
+    /**
+     * Creates a locator without markets.
+     *
+     * @param timeoutNs how long a market may have no owner before its appends throw.
+     * @param deadAfterNs how long a queried node may be unresponsive before it is considered dead.
+     * @param sessions  the client's sessions with nodes.
+     */
+    OwnerLocator(final long timeoutNs, final long deadAfterNs, final Sessions sessions)
+    {
+        this.timeoutNs = timeoutNs;
+        this.deadAfterNs = deadAfterNs;
+        this.sessions = sessions;
+    }
+
+    /** Enables discovery, once the first node has granted a session. */
+    void begin(final long timeNs)
+    {
+        isStarted = true;
+        lastOpenNs = timeNs;
+        nextQueryNs = timeNs;
+        nextProbeNs = timeNs;
+    }
+
+    Market market(final long id)
+    {
+        return markets.get(id);
+    }
+
+    void add(final Market market)
+    {
+        markets.put(market.id(), market);
+    }
+
+    void remove(final Market market)
+    {
+        markets.remove(market.id());
+        searchedMarkets.remove(market);
+    }
+
+    /** Returns the session with the market's owner, or with the home node if the owner is unknown. */
+    Session ownerOf(final long marketId)
+    {
+        final Market market = markets.get(marketId);
+
+        return null == market || null == market.ownerLocation().session() ?
+            sessions.home() : market.ownerLocation().session();
+    }
+
+    boolean isDiscovering()
+    {
+        return isStarted &&
+            (isPreparing || !searchedMarkets.isEmpty() || sessions.hasOtherThanHome() || !sessions.home().isOpen());
+    }
+
+    /** Returns whether no node has been reachable for the whole timeout. */
+    boolean isIsolated(final long timeNs)
+    {
+        return isDiscovering() && timeNs - lastOpenNs >= timeoutNs;
+    }
+
+    /** Starts discovery for every market whose owner's session has ended. */
+    void onSessionLost(final Session session, final long timeNs)
+    {
+        lastOpenNs = session.isGranted() ? timeNs : lastOpenNs;
+        for (final Market market : markets.values())
+        {
+            if (market.ownerLocation().isAt(session))
+            {
+                onOwnerLost(market, timeNs);
+            }
+        }
+    }
+
+    /** Starts discovery for a market whose owner has given it up or disconnected. */
+    void onOwnerLost(final Market market, final long timeNs)
+    {
+        market.ownerLocation().onOwnerLost(timeNs);
+        startSearch(market, timeNs);
+        nextQueryNs = timeNs;
+    }
+
+    /** Starts probing an unresponsive node, which may have died and lost its markets to another node. Rate limited. */
+    void probe(final Session session, final long timeNs)
+    {
+        if (null == session || timeNs - nextProbeNs < 0)
+        {
+            return;
+        }
+
+        nextProbeNs = timeNs + PROBE_INTERVAL_NS;
+        for (final Market market : markets.values())
+        {
+            if (market.ownerLocation().isAt(session))
+            {
+                startSearch(market, timeNs);
+            }
+        }
+    }
+
+    private void startSearch(final Market market, final long timeNs)
+    {
+        market.ownerLocation().startSearch(timeNs);
+        if (!searchedMarkets.contains(market))
+        {
+            searchedMarkets.add(market);
+        }
+    }
+
+    /** Makes the next query due immediately, because another node has become available. */
+    void queryNow(final long timeNs)
+    {
+        nextQueryNs = timeNs;
+    }
+
+    /** Connects to the other nodes ahead of an announced hand-over, so that appends need not wait for the new session. */
+    private void prepareForHandover(final long timeNs)
+    {
+        isPreparing = true;
+        preparedNs = timeNs + PREPARE_NS;
+        lastSearchNs = timeNs; // Keeps the additional sessions open for at least one more timeout.
+        nextQueryNs = timeNs;
+    }
+
+    /** Runs one round of discovery, if one is due. */
+    void step(final long timeNs)
+    {
+        if (!isDiscovering() || timeNs - nextQueryNs < 0)
+        {
+            return;
+        }
+
+        nowNs = timeNs;
+        isPreparing &= timeNs - preparedNs < 0;
+        nextQueryNs = timeNs + (isPreparing || isUrgent() ?
+            Math.max(QUERY_INTERVAL_NS, Math.min(PROBE_INTERVAL_NS, searchedMarkets.size() * INTERVAL_PER_MARKET_NS)) :
+            PROBE_INTERVAL_NS);
+        searchedMarkets.forEach(this::dropUnresponsiveOwner);
+        if (isPreparing || !sessions.home().isOpen() || isAnyLost())
+        {
+            sessions.connectAll();
+            searchedMarkets.forEach(this::checkForFailure);
+        }
+
+        sessions.forEachOpen(queryAction);
+        lastOpenNs = sessions.isAnyOpen() ? timeNs : lastOpenNs;
+        if (!searchedMarkets.isEmpty())
+        {
+            lastSearchNs = timeNs;
+            searchedMarkets.removeIf((market) -> !market.ownerLocation().isSearching());
+        }
+        else if (timeNs - lastSearchNs >= timeoutNs)
+        {
+            sessions.closeUnused(isOwner); // A node that owns none of the client's markets has no outcomes pending by this time.
+        }
+    }
+
+    /**
+     * Drops an owner that has been unresponsive for too long, since appends sent to it would be UNKNOWN. Queries to it continue.
+     */
+    private void dropUnresponsiveOwner(final Market market)
+    {
+        final Session session = market.ownerLocation().session();
+        if (null != session && session.isUnresponsiveFor(nowNs, deadAfterNs))
+        {
+            sessions.onUnresponsive(session);
+            market.ownerLocation().onOwnerLost(nowNs - deadAfterNs);
+        }
+    }
+
+    private boolean isUrgent()
+    {
+        for (int i = searchedMarkets.size() - 1; i >= 0; i--)
+        {
+            if (!searchedMarkets.get(i).ownerLocation().hasError())
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private boolean isAnyLost()
+    {
+        for (int i = searchedMarkets.size() - 1; i >= 0; i--)
+        {
+            if (searchedMarkets.get(i).ownerLocation().isLost(nowNs))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Queries one node. An unresponsive owner is at first the only node queried, because it is usually just slow. */
+    private void query(final Session session)
+    {
+        if (!session.mayQuery(nowNs, PROBE_INTERVAL_NS))
+        {
+            return;
+        }
+
+        boolean isQuerySent = false;
+        for (int i = searchedMarkets.size() - 1; i >= 0; i--)
+        {
+            final Market market = searchedMarkets.get(i);
+            if (market.ownerLocation().isAt(session) || market.ownerLocation().isLost(nowNs))
+            {
+                isQuerySent |= session.openMarket(Session.DISCOVERY_ID, market);
+            }
+        }
+
+        if (isQuerySent)
+        {
+            session.onQueried(nowNs);
+        }
+    }
+
+    private boolean isOwner(final Session session)
+    {
+        for (final Market market : markets.values())
+        {
+            if (market.ownerLocation().isAt(session))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Throws if discovery has failed for the market. */
+    void requireOwner(final Market market, final long timeNs)
+    {
+        nowNs = timeNs;
+        checkForFailure(market);
+        if (null == market.ownerLocation().session())
+        {
+            market.ownerLocation().throwIfError();
+        }
+    }
+
+    /** Records an error for the market if its owner is out of reach, or if no owner was found within the timeout. */
+    private void checkForFailure(final Market market)
+    {
+        final OwnerLocation location = market.ownerLocation();
+        final String owner = location.ownerName();
+        if (null != location.session() || !location.isSearching())
+        {
+            return;
+        }
+
+        // An owner that was reachable before may restart, so wait for it instead of reporting it as out of reach.
+        if (!owner.isEmpty() && !sessions.wasReachable(owner) && !sessions.isReachable(owner))
+        {
+            location.setError(BelayException.Code.NOT_OWNER, unreachableOwnerMessage(market.name(), owner, sessions.isRemote()));
+        }
+        else if (nowNs - location.lostNs() >= timeoutNs)
+        {
+            final String why = sessions.whyNotGranted(owner);
+            location.setError(BelayException.Code.NODE_LOST, "market '" + market.name() + "' has had no owner on this" +
+                " machine" + (sessions.isRemote() ? ", or on any reachable machine," : "") + " for " +
+                timeoutNs / 1_000_000 + " ms" + (!why.isEmpty() ? ": " + why : sessions.lastLoss().isEmpty() ? "" :
+                ": " + sessions.lastLoss()) + "; check 'belay status'");
+        }
+    }
+
+    static String unreachableOwnerMessage(final String market, final String owner, final boolean isRemote)
+    {
+        return "node '" + owner + "' owns market '" + market + "', but does not use this client's media driver. If the node is " +
+            "dead, restart it, or make another node the owner with 'belay promote'; if it uses another driver on this machine, " +
+            "specify that driver's directory; if it runs on another machine, " +
+            (isRemote ? "set belay.node." + owner + ".clients=HOST:PORT on the nodes, or give this client its address" :
+                "run the client on that machine with the same client id, or enable remote access for this client");
+    }
+
+    static String replacedMessage(final String market)
+    {
+        return "a later process with the same client id has appended to market '" + market + "', and has replaced this process " +
+            "there; to continue in this process, close its client and connect a new one";
+    }
+
+    /**
+     * Processes a node's response to a query for a market's owner.
+     *
+     * @return true if the market's known owner has changed.
+     */
+    boolean onMarketOpened(
+        final Session session, final RefusalCode code, final Market market, final long epoch, final String ownerName,
+        final long timeNs)
+    {
+        final OwnerLocation location = market.ownerLocation();
+        if (RefusalCode.NONE == code)
+        {
+            if (location.isAt(session) && !ownerName.equals(session.nodeName()))
+            {
+                prepareForHandover(timeNs);
+            }
+
+            return location.onOwnershipClaim(session, epoch);
+        }
+
+        if (RefusalCode.CLIENT_REPLACED == code)
+        {
+            location.fence(BelayException.Code.REPLACED, replacedMessage(market.name()));
+        }
+        else if (RefusalCode.NOT_OWNER == code)
+        {
+            location.onOwnerReported(ownerName, epoch);
+            if (location.isAt(session))
+            {
+                onOwnerLost(market, timeNs);
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,130 @@
+package io.belay.coordination.server;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.coordination.cluster.GroupMembers;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Tracks which coordinators are unreachable while the cluster still has a quorum, so that operators are warned before the next
+ * failure. Polls the leader periodically in the background. Runs on the thread that polls the log.
+ */
+public final class CoordinatorQuorumMonitor implements Agent
+{
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    /** The time that followers have to report that they have applied the leader's read barrier. */
+    private static final long FOLLOWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final GroupMembers members;
+    private final CoordinatorLog log;
+    private final NanoClock clock;
+    private CoordinatorStatusPoller poller;
+    private long nextCheckNs;
+    private long respondedNs;
+    private int unreachableMask;
+
+    /**
+     * Creates the monitor.
+     *
+     * @param members all coordinators.
+     * @param log     the client through which the leader is reached.
+     * @param clock   a monotonic clock.
+     */
+    public CoordinatorQuorumMonitor(final GroupMembers members, final CoordinatorLog log, final NanoClock clock)
+    {
+        this.members = members;
+        this.log = log;
+        this.clock = clock;
+        nextCheckNs = clock.nanoTime();
+    }
+
+    /**
+     * Returns a bit set, by member id, of the coordinators that are not participating. Returns 0 until this is known.
+     */
+    public int unreachableMask()
+    {
+        return unreachableMask;
+    }
+
+    @Override
+    public int doWork()
+    {
+        final long nowNs = clock.nanoTime();
+        if (null != poller)
+        {
+            pollLeader(nowNs);
+        }
+        else if (nowNs - nextCheckNs >= 0)
+        {
+            nextCheckNs = nowNs + INTERVAL_NS;
+            respondedNs = 0;
+            poller = openPoller();
+        }
+
+        return 0; // Background work: let the thread sleep.
+    }
+
+    private CoordinatorStatusPoller openPoller()
+    {
+        try
+        {
+            return null == log.leader() ? null : log.openStatusPoller(log.leader());
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            return null; // The log client reports connection failures.
+        }
+    }
+
+    private void pollLeader(final long nowNs)
+    {
+        poller.doWork();
+        if (poller.isCurrent())
+        {
+            respondedNs = 0 == respondedNs ? nowNs : respondedNs;
+            final int pendingReportMask = pendingReportMask();
+            if (0 == pendingReportMask || nowNs - respondedNs > FOLLOWER_TIMEOUT_NS)
+            {
+                unreachableMask = pendingReportMask;
+                closePoller();
+            }
+        }
+        else if (nowNs - nextCheckNs + INTERVAL_NS > TIMEOUT_NS)
+        {
+            closePoller(); // The coordinator has lost its leadership, or runs an earlier release.
+        }
+    }
+
+    private int pendingReportMask()
+    {
+        int bits = 0;
+        for (final GroupMembers.Member member : members.all())
+        {
+            bits |= poller.state().isReportPending(member.id()) ? 1 << member.id() : 0;
+        }
+
+        return bits;
+    }
+
+    private void closePoller()
+    {
+        CloseHelper.quietClose(poller);
+        poller = null;
+    }
+
+    @Override
+    public void onClose()
+    {
+        closePoller();
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "belay-group-reserve";
+    }
+}

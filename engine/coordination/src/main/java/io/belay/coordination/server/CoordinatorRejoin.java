@@ -1,0 +1,287 @@
+package io.belay.coordination.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+import io.aeron.Aeron;
+import io.aeron.Counter;
+import io.aeron.archive.client.AeronArchive;
+import io.aeron.archive.client.ArchiveException;
+import io.aeron.cluster.ClusterBackup;
+import io.aeron.cluster.ClusterBackupEventsListener;
+import io.aeron.cluster.ClusterMember;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.RecordingLog;
+import io.aeron.exceptions.AeronException;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.file.DurableFiles;
+
+/**
+ * Prepares a coordinator's stored state before the coordinator rejoins the cluster.
+ * <ul>
+ * <li>Entries that the current leader's log does not contain are truncated. Aeron Cluster's leader would otherwise mistake the
+ *     length of the diverged log for replication of its own entries, and respond to commands that are not on a majority.</li>
+ * <li>If the leader has purged entries that the coordinator lacks, a snapshot is installed. Aeron Cluster does not do this
+ *     itself, so the coordinator would never catch up.</li>
+ * </ul>
+ */
+final class CoordinatorRejoin
+{
+    private static final int ATTEMPTS_MAX = 3;
+    private static final long INSTALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final GroupMembers members;
+    private final GroupMembers.Member self;
+    private final CoordinatorDirectory directory;
+    private final CoordinatorContexts contexts;
+    private final Aeron aeron;
+
+    /**
+     * Creates the rejoin procedure for one start of a coordinator.
+     *
+     * @param members   all coordinators.
+     * @param self      the rejoining coordinator.
+     * @param directory its data directory.
+     * @param contexts     its Aeron configuration. The media driver and the archive must be running.
+     * @param aeron     a client of its media driver.
+     */
+    CoordinatorRejoin(
+        final GroupMembers members,
+        final GroupMembers.Member self,
+        final CoordinatorDirectory directory,
+        final CoordinatorContexts contexts,
+        final Aeron aeron)
+    {
+        this.members = members;
+        this.self = self;
+        this.directory = directory;
+        this.contexts = contexts;
+        this.aeron = aeron;
+    }
+
+    /**
+     * Truncates the log or installs a snapshot, as needed. Does nothing if no leader responds, since there is then no leader to
+     * misread the log and no source for a snapshot.
+     *
+     * @param timeoutNs   the maximum time to wait for a leader.
+     * @param isCancelled returns true to abort the snapshot transfer. An interrupt cannot be used, because Aeron would then not
+     *                    wait for its threads to stop.
+     */
+    void prepare(final long timeoutNs, final BooleanSupplier isCancelled)
+    {
+        for (int i = 0; i < ATTEMPTS_MAX && members.all().size() > 1; i++)
+        {
+            final RecordingLog.Entry last = lastTerm();
+            final LeaderLogInfo leaderInfo = LeaderLogInfo.query(
+                members, self, null == last ? -1 : last.leadershipTermId, aeron.context().aeronDirectoryName(), timeoutNs);
+            if (null == leaderInfo)
+            {
+                return;
+            }
+
+            try (AeronArchive archive = AeronArchive.connect(contexts.archiveClient(aeron)))
+            {
+                final long startPosition = startPosition(leaderInfo);
+                final long endPosition = truncateDivergedTail(archive, last, leaderInfo);
+                if (startPosition <= endPosition &&
+                    (null == last || (last.termBaseLogPosition <= endPosition && isReplayable(archive, last))))
+                {
+                    return;
+                }
+
+                deleteLogAndSnapshots(archive);
+                if (0 == startPosition)
+                {
+                    return; // The leader has the whole log, and Aeron Cluster replicates it.
+                }
+            }
+            catch (final AeronException ignore)
+            {
+                continue; // The leader has failed or is busy, so the extent of its log is unknown.
+            }
+
+            installSnapshot(leaderInfo, isCancelled);
+        }
+    }
+
+    /**
+     * Returns whether the log can be replayed: it starts at position 0, or at or before a snapshot that still exists. This is
+     * false for a coordinator that started with an empty disk while there was no leader, and later received a purged log without
+     * a snapshot.
+     */
+    boolean isReplayable(final AeronArchive archive, final RecordingLog.Entry last)
+    {
+        try (RecordingLog log = new RecordingLog(directory.cluster().toFile(), false))
+        {
+            final RecordingLog.Entry snapshot = log.getLatestSnapshot(ConsensusModule.Configuration.SERVICE_ID);
+            final long startPosition = null == snapshot ? 0 : snapshot.logPosition;
+
+            return archive.getStartPosition(last.recordingId) <= startPosition && log.entries().stream()
+                .filter((entry) -> RaftLogCompactor.isSnapshot(entry) && startPosition == entry.logPosition)
+                .allMatch((entry) -> endPosition(archive, entry.recordingId) >= 0);
+        }
+    }
+
+    private RecordingLog.Entry lastTerm()
+    {
+        if (!Files.exists(directory.cluster().resolve(RecordingLog.RECORDING_LOG_FILE_NAME)))
+        {
+            return null;
+        }
+
+        try (RecordingLog log = new RecordingLog(directory.cluster().toFile(), false))
+        {
+            return log.findLastTerm();
+        }
+    }
+
+    /**
+     * Truncates the diverged tail and returns the end position of the log. The log may end before its newest term begins, if the
+     * coordinator was killed while installing a snapshot.
+     */
+    private static long truncateDivergedTail(final AeronArchive archive, final RecordingLog.Entry last,
+        final LeaderLogInfo leaderInfo)
+    {
+        final long endPosition = null == last ? 0 : endPosition(archive, last.recordingId);
+        if (endPosition > leaderInfo.logEnd())
+        {
+            archive.truncateRecording(last.recordingId, leaderInfo.logEnd());
+        }
+
+        return Math.min(endPosition, leaderInfo.logEnd());
+    }
+
+    private static long endPosition(final AeronArchive archive, final long recordingId)
+    {
+        try
+        {
+            return archive.getStopPosition(recordingId);
+        }
+        catch (final ArchiveException ex)
+        {
+            if (ArchiveException.UNKNOWN_RECORDING == ex.errorCode())
+            {
+                return -1; // The recording was lost in a crash or a disk failure.
+            }
+
+            throw ex;
+        }
+    }
+
+    /** Returns the first position that the leader's log still contains. */
+    private long startPosition(final LeaderLogInfo leaderInfo)
+    {
+        try (AeronArchive archive = AeronArchive.connect(contexts.peerArchiveClient(aeron)
+            .controlRequestChannel("aeron:udp?endpoint=" + members.all().get(leaderInfo.leaderId()).archiveEndpoint())))
+        {
+            return archive.getStartPosition(leaderInfo.recordingId());
+        }
+    }
+
+    static List<Long> recordings(final AeronArchive archive)
+    {
+        final List<Long> ids = new ArrayList<>();
+        archive.listRecordings(0, Integer.MAX_VALUE, (controlSessionId, correlationId, recordingId, startTimestamp,
+            stopTimestamp, startPosition, stopPosition, initialTermId, segmentFileLength, termBufferLength, mtuLength, sessionId,
+            streamId, strippedChannel, originalChannel, sourceIdentity) -> ids.add(recordingId));
+
+        return ids;
+    }
+
+    /**
+     * Deletes the log and all snapshots. The recording log is deleted first, so that after a crash it never refers to missing
+     * recordings.
+     */
+    private void deleteLogAndSnapshots(final AeronArchive archive)
+    {
+        try
+        {
+            if (Files.deleteIfExists(directory.cluster().resolve(RecordingLog.RECORDING_LOG_FILE_NAME)))
+            {
+                DurableFiles.fsync(directory.cluster());
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new CoordinatorRefusedException(
+                "coordinator " + self + " cannot delete its old log before copying the leader's: " + ex, ex);
+        }
+
+        recordings(archive).forEach(archive::purgeRecording);
+    }
+
+    /**
+     * Copies the newest snapshot and the log after it, at least up to the commit position that the leader reported. ClusterBackup
+     * may terminate on its own and unmap its counters, so the position is read through the coordinator's own Aeron client.
+     */
+    void installSnapshot(final LeaderLogInfo leaderInfo, final BooleanSupplier isCancelled)
+    {
+        final NewestTermListener termListener = new NewestTermListener();
+        final ClusterBackup.Context context = contexts.backup().eventsListener(termListener);
+        final long startNs = System.nanoTime();
+        try (ClusterBackup backup = ClusterBackup.launch(context))
+        {
+            final Counter position = context.liveLogPositionCounter();
+            while (aeron.countersReader()
+                .getCounterValue(position.id()) < Math.max(leaderInfo.commitPosition(), termListener.newestTermBasePosition))
+            {
+                if (position.isClosed() || System.nanoTime() - startNs > INSTALL_TIMEOUT_NS || isCancelled.getAsBoolean())
+                {
+                    throw new CoordinatorRefusedException(
+                        "coordinator " + self + " needs log entries that the other coordinators have purged, and could not " +
+                            "install their snapshot: restart the coordinator", null);
+                }
+
+                LockSupport.parkNanos(backup, POLL_INTERVAL_NS);
+            }
+        }
+    }
+
+    /**
+     * Tracks the start of the newest known term. The copy must reach it, because Aeron Cluster rejects a log that ends earlier.
+     */
+    private static final class NewestTermListener implements ClusterBackupEventsListener
+    {
+        private volatile long newestTermBasePosition = Long.MAX_VALUE;
+
+        @Override
+        public void onBackupQuery()
+        {
+            // No action needed.
+        }
+
+        @Override
+        public void onPossibleFailure(final Exception ex)
+        {
+            // ClusterBackup retries automatically.
+        }
+
+        @Override
+        public void onBackupResponse(
+            final ClusterMember[] clusterMembers,
+            final ClusterMember logSourceMember,
+            final List<RecordingLog.Snapshot> snapshotsToRetrieve)
+        {
+            // No action needed.
+        }
+
+        @Override
+        public void onUpdatedRecordingLog(
+            final RecordingLog recordingLog, final List<RecordingLog.Snapshot> snapshotsRetrieved)
+        {
+            newestTermBasePosition = recordingLog.findLastTerm().termBaseLogPosition;
+        }
+
+        @Override
+        public void onLiveLogProgress(final long recordingId, final long recordingPosCounterId, final long logPosition)
+        {
+            // Progress is read from the position counter.
+        }
+    }
+}

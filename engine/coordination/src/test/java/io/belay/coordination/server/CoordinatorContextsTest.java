@@ -1,0 +1,52 @@
+package io.belay.coordination.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.cluster.ConsensusModule;
+import io.belay.coordination.cluster.GroupMembers;
+import org.agrona.concurrent.SleepingMillisIdleStrategy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class CoordinatorContextsTest
+{
+    @TempDir
+    private Path directory;
+
+    /** Below this an archive refuses the next term, and its member ends when another machine dies. */
+    @Test
+    void shouldNeedNoMoreOfADiskThanItTakes()
+    {
+        final GroupMembers members = Group.onFreePorts(1);
+        final GroupMembers.Member self = members.all().get(0);
+        try (CoordinatorDirectory held = CoordinatorDirectory.open(directory, members, self))
+        {
+            final CoordinatorContexts parts = new CoordinatorContexts(
+                members, self, held, directory.toString(), System::currentTimeMillis,
+                () -> new SleepingMillisIdleStrategy(1), Thread::new, (error) -> {});
+            assertEquals(2 * CoordinatorContexts.SEGMENT_BYTES, parts.archive().lowStorageSpaceThreshold());
+        }
+    }
+
+    /** When all members lack a log that their lists name, nobody leads who could tell them. */
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldTellWhenAeronClusterEndsWhileItStarts() throws Exception
+    {
+        final CountDownLatch hasEnded = new CountDownLatch(1);
+        try (Store store = new Store(directory))
+        {
+            store.client().purgeRecording(store.list().findLastTerm().recordingId);
+            try (ConsensusModule module = ConsensusModule.launch(store.parts().consensusModule(hasEnded::countDown)))
+            {
+                assertTrue(hasEnded.await(40, TimeUnit.SECONDS), module::toString);
+            }
+        }
+    }
+}

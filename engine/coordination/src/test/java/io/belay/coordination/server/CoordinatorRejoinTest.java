@@ -1,0 +1,87 @@
+package io.belay.coordination.server;
+
+import static io.belay.coordination.server.Group.ALPHA;
+import static io.belay.coordination.server.Group.arbiter;
+import static io.belay.coordination.server.Group.take;
+import static io.belay.coordination.server.Group.whole;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.cluster.ClusterBackup;
+import io.belay.transport.Await;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.status.CountersReader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members that were away, and what a group of Aeron Cluster makes of them. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class CoordinatorRejoinTest
+{
+    @TempDir
+    private Path directory;
+    private Group group;
+
+    @AfterEach
+    void stop()
+    {
+        CloseHelper.close(group);
+    }
+
+    /** It deletes its log before it takes the others', and may be killed in between. */
+    @Test
+    void shouldStartThoughItsListNamesALogThatIsGone()
+    {
+        group = new Group(3, directory).startAll();
+        take(whole(arbiter(1, group.log())), ALPHA);
+        Await.until("all take part", () -> group.takesPart("c3"));
+        group.stop("c3");
+        IoUtil.delete(group.directoryOf("c3").resolve("archive").toFile(), false);
+        group.start("c3");
+        Await.until("it takes part", () -> group.takesPart("c3"));
+    }
+
+    /** Aeron Cluster would not start with it. */
+    @Test
+    void shouldTakeANewSnapshotWhenItsOwnIsGone()
+    {
+        try (Store store = new Store(directory))
+        {
+            final long snapshot = store.snapshot(1_000);
+            assertTrue(store.comeback().isReplayable(store.client(), store.list().findLastTerm()));
+            store.client().purgeRecording(snapshot);
+            assertFalse(store.comeback().isReplayable(store.client(), store.list().findLastTerm()));
+        }
+    }
+
+    /** So does one whose disk is nearly full. */
+    @Test
+    @Timeout(value = 40, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldNotWaitForASnapshotWhenItsArchiveHasEnded()
+    {
+        try (Store store = new Store(directory))
+        {
+            final CountersReader counters = store.aeron().countersReader();
+            assertThrows(CoordinatorRefusedException.class,
+                () -> store.comeback().installSnapshot(new LeaderLogInfo(1, 0, 0, 1), () ->
+            {
+                counters.forEach((id, typeId, key, label) ->
+                {
+                    if (ClusterBackup.QUERY_DEADLINE_TYPE_ID == typeId && 0 != counters.getCounterValue(id))
+                    {
+                        store.archive().close(); // The others are asked.
+                    }
+                });
+
+                return false;
+            }));
+        }
+    }
+}

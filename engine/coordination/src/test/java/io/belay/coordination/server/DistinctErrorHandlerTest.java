@@ -1,0 +1,28 @@
+package io.belay.coordination.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+
+class DistinctErrorHandlerTest
+{
+    @Test
+    void shouldTellErrorsApartByTheirKindAndNotByNumbersInTheirTexts()
+    {
+        final List<String> said = new ArrayList<>();
+        final DistinctErrorHandler errors = new DistinctErrorHandler((error) -> said.add(error.getMessage()));
+        for (int position = 0; position < 1_000; position += 32)
+        {
+            errors.onError(new IllegalStateException("requested replay start position=" + position + " is less than 4096"));
+            errors.onError(new IllegalArgumentException("requested replay start position=" + position + " is less than 4096"));
+        }
+
+        errors.onError(new IllegalStateException());
+        assertEquals(List.of("requested replay start position=0 is less than 4096",
+            "requested replay start position=0 is less than 4096"), said.subList(0, 2));
+        assertEquals(3, said.size());
+    }
+}

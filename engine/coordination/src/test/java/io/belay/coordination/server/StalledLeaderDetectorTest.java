@@ -1,0 +1,69 @@
+package io.belay.coordination.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+/** A leader whose disk stands still makes room for another one. */
+class StalledLeaderDetectorTest
+{
+    private static final long LOOK_NS = 100_000_000L;
+
+    private long nowNs = 1;
+    private long signs;
+    private boolean isLeader = true;
+    private int endCount;
+    private final StalledLeaderDetector leader =
+        new StalledLeaderDetector(() -> signs, () -> isLeader, () -> endCount++, () -> nowNs);
+
+    private void pass(final long durationNs, final boolean isDiskWell)
+    {
+        for (long passedNs = 0; passedNs < durationNs; passedNs += LOOK_NS)
+        {
+            nowNs += LOOK_NS;
+            signs += isDiskWell && 0 == nowNs / LOOK_NS % 10 ? 1 : 0;
+            leader.doWork();
+        }
+    }
+
+    @Test
+    void shouldStayWhileItsDiskFinishesOrIsSlow()
+    {
+        pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, true);
+        pass(StalledLeaderDetector.STALL_TIMEOUT_NS / 2, false);
+        pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, true);
+
+        assertEquals(0, endCount);
+    }
+
+    /** The archive's thread was not run either. */
+    @Test
+    void shouldStayWhenTheWholeProcessStoodStill()
+    {
+        pass(StalledLeaderDetector.STALL_TIMEOUT_NS, true);
+        nowNs += 100 * StalledLeaderDetector.STALL_TIMEOUT_NS;
+        pass(StalledLeaderDetector.STALL_TIMEOUT_NS, true);
+
+        assertEquals(0, endCount);
+    }
+
+    @Test
+    void shouldStayWhereAnotherMemberLeads()
+    {
+        isLeader = false;
+        pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, false);
+        assertEquals(0, endCount);
+
+        isLeader = true; // The others have chosen it, for its log is as long as theirs.
+        pass(LOOK_NS, false);
+        assertEquals(1, endCount);
+    }
+
+    @Test
+    void shouldEndOnce()
+    {
+        pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, false);
+
+        assertEquals(1, endCount);
+    }
+}

@@ -1,0 +1,191 @@
+package io.belay.fanout;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What readers write of themselves, and what others see. */
+class ReaderStatusWriterTest
+{
+    private static final int NODE = 7;
+    private static final int SEED = 20_261_221;
+
+    @TempDir
+    private Path directory;
+
+    private ReaderStatusWriter take(final String name, final long position)
+    {
+        final ReaderStatusWriter row = ReaderStatusWriter.create(directory, name, NODE, 1);
+        row.market(0, 5, position, position - 1);
+        row.heartbeat(System.nanoTime(), true, 0);
+        row.publish();
+
+        return row;
+    }
+
+    private ObservedReader seen(final String name) throws IOException
+    {
+        return ObservedReader.in(directory).stream().filter((reader) -> name.equals(reader.name())).findFirst().orElseThrow();
+    }
+
+    private List<String> files() throws IOException
+    {
+        try (Stream<Path> files = Files.list(directory))
+        {
+            return files.map((file) -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void shouldSeeNoPositionInGarbage() throws IOException
+    {
+        Files.createDirectory(directory.resolve("belay-reader-folder.row"));
+        Files.createSymbolicLink(directory.resolve("belay-reader-link.row"), directory.resolve("belay-reader-0.row"));
+        Files.createFile(directory.resolve("belay-reader-empty.row"));
+        final Random random = new Random(SEED);
+        for (int i = 0; i < 100; i++)
+        {
+            final byte[] bytes = new byte[random.nextInt(4096)];
+            random.nextBytes(bytes);
+            if (bytes.length >= Integer.BYTES)
+            {
+                new UnsafeBuffer(bytes).putInt(0, ReaderStatusFile.VERSION, LITTLE_ENDIAN);
+            }
+
+            Files.write(directory.resolve("belay-reader-" + i + ".row"), bytes);
+        }
+
+        final List<ObservedReader> seen = ObservedReader.in(directory);
+        assertTrue(seen.size() > 50, () -> seen.size() + " were long enough");
+        seen.forEach((reader) ->
+        {
+            assertEquals(List.of(), reader.markets());
+            assertFalse(reader.isAlive());
+            assertTrue(reader.silentNs() >= 0 && reader.behindNs() >= 0 && reader.framesPerSecond() >= 0, reader::toString);
+        });
+    }
+
+    @Test
+    void shouldKeepThePositionOfAReaderThatDiedDuringAnUpdate() throws IOException
+    {
+        take("risk", 3).close();
+        final Path file = directory.resolve(ReaderStatusFile.nameOf("risk"));
+        final byte[] bytes = Files.readAllBytes(file);
+        new UnsafeBuffer(bytes).putLong(ReaderStatusFile.HEADER_LENGTH + Long.BYTES, 9, LITTLE_ENDIAN);
+        Files.write(file, bytes);
+        assertEquals(List.of(new ObservedReader.Market(5, 3, 2)), seen("risk").markets());
+    }
+
+    @Test
+    void shouldRefuseTheNameOfALivingReader() throws IOException
+    {
+        try (ReaderStatusWriter risk = take("risk", 3); ReaderStatusWriter other = take("other", 4))
+        {
+            final ReaderException ex = assertThrows(ReaderException.class, () -> take("risk", 9));
+            assertEquals(ReaderException.Code.REFUSED, ex.code());
+            assertEquals(List.of(new ObservedReader.Market(5, 3, 2)), seen("risk").markets());
+            assertTrue(seen("risk").isAlive() && seen("other").isAlive());
+            risk.market(0, 5, 6, 5);
+            other.error("why");
+            assertEquals("why", seen("other").error());
+        }
+
+        assertFalse(seen("risk").isAlive());
+        assertEquals(List.of(new ObservedReader.Market(5, 6, 5)), seen("risk").markets());
+        take("risk", 9).close();
+        assertEquals(9, seen("risk").markets().get(0).position());
+    }
+
+    /** It may have moved to the server of another machine. */
+    @Test
+    void shouldShowHowFarAReaderIsThatHasLeft() throws IOException
+    {
+        final Map<String, ReadPosition> places = Map.of("BTC-USD", new ReadPosition(1 << 16, 9, 8, 1L << 16));
+        ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
+        assertEquals(List.of(), ObservedReader.in(directory), "it was never here");
+
+        try (ReaderStatusWriter risk = take("risk", 3))
+        {
+            ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
+            risk.reconnects(1);
+            assertEquals(3, seen("risk").markets().get(0).position(), "it is here");
+        }
+
+        ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
+        assertEquals(List.of(new ObservedReader.Market(MarketId.of("BTC-USD"), 9, 8)), seen("risk").markets());
+        assertEquals("reads at another server", seen("risk").error());
+        assertEquals(NODE, seen("risk").nodeId());
+        assertFalse(seen("risk").isAlive());
+    }
+
+    /** It was given an older place to go on from, and needs the files behind that. */
+    @Test
+    void shouldBelieveAReaderThatGoesBack() throws IOException
+    {
+        take("risk", 9).close();
+        take("risk", 4).close();
+
+        assertEquals(List.of(new ObservedReader.Market(5, 4, 3)), seen("risk").markets());
+    }
+
+    @Test
+    void shouldRemoveWhatADeadReaderWithoutANameHasLeft() throws IOException
+    {
+        final ReaderStatusWriter nameless = take("", 3);
+        final Path left = directory.resolve("belay-reader-~dead.row");
+        Files.copy(ObservedReader.files(directory).get(0), left);
+        assertEquals(2, ObservedReader.in(directory).size());
+
+        take("next", 4).close();
+        assertFalse(Files.exists(left));
+        assertEquals(2, ObservedReader.in(directory).size());
+        nameless.close();
+        assertEquals(List.of("belay-reader-next.lock", "belay-reader-next.row"), files());
+    }
+
+    @Test
+    void shouldTakeAnyName() throws IOException
+    {
+        for (final String name : List.of("../../etc/x", "two\nlines", ".", "é".repeat(300), "é".repeat(301)))
+        {
+            take(name, 3).close();
+        }
+
+        assertEquals(10, files().size());
+        assertEquals("../../etc/x", seen("../../etc/x").name());
+    }
+
+    /** Names come from other machines, too. */
+    @Test
+    void shouldForgetThoseLongestAwayWhenThereAreMany() throws IOException
+    {
+        try (ReaderStatusWriter first = take("first", 3))
+        {
+            for (int i = 0; i < ReaderStatusWriter.NAMES_MAX + 10; i++)
+            {
+                take("reader" + i, 3).close();
+            }
+
+            first.heartbeat(System.nanoTime(), true, 0);
+        }
+
+        assertEquals(2 * (ReaderStatusWriter.NAMES_MAX + 1), files().size(), "the last one came after it had looked");
+        assertEquals(1, seen("first").markets().size(), "it lived");
+        assertTrue(ObservedReader.in(directory).stream().noneMatch((reader) -> "reader0".equals(reader.name())));
+    }
+}

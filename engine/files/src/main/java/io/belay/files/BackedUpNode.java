@@ -1,0 +1,55 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.belay.files.cold.FileSnapshots;
+import io.belay.files.cold.NodeSnapshots;
+import io.belay.files.cold.Rebuild;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.Markets;
+import io.belay.journal.SnapshotFiles;
+
+/**
+ * The local node, whose markets are backed up to the cold tier.
+ *
+ * @param directory the node's data directory.
+ * @param owned     supplies the names of the markets that the node currently owns.
+ * @param status    supplies the current status of the node's markets, by name.
+ */
+public record BackedUpNode(Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status)
+{
+    /**
+     * The status that the node reports for a market.
+     *
+     * @param epoch         the epoch that the node owns or follows.
+     * @param committedTxid the txid of the last frame that the node knows to be committed.
+     */
+    public record MarketStatus(long epoch, long committedTxid)
+    {
+    }
+
+    /** Returns the epoch that the node owns or follows for a market, or 0 if it is unknown. */
+    long epochOf(final String market)
+    {
+        final MarketStatus marketStatus = status.get().get(market);
+
+        return null == marketStatus ? 0 : marketStatus.epoch();
+    }
+
+    Markets markets() throws IOException
+    {
+        final Markets markets = new Markets();
+        JournalFiles.open(directory.resolve(Rebuild.JOURNAL)).replayInto(markets);
+
+        return markets;
+    }
+
+    NodeSnapshots snapshots()
+    {
+        return new FileSnapshots(directory.resolve(SnapshotFiles.FOLDER));
+    }
+}

@@ -1,0 +1,385 @@
+package io.belay.files;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.clock.Hlc;
+import io.belay.fanout.BelayReader;
+import io.belay.fanout.CommittedFrame;
+import io.belay.fanout.ReadPosition;
+import io.belay.fanout.ReaderException;
+import io.belay.files.cold.ColdMarketWriter;
+import io.belay.files.cold.ColdTarget;
+import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.GuardedStore;
+import io.belay.files.cold.ObjectCheck;
+import io.belay.files.cold.Rehearsal;
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.DirectoryObjectStore;
+import io.belay.files.store.RateLimiter;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.Markets;
+import io.belay.journal.SnapshotException;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+
+/**
+ * Reads all markets of the node and uploads them to the cold tier. A market whose upload fails is retried without delaying the
+ * others. While the whole object store is failing, nothing is read. In both cases the node retains the entries that have not been
+ * uploaded, and reports them as reader lag.
+ */
+final class ColdUploadSession implements SupervisedWorker.Session
+{
+    private static final int BATCH = 4_096;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long DELETE_RETRY_NS = TimeUnit.HOURS.toNanos(1);
+    private static final int OWNER_CHECKS_PER_INTERVAL = 10;
+
+    private final ColdContext context;
+    private final FilesConfig config;
+    private final BackedUpNode node;
+    private final SegmentStore rawStore;
+    private final GuardedStore store;
+    private final BackupState state;
+    private final RateLimiter readLimiter;
+    private final Map<String, MarketUpload> markets = new TreeMap<>();
+    private Set<String> owned = Set.of();
+    private long ownerCheckNs;
+    private long deletesRetriedNs = System.nanoTime();
+    private long readBytes;
+    private long readHlc;
+
+    ColdUploadSession(final ColdContext context, final SegmentStore rawStore)
+    {
+        this.context = context;
+        config = context.config();
+        node = context.node();
+        state = context.state();
+        readLimiter = config.newReadLimiter();
+        this.rawStore = rawStore;
+        store = context.guard(rawStore);
+    }
+
+    @Override
+    public void run(final SupervisedWorker worker) throws IOException
+    {
+        try
+        {
+            open(worker);
+            while (!worker.isStopping() && follow(worker))
+            {
+                resumeDue(worker);
+            }
+
+            write(worker, true);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            state.problem = SupervisedWorker.describe(ex);
+            throw ex;
+        }
+        finally
+        {
+            CloseHelper.closeAll(markets.values());
+            markets.clear();
+        }
+    }
+
+    private void open(final SupervisedWorker worker) throws IOException
+    {
+        final Set<String> names;
+        try (BelayReader probeReader = BelayReader.connect(context.reader().liveOnly(true)))
+        {
+            names = probeReader.positions().keySet();
+        }
+
+        store.init();
+        final ColdTarget target = context.newTarget(store, "upload");
+        final Markets journal = node.markets();
+        for (final String name : names)
+        {
+            rejectRehearsalInForeignStore(name, journal.get(MarketId.of(name)));
+        }
+
+        state.markets.keySet().retainAll(names);
+        for (final String name : names)
+        {
+            state.markets.putIfAbsent(name, new BackupState.Market());
+            markets.put(name, new MarketUpload(name, target, state.markets.get(name), context.log()));
+        }
+
+        resume(worker, List.copyOf(markets.values()), journal);
+        if (rawStore instanceof DirectoryObjectStore directory)
+        {
+            directory.sweep();
+        }
+
+        state.mayWrite = true;
+    }
+
+    /**
+     * Throws if this cluster is a rehearsal and the cold tier belongs to another cluster. The error is not fatal, so that the
+     * process can still download published files from that cold tier.
+     */
+    private void rejectRehearsalInForeignStore(final String name, final MarketHistory history) throws IOException
+    {
+        final long origin = ColdMarketWriter.originOf(history);
+        if (Rehearsal.isMarked(origin) && ObjectName.list(rawStore, MarketId.of(name), 0).stream()
+            .anyMatch((object) -> ObjectName.Kind.ORIGIN == object.kind() && object.epoch() != origin))
+        {
+            state.mayWrite = false;
+            state.markets.clear();
+            throw new IOException("this cluster is a rehearsal and does not write to " + store + ", which belongs to another " +
+                "cluster. To back up the rehearsal too, set belay.files.cold to an empty directory or S3 prefix");
+        }
+    }
+
+    private void resumeDue(final SupervisedWorker worker) throws IOException
+    {
+        final List<MarketUpload> due =
+            markets.values().stream().filter((market) -> !market.isResumed() && market.isDue(System.nanoTime())).toList();
+        if (!due.isEmpty())
+        {
+            final Markets journal = node.markets();
+            for (final MarketUpload market : due)
+            {
+                rejectRehearsalInForeignStore(market.name, journal.get(MarketId.of(market.name)));
+            }
+
+            resume(worker, due, journal);
+        }
+    }
+
+    private void resume(final SupervisedWorker worker, final List<MarketUpload> due,
+        final Markets journal) throws ForeignStoreException
+    {
+        for (final MarketUpload market : due)
+        {
+            if (!worker.isStopping() && !attempt(worker, market, () -> market.resume(journal.get(MarketId.of(market.name)))))
+            {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Reads and uploads until a new reader is needed or the worker is stopped. Returns false if the node has restarted, because
+     * it may then have a different set of markets.
+     */
+    private boolean follow(final SupervisedWorker worker) throws IOException
+    {
+        final Map<String, ReadPosition> positions = new HashMap<>();
+        markets.forEach((name, market) -> positions.compute(name, (unused, none) -> market.startReading()));
+        final BelayReader.Context settings = context.reader().name(FilesConfig.readerName(config.name()))
+            .markets(markets.keySet().toArray(String[]::new)).positions(positions).liveOnly(true).wholeEntries(true)
+            .shownPositions((name) -> markets.get(name).retentionPosition());
+        try (BelayReader reader = BelayReader.connect(settings))
+        {
+            runPeriodicTasks();
+            while (!worker.isStopping() && 0 == reader.reconnectCount() &&
+                markets.values().stream().noneMatch(MarketUpload::needsNewReader))
+            {
+                read(reader);
+                if (System.nanoTime() - ownerCheckNs >= config.cold().intervalNs() / OWNER_CHECKS_PER_INTERVAL)
+                {
+                    runPeriodicTasks();
+                }
+
+                resumeDue(worker);
+                write(worker, false);
+            }
+
+            if (worker.isStopping())
+            {
+                drain(reader);
+                write(worker, true); // Flush before the reader closes, so that the reader reports the final uploaded positions.
+            }
+
+            return 0 == reader.reconnectCount();
+        }
+        catch (final ReaderException ex)
+        {
+            write(worker, true);
+            if (ex.market().isEmpty() || !markets.get(ex.market()).onRetired())
+            {
+                throw ex;
+            }
+
+            worker.log("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " does not have. " +
+                "Unless the other node's process uploads them, a rebuild needs a new snapshot. Increase " +
+                "belay.readers.keep.bytes to retain entries longer");
+
+            return true;
+        }
+    }
+
+    private int read(final BelayReader reader)
+    {
+        final long startMs = System.currentTimeMillis();
+        readBytes = 0;
+        readHlc = 0;
+        final int count = reader.await(this::onEntry, BATCH, POLL_NS);
+        if (0 != readHlc)
+        {
+            state.readMs = Hlc.millis(readHlc);
+        }
+        else if (0 == count && !reader.nodeName().isEmpty())
+        {
+            state.readMs = startMs;
+        }
+
+        readLimiter.acquire(readBytes);
+
+        return count;
+    }
+
+    /** Reads the entries that were committed before the process was asked to stop. */
+    private void drain(final BelayReader reader)
+    {
+        final long startMs = System.currentTimeMillis();
+        final long deadlineNs = System.nanoTime() + DRAIN_NS_MAX;
+        while (read(reader) > 0 && state.readMs <= startMs && System.nanoTime() - deadlineNs < 0)
+        {
+            // The handler has consumed the entries.
+        }
+    }
+
+    private void onEntry(final CommittedFrame frame)
+    {
+        readBytes += frame.entry().capacity();
+        if (Entry.WAL_FRAME == Entry.templateId(frame.entry(), 0)) // Control entries may repeat an older timestamp.
+        {
+            readHlc = Entry.hlc(frame.entry(), 0);
+        }
+
+        markets.get(frame.market()).onEntry(frame.entry());
+    }
+
+    private void runPeriodicTasks()
+    {
+        owned = node.owned().get();
+        ownerCheckNs = System.nanoTime();
+        if (ownerCheckNs - deletesRetriedNs >= DELETE_RETRY_NS)
+        {
+            deletesRetriedNs = ownerCheckNs;
+            store.retryDeletes();
+        }
+    }
+
+    private void write(final SupervisedWorker worker, final boolean isFlush) throws ForeignStoreException
+    {
+        for (final MarketUpload market : markets.values())
+        {
+            if (!market.isResumed() || !(isFlush || market.isDue(System.nanoTime())))
+            {
+                market.publishProgress();
+            }
+            else if (!attempt(worker, market, () -> market.write(owned.contains(market.name), isFlush)))
+            {
+                markets.values().forEach(MarketUpload::publishProgress);
+                return;
+            }
+        }
+
+        if (!isFlush)
+        {
+            state.problem = "";
+            worker.onHealthy();
+        }
+    }
+
+    /** One step in the upload of a market. */
+    @FunctionalInterface
+    private interface Step
+    {
+        void run() throws IOException;
+    }
+
+    /**
+     * Runs a step, and retries it for as long as the whole object store is failing. Returns false if the worker is stopped
+     * meanwhile.
+     */
+    private boolean attempt(final SupervisedWorker worker, final MarketUpload market,
+        final Step step) throws ForeignStoreException
+    {
+        while (true)
+        {
+            try
+            {
+                step.run();
+                return true;
+            }
+            catch (final ForeignStoreException ex)
+            {
+                throw ex;
+            }
+            catch (final IOException ex)
+            {
+                final IOException outage = probe();
+                if (null != outage)
+                {
+                    state.problem = SupervisedWorker.describe(outage);
+                    worker.backOff(outage);
+                    if (worker.isStopping())
+                    {
+                        return false;
+                    }
+                }
+                else if (!(ex instanceof CorruptObjectException corruption && isNewlyCorrupt(corruption.name())))
+                {
+                    market.onFailure(ex);
+                    return true;
+                }
+            }
+            catch (final IllegalStateException | SnapshotException ex)
+            {
+                market.close();
+                market.onFailure(ex);
+                return true;
+            }
+        }
+    }
+
+    private IOException probe()
+    {
+        try
+        {
+            store.init();
+            return null;
+        }
+        catch (final IOException ex)
+        {
+            return ex;
+        }
+    }
+
+    /**
+     * Verifies an object, and returns true if it is corrupt and was not known to be. An intact object with different entries
+     * belongs to another history and is never replaced.
+     */
+    private boolean isNewlyCorrupt(final ObjectName name)
+    {
+        try
+        {
+            ObjectCheck.readAll(store, name);
+            return false;
+        }
+        catch (final CorruptObjectException ex)
+        {
+            return context.markCorrupt(ex.name(), ex.getMessage());
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,268 @@
+package io.belay.kv;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvStatusDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.transport.MessageHandler;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Tracks the replicas that a client knows and selects the one to use. It prefers the replica on the owner's node, which learns of
+ * each commit first, and falls back to any replica that is ready. Replicas are probed only while the client is waiting or is
+ * using a fallback. This class does not use Aeron.
+ */
+final class ReplicaSelector implements AutoCloseable
+{
+    /** How long a call waits before it probes all replicas, and the interval between further probes. */
+    static final long PROBE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** How long a timestamp received from a replica may be used as the start of a command. Compaction lags further behind. */
+    private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MESSAGES_MAX = 256;
+
+    final long session;
+    private final String store;
+    private final String pinned;
+    private final Dialer dialer;
+    private final List<StoreReplicaConnection> connections = new ArrayList<>();
+    private final Set<String> addresses;
+    private final MessageHandler onMessage = this::onMessage;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final KvAnswerDecoder answer = new KvAnswerDecoder();
+    private final ExpandableArrayBuffer hello = new ExpandableArrayBuffer();
+    private List<NodeAddresses> nodes = List.of();
+    private Listener listener;
+    private StoreReplicaConnection polled;
+    private StoreReplicaConnection selected;
+    private long nowNs;
+    private long probedNs;
+    private long timestampReceivedNs;
+    private long highestTimestamp;
+
+    /** Discovers replicas and connects to them. */
+    interface Dialer
+    {
+        /** Returns the node names of the replicas that have been started on this machine. */
+        List<String> localNodes();
+
+        /** Returns whether the client may connect to replicas on other machines. */
+        boolean isRemote();
+
+        /** Connects to a replica, or returns null if that is not possible now. */
+        StoreReplicaConnection dial(String nodeOrAddress, boolean isLocal);
+
+        /** Describes where replicas were searched for and what was found, for an error message. */
+        String describeSearch();
+    }
+
+    /** Receives the messages of replicas. */
+    interface Listener
+    {
+        void onAnswer(KvAnswerDecoder answer, long nowNs);
+
+        void onPage(DirectBuffer buffer, int offset, int length);
+
+        /** Called when the selected replica has applied this txid and has sent all responses that it will send up to it. */
+        void onApplied(long txid);
+    }
+
+    /** @param pinned the node of the only replica to use, or null for any. */
+    ReplicaSelector(final String store, final String pinned, final List<String> addresses, final Dialer dialer,
+        final long session)
+    {
+        this.store = store;
+        this.pinned = pinned;
+        this.addresses = new TreeSet<>(addresses);
+        this.dialer = dialer;
+        this.session = session;
+    }
+
+    int poll(final Listener newListener, final long timeNs)
+    {
+        listener = newListener;
+        nowNs = timeNs;
+        int count = 0;
+        for (int i = 0; i < connections.size(); i++)
+        {
+            polled = connections.get(i);
+            count += polled.responses.poll(onMessage, MESSAGES_MAX);
+        }
+
+        select();
+        if (null != selected && null == pinned && !selected.status().isOwner() && nowNs - probedNs >= FRESH_NS)
+        {
+            probe(nowNs);
+        }
+
+        for (int i = 0; i < connections.size(); i++)
+        {
+            connections.get(i).sendHelloIfDue(hello, session, connections.get(i) == selected);
+        }
+
+        return count;
+    }
+
+    private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        if (KvAnswerDecoder.TEMPLATE_ID == template)
+        {
+            observeTimestamp(answer.wrapAndApplyHeader(buffer, offset, header).timestamp());
+            timestampReceivedNs = nowNs;
+            listener.onAnswer(answer, nowNs);
+        }
+        else if (KvPageDecoder.TEMPLATE_ID == template)
+        {
+            listener.onPage(buffer, offset, length);
+        }
+        else if (KvStatusDecoder.TEMPLATE_ID == template)
+        {
+            onStatus(new KvStatusDecoder().wrapAndApplyHeader(buffer, offset, header));
+        }
+
+        return true;
+    }
+
+    private void onStatus(final KvStatusDecoder decoder)
+    {
+        final CopyStatus status = CopyStatus.of(decoder);
+        if (null == status)
+        {
+            return;
+        }
+
+        nodes = NodeAddresses.parse(decoder.nodes());
+        polled.onStatus(status);
+        if (polled == selected && status.isReady())
+        {
+            observeTimestamp(status.timestamp());
+            timestampReceivedNs = nowNs;
+            listener.onApplied(status.txid());
+        }
+    }
+
+    private void select()
+    {
+        StoreReplicaConnection best = null != selected && isUsable(selected) ? selected : null;
+        for (int i = 0; i < connections.size(); i++)
+        {
+            final StoreReplicaConnection connection = connections.get(i);
+            best = connection != best && isUsable(connection) &&
+                (null == best || connection.isBetterThan(best)) ? connection : best;
+        }
+
+        if (best != selected)
+        {
+            // Tell both replicas which of them sends the responses from now on.
+            Stream.of(selected, best).filter(Objects::nonNull).forEach((connection) -> connection.requestStatus(nowNs));
+            selected = best;
+        }
+    }
+
+    private boolean isUsable(final StoreReplicaConnection connection)
+    {
+        return connection.isAlive(nowNs) && connection.status().isReady() &&
+            (null == pinned || pinned.equals(connection.status().node()));
+    }
+
+    /** Probes all replicas, unless that was done within the last {@link #PROBE_NS}. */
+    void probeIfDue(final long timeNs)
+    {
+        if (timeNs - probedNs >= PROBE_NS)
+        {
+            probe(timeNs);
+        }
+    }
+
+    void probe(final long timeNs)
+    {
+        probedNs = timeNs;
+        final List<String> local = dialer.localNodes();
+        local.forEach((node) -> dial(node, true));
+        if (dialer.isRemote())
+        {
+            nodes.stream().filter((node) -> !node.store().isEmpty() && !local.contains(node.node()))
+                .forEach((node) -> addresses.add(node.store()));
+            addresses.forEach((address) -> dial(address, false));
+        }
+
+        connections.forEach((connection) -> connection.requestStatus(timeNs));
+    }
+
+    private void dial(final String nodeOrAddress, final boolean isLocal)
+    {
+        final StoreReplicaConnection connection = connections.stream()
+            .anyMatch((known) -> known.nodeOrAddress.equals(nodeOrAddress)) ? null : dialer.dial(nodeOrAddress, isLocal);
+        if (null != connection)
+        {
+            connections.add(connection);
+        }
+    }
+
+    /** Returns the selected replica, or null if none is ready. */
+    StoreReplicaConnection selected()
+    {
+        return selected;
+    }
+
+    /** Returns whether a replica is selected and {@link #highestTimestamp} is recent enough to be the start of a command. */
+    boolean isFresh(final long timeNs)
+    {
+        return null != selected && 0 != highestTimestamp && timeNs - timestampReceivedNs < FRESH_NS;
+    }
+
+    /** Returns the highest timestamp that this client has observed. Only an explicit read of the past may return older data. */
+    long highestTimestamp()
+    {
+        return highestTimestamp;
+    }
+
+    void observeTimestamp(final long timestamp)
+    {
+        highestTimestamp = Math.max(highestTimestamp, timestamp);
+    }
+
+    List<NodeAddresses> nodes()
+    {
+        return nodes;
+    }
+
+    List<StoreReplicaConnection> connections()
+    {
+        return connections;
+    }
+
+    String describeUnavailability(final long timeNs)
+    {
+        final String waiting = connections.stream().filter((connection) -> connection.isAlive(timeNs))
+            .map(StoreReplicaConnection::status)
+            .map((status) -> "the replica at node '" + status.node() + "' " + (status.isReady() ? "is ready" : status.trouble()))
+            .collect(Collectors.joining("; "));
+        final String subject = "store '" + store + "'" + (null == pinned ? "" : " at node '" + pinned + "'");
+
+        return waiting.isEmpty() ? "no replica of " + subject + " responds" + dialer.describeSearch() :
+            "no usable replica of " + subject + ": " + waiting;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(connections);
+    }
+}

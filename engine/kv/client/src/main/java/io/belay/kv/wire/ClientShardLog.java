@@ -1,0 +1,153 @@
+package io.belay.kv.wire;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import org.agrona.DirectBuffer;
+
+/** A {@link ShardLog} that appends through a {@link BelayClient}. It connects on demand, and reconnects after a failure. */
+public final class ClientShardLog implements ShardLog, AutoCloseable
+{
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Supplier<Target> targets;
+    private final Executor connector;
+    private CompletableFuture<Opened> opening;
+    private Opened opened;
+    private Listener listener = (sequence, txid) -> { };
+    private long failedNs = System.nanoTime() - RETRY_NS;
+    private String lastError = "";
+
+    /** The client settings and the market for the next connection attempt. */
+    public record Target(BelayClient.Context context, String market)
+    {
+    }
+
+    private record Opened(BelayClient client, Market market)
+    {
+    }
+
+    /** @param connector runs the connection attempts, which block. */
+    public ClientShardLog(final Supplier<Target> targets, final Executor connector)
+    {
+        this.targets = targets;
+        this.connector = connector;
+    }
+
+    @Override
+    public boolean open()
+    {
+        if (null == opened && null == opening && System.nanoTime() - failedNs >= RETRY_NS)
+        {
+            final Target target = targets.get();
+            opening = CompletableFuture.supplyAsync(() -> connect(target), connector);
+        }
+
+        if (null != opening && opening.isDone())
+        {
+            try
+            {
+                opened = opening.join();
+                lastError = "";
+            }
+            catch (final CompletionException ex)
+            {
+                if (ex.getCause() instanceof Error error) // For example a missing jar, which retrying cannot fix.
+                {
+                    throw error;
+                }
+
+                lastError = String.valueOf(ex.getCause().getMessage());
+                failedNs = System.nanoTime();
+            }
+
+            opening = null;
+        }
+
+        return null != opened;
+    }
+
+    private Opened connect(final Target target)
+    {
+        final BelayClient client = BelayClient.connect(target.context.outcomeHandler(this::onOutcome));
+        try
+        {
+            return new Opened(client, client.market(target.market));
+        }
+        catch (final RuntimeException ex)
+        {
+            client.close();
+            throw ex;
+        }
+    }
+
+    private void onOutcome(final Outcome outcome)
+    {
+        lastError = outcome.isDurable() ? "" : "an append failed with " + outcome;
+        listener.onOutcome(outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : outcome.isRefused() ? REFUSED : 0);
+    }
+
+    @Override
+    public long append(final DirectBuffer buffer, final int length)
+    {
+        try
+        {
+            return open() ? opened.market.append(buffer, 0, length) : Market.TRY_LATER;
+        }
+        catch (final BelayException | IllegalArgumentException ex)
+        {
+            lastError = ex.getMessage(); // The client keeps searching for an owner.
+            return Market.TRY_LATER;
+        }
+    }
+
+    @Override
+    public void poll(final Listener newListener)
+    {
+        listener = newListener;
+        if (null != opened)
+        {
+            opened.client.poll();
+            if (!opened.client.isUsable())
+            {
+                close();
+            }
+        }
+    }
+
+    @Override
+    public int lengthMax()
+    {
+        return opened.client.frameLengthMax();
+    }
+
+    @Override
+    public String lastError()
+    {
+        return lastError;
+    }
+
+    /** Closes the connection. The log may be opened again afterwards. */
+    @Override
+    public void close()
+    {
+        if (null != opening)
+        {
+            final CompletableFuture<Void> unused = opening.thenAccept((late) -> late.client.close());
+            opening = null;
+        }
+
+        if (null != opened)
+        {
+            opened.client.close();
+            opened = null;
+        }
+    }
+}

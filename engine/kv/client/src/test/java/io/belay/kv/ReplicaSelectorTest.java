@@ -1,0 +1,265 @@
+package io.belay.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvAnswerEncoder;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvHelloDecoder;
+import io.belay.sbe.kv.KvStateEncoder;
+import io.belay.sbe.kv.KvStatusEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.transport.InboundStream;
+import io.belay.transport.MemoryStreams;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.SourceListener;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Listener
+{
+    private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final String ADDRESS = "127.0.0.1:40200";
+
+    private final MemoryStreams streams = new MemoryStreams();
+    private final Map<String, FakeCopy> places = new TreeMap<>();
+    private final List<String> heard = new ArrayList<>();
+    private final FakeCopy alpha = new FakeCopy("alpha", "alpha");
+    private final FakeCopy beta = new FakeCopy("beta", "beta");
+    private ReplicaSelector replicaSelector = new ReplicaSelector("stock", null, List.of(), this, 7);
+    private String nodes = "";
+    private long nowNs;
+
+    /** Answers each hello with its status. */
+    private final class FakeCopy
+    {
+        private final String node;
+        private final InboundStream requests;
+        private final OutboundStream answers;
+        private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+        private boolean isOwner;
+        private boolean isReady = true;
+        private boolean isStopped;
+        private boolean follows;
+        private long epoch = 1;
+        private long clock = 100;
+        private int helloCount;
+
+        FakeCopy(final String node, final String place)
+        {
+            this.node = node;
+            requests = streams.inbound(place, 1, SourceListener.NONE);
+            answers = streams.outbound(place, 2);
+            places.put(place, this);
+        }
+
+        private boolean onHello(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+        {
+            helloCount++;
+            final KvHelloDecoder hello = new KvHelloDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+            follows = BooleanType.T == hello.follows();
+            final KvStateEncoder state = new KvStateEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                .epoch(epoch).txid(clock).clock(clock);
+            tell(state.buffer(), state.limit());
+
+            return true;
+        }
+
+        private void tell(final DirectBuffer state, final int length)
+        {
+            assertTrue(answers.offer(out, 0, new KvStatusEncoder().wrapAndApplyHeader(out, 0, new MessageHeaderEncoder())
+                .owner(isOwner ? BooleanType.T : BooleanType.F).ready(isReady ? BooleanType.T : BooleanType.F)
+                .putState(state, 0, length).node(node).market("stock").trouble("catches up").nodes(nodes).limit()));
+        }
+    }
+
+    @Override
+    public List<String> localNodes()
+    {
+        return List.of("alpha", "beta");
+    }
+
+    @Override
+    public boolean isRemote()
+    {
+        return true;
+    }
+
+    @Override
+    public StoreReplicaConnection dial(final String place, final boolean isLocal)
+    {
+        return new StoreReplicaConnection(place, streams.outbound(place, 1), streams.inbound(place, 2, SourceListener.NONE), 2,
+            isLocal ? "" : "127.0.0.1:40300");
+    }
+
+    @Override
+    public String describeSearch()
+    {
+        return " here";
+    }
+
+    @Override
+    public void onAnswer(final KvAnswerDecoder answer, final long timeNs)
+    {
+        heard.add("answer " + answer.ticket());
+    }
+
+    @Override
+    public void onPage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        heard.add("page");
+    }
+
+    @Override
+    public void onApplied(final long txid)
+    {
+        heard.add("applied " + txid);
+    }
+
+    /** Answers the node of the chosen copy, once all that is on its way has come. */
+    private String after(final long ms)
+    {
+        nowNs += ms * MS;
+        for (int i = 0; i < 4; i++)
+        {
+            replicaSelector.poll(this, nowNs);
+            places.values().forEach((copy) -> copy.requests.poll(copy::onHello, copy.isStopped ? 0 : 10));
+        }
+
+        return null == replicaSelector.selected() ? null : replicaSelector.selected().status().node();
+    }
+
+    private String probed()
+    {
+        replicaSelector.probe(nowNs);
+
+        return after(0);
+    }
+
+    @Test
+    void shouldSayWhyNoneServes()
+    {
+        alpha.isStopped = true;
+        beta.isStopped = true;
+        assertNull(probed());
+        assertEquals("no replica of store 'stock' responds here", replicaSelector.describeUnavailability(nowNs));
+
+        beta.isStopped = false;
+        beta.isReady = false;
+        assertNull(probed());
+        assertEquals("no usable replica of store 'stock': the replica at node 'beta' catches up",
+            replicaSelector.describeUnavailability(nowNs));
+        assertFalse(replicaSelector.isFresh(nowNs));
+    }
+
+    @Test
+    void shouldPassOverWhatCannotBeRead()
+    {
+        alpha.isStopped = true;
+        beta.isStopped = true;
+        probed();
+        alpha.tell(new UnsafeBuffer(new byte[20]), 20);
+        assertTrue(alpha.answers.offer(alpha.out, 0, 30));
+
+        assertNull(after(0));
+        assertEquals(List.of(), heard);
+    }
+
+    @Test
+    void shouldUseNoOtherCopyThanThePinnedOne()
+    {
+        replicaSelector = new ReplicaSelector("stock", "beta", List.of(), this, 7);
+        alpha.isOwner = true;
+        assertEquals("beta", probed());
+
+        beta.isReady = false;
+        assertNull(probed());
+    }
+
+    @Test
+    void shouldLetTheCopyBesideTheOwnerAnswerAndAskNoMore()
+    {
+        beta.isOwner = true;
+        alpha.clock = 90;
+        assertEquals("beta", probed());
+        assertEquals(List.of(false, true), List.of(alpha.follows, beta.follows));
+        assertEquals(List.of("applied 100"), heard);
+        assertTrue(replicaSelector.isFresh(nowNs));
+
+        assertEquals("beta", after(60_000));
+        assertEquals(List.of(1, 2), List.of(alpha.helloCount, beta.helloCount));
+        assertFalse(replicaSelector.isFresh(nowNs));
+    }
+
+    @Test
+    void shouldGoOnLookingForTheOwnerAndTellBothWhoAnswers()
+    {
+        assertEquals("alpha", probed());
+        beta.isOwner = true;
+
+        assertEquals("alpha", after(499));
+        assertEquals("beta", after(1));
+        assertEquals(List.of(false, true), List.of(alpha.follows, beta.follows));
+    }
+
+    @Test
+    void shouldLeaveADeposedOwnerThatDoesNotKnowItYet()
+    {
+        alpha.isOwner = true;
+        assertEquals("alpha", probed());
+
+        beta.isOwner = true;
+        beta.epoch = 2;
+        assertEquals("beta", probed());
+    }
+
+    @Test
+    void shouldLeaveACopyThatFallsSilentAndForgetNothingThatItHasShown()
+    {
+        alpha.isOwner = true;
+        beta.clock = 90;
+        probed();
+        assertTrue(alpha.answers.offer(alpha.out, 0, new KvAnswerEncoder()
+            .wrapAndApplyHeader(alpha.out, 0, new MessageHeaderEncoder()).ticket(5).timestamp(120).code(KvCode.DONE)
+            .putKey(new byte[0], 0, 0).limit()));
+        alpha.isStopped = true;
+
+        assertEquals("alpha", probed());
+        assertEquals("alpha", after(299));
+        replicaSelector.probeIfDue(nowNs);
+        assertEquals("beta", after(1));
+        assertEquals(List.of("applied 100", "answer 5", "applied 90"), heard);
+        assertEquals(120, replicaSelector.highestTimestamp());
+    }
+
+    @Test
+    void shouldLearnOfOtherMachinesAndPreferItsOwnAmongEquals()
+    {
+        final FakeCopy gamma = new FakeCopy("gamma", ADDRESS);
+        nodes = NodeAddresses.text(
+            List.of(new NodeAddresses("alpha", "", "127.0.0.1:40201"), new NodeAddresses("gamma", "", ADDRESS))) + "\nno sense";
+        gamma.isOwner = true;
+        probed();
+        assertEquals("gamma", probed());
+        assertEquals(List.of("alpha", "beta", ADDRESS), replicaSelector.connections().stream().map((line) -> line.nodeOrAddress)
+            .toList());
+
+        gamma.isOwner = false;
+        assertEquals("alpha", probed());
+    }
+}

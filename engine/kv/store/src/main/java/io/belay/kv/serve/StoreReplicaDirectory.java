@@ -1,0 +1,251 @@
+package io.belay.kv.serve;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
+import io.belay.kv.lmdb.FrozenTables;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.lmdb.NativeCode;
+import io.belay.kv.lmdb.StoreFullException;
+import io.belay.kv.state.CorruptStoreException;
+import io.belay.kv.state.ShardState;
+import io.belay.kv.state.StoreStream;
+import io.belay.kv.state.Table;
+import io.belay.kv.state.VersionedStore;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+
+/**
+ * Manages the directory of one replica. Its contents can be derived from the newest snapshot and the log, so a replica that is
+ * unusable is rebuilt. Used by the store's thread.
+ */
+final class StoreReplicaDirectory
+{
+    /**
+     * Has one byte for each verification of the data file that did not finish. Corruption can crash LMDB, and the process with
+     * it.
+     */
+    private static final String ATTEMPTS_FILE = "opening";
+    private static final int ATTEMPTS_MAX = 2;
+
+    private final Path directory;
+    private final StoreConfig config;
+    private final long marketId;
+    private final SnapshotFiles snapshots;
+    private final Executor executor;
+    private final Consumer<String> logger;
+    private StoredSnapshot unusable;
+    private String lastLogged = "";
+
+    StoreReplicaDirectory(final ProcessConfig process, final StoreConfig config, final Executor executor,
+        final Consumer<String> logger)
+    {
+        this.config = config;
+        this.executor = executor;
+        this.logger = logger;
+        directory = process.directory().resolve(config.name());
+        marketId = MarketId.of(config.market());
+        snapshots = new SnapshotFiles(process.nodeDirectory().resolve(SnapshotFiles.FOLDER));
+    }
+
+    /** Returns the temporary file to which the store is serialised. */
+    Path streamFile()
+    {
+        return directory.resolve("snapshot.tmp");
+    }
+
+    /**
+     * Opens the replica at its checkpoint, after verifying the whole file. A new or corrupt replica is restored from the newest
+     * snapshot, or starts empty if there is none.
+     */
+    LmdbStore open() throws IOException
+    {
+        Files.deleteIfExists(streamFile());
+        LmdbStore store;
+        try
+        {
+            store = openVerified();
+        }
+        catch (final CorruptStoreException ex)
+        {
+            setAside("is corrupt: " + ex.getMessage());
+            store = openVerified();
+        }
+
+        final StoredSnapshot newest = store.cursor(Table.STATE).first() ? null : newestSnapshot();
+        if (null == newest)
+        {
+            return store;
+        }
+
+        store.close();
+
+        return restore(newest);
+    }
+
+    private LmdbStore openVerified() throws IOException
+    {
+        final Path attempts = Files.createDirectories(directory).resolve(ATTEMPTS_FILE);
+        if (attempts.toFile().length() >= ATTEMPTS_MAX)
+        {
+            throw new CorruptStoreException("the last " + ATTEMPTS_MAX + " processes exited while verifying the data file");
+        }
+
+        NativeCode.load(directory);
+        Files.write(attempts, new byte[1], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        LmdbStore store = null;
+        try
+        {
+            store = LmdbStore.open(directory, config.sizeBytes(), executor);
+            if (store.cursor(Table.STATE).first())
+            {
+                new VersionedStore(store, marketId).commit(); // Only a write makes LMDB read its free list.
+            }
+
+            StoreStream.verify(store, marketId);
+
+            return store;
+        }
+        catch (final RuntimeException | InternalError ex)
+        {
+            CloseHelper.quietClose(store);
+            throw new CorruptStoreException(String.valueOf(ex.getMessage()));
+        }
+        finally
+        {
+            Files.deleteIfExists(attempts);
+        }
+    }
+
+    /** Returns the newest snapshot, or null if there is none or it is known to be unusable. */
+    StoredSnapshot newestSnapshot() throws IOException
+    {
+        try
+        {
+            final StoredSnapshot newest = snapshots.newest(marketId);
+
+            return Objects.equals(newest, unusable) ? null : newest;
+        }
+        catch (final SnapshotException ex)
+        {
+            if (!ex.getMessage().equals(lastLogged))
+            {
+                logger.accept(ex.getMessage());
+            }
+
+            lastLogged = ex.getMessage();
+            return null;
+        }
+    }
+
+    private LmdbStore restore(final StoredSnapshot snapshot) throws IOException
+    {
+        try (FileChannel channel = snapshots.open(snapshot))
+        {
+            snapshots.verify(snapshot);
+            final LmdbStore store = load(java.nio.channels.Channels.newInputStream(channel.position(snapshot.headLength())));
+            logger.accept("restored the snapshot as of txid " + snapshot.txid());
+
+            return store;
+        }
+        catch (final SnapshotException | CorruptStoreException | NoSuchFileException ex)
+        {
+            unusable = snapshot;
+            logger.accept("cannot use the snapshot as of txid " + snapshot.txid() + ", replaying the log instead: " +
+                ex.getMessage());
+
+            return LmdbStore.open(directory, config.sizeBytes(), executor);
+        }
+    }
+
+    private LmdbStore load(final InputStream stream) throws IOException
+    {
+        LmdbStore.discard(directory);
+        final LmdbStore store = LmdbStore.open(directory, config.sizeBytes(), executor);
+        try
+        {
+            store.expectKeysInOrder();
+            StoreStream.load(stream, marketId, store);
+            store.commit();
+
+            return store;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            store.close();
+            if (ex instanceof StoreFullException)
+            {
+                throw tooSmall();
+            }
+
+            throw ex;
+        }
+    }
+
+    IOException tooSmall()
+    {
+        return new IOException("store '" + config.name() + "' does not fit into its file of " + (config.sizeBytes() >> 20) +
+            " MiB: raise belay.kv." + config.name() + ".size, to the same value on all nodes. No data is lost");
+    }
+
+    /** Serialises frozen tables to {@link #streamFile} and closes them. May be called from any thread. */
+    ShardState writeStream(final FrozenTables tables, final long usedBytes) throws IOException
+    {
+        try (tables; OutputStream out = Files.newOutputStream(streamFile()))
+        {
+            LmdbStore.requireFreeSpace(directory, usedBytes);
+
+            return StoreStream.write(tables, marketId, out);
+        }
+    }
+
+    /** Closes a store whose free pages are too fragmented, and rewrites it from its last commit. */
+    LmdbStore repack(final LmdbStore store, final long usedBytes) throws IOException
+    {
+        try (store)
+        {
+            writeStream(store.freeze(), usedBytes);
+        }
+
+        try (InputStream in = Files.newInputStream(streamFile()))
+        {
+            return load(in);
+        }
+        finally
+        {
+            Files.delete(streamFile());
+        }
+    }
+
+    void discard() throws IOException
+    {
+        LmdbStore.discard(directory);
+    }
+
+    /**
+     * Moves the directory aside instead of deleting it, because it may hold data that exists nowhere else. Only the most recent
+     * such directory is kept. The store must be closed.
+     */
+    void setAside(final String reason) throws IOException
+    {
+        final Path aside = directory.resolveSibling(config.name() + ".aside");
+        IoUtil.delete(aside.toFile(), true);
+        Files.move(directory, aside);
+        logger.accept("the replica in " + directory + " " + reason +
+            ". Rebuilding it from the newest snapshot and the log. The old " +
+            "files are in " + aside + ": delete them once 'belay kv status' shows this replica as 'owner' or 'follows'");
+    }
+}

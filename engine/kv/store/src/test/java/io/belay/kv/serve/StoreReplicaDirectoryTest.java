@@ -1,0 +1,264 @@
+package io.belay.kv.serve;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.lmdb.StoreFullException;
+import io.belay.kv.state.TestCommand;
+import io.belay.kv.state.TestShard;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.UpkeepKind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A copy of the least size, which is fed as {@link ReplicaCycle} does and packed anew as {@link ShardRunner} does. */
+class StoreReplicaDirectoryTest
+{
+    private static final StoreConfig CONFIG = new StoreConfig("stock", "stock", 64 << 20, 1, 1);
+
+    @TempDir
+    private Path directory;
+    private final List<String> words = new ArrayList<>();
+    private final List<byte[]> uncommitted = new ArrayList<>();
+    private StoreReplicaDirectory folder;
+    private LmdbStore file;
+    private TestShard shard;
+    private long packedTxid;
+    private int packCount;
+    private int commitCount;
+
+    @BeforeEach
+    void open() throws IOException
+    {
+        folder = new StoreReplicaDirectory(
+            new ProcessConfig("alpha", directory, "", directory, List.of(), List.of(CONFIG)), CONFIG, Runnable::run, words::add);
+        file = folder.open();
+        shard = new TestShard(file);
+    }
+
+    @AfterEach
+    void close()
+    {
+        file.close();
+    }
+
+    private void commitAndClose()
+    {
+        shard.put("a", "a value to be found");
+        shard.store.commit();
+        file.close();
+    }
+
+    private void assertSetAside(final String why) throws IOException
+    {
+        open();
+        assertEquals(0, shard.state.txid());
+        assertTrue(Files.exists(directory.resolve("stock.aside").resolve(LmdbStore.DATA_FILE)));
+        assertTrue(words.toString().contains(why), words::toString);
+    }
+
+    @Test
+    void shouldSetACopyAsideInWhichAValueHasChanged() throws IOException
+    {
+        commitAndClose();
+        try (RandomAccessFile data = new RandomAccessFile(directory.resolve("stock").resolve(LmdbStore.DATA_FILE).toFile(), "rw"))
+        {
+            final byte[] head = new byte[1 << 16];
+            data.readFully(head);
+            data.seek(new String(head, ISO_8859_1).indexOf("to be found"));
+            data.write('T');
+        }
+
+        assertSetAside("do not match the stored digest");
+    }
+
+    @Test
+    void shouldSetACopyAsideThatTwoProcessesHaveEndedOver() throws IOException
+    {
+        commitAndClose();
+        Files.write(directory.resolve("stock").resolve("opening"), new byte[1]);
+        open();
+        assertEquals(1, shard.state.txid());
+
+        file.close();
+        Files.write(directory.resolve("stock").resolve("opening"), new byte[2]);
+        assertSetAside("exited while verifying the data file");
+    }
+
+    private TestShard.Told apply(final byte[] frame) throws IOException
+    {
+        final Deque<byte[]> log = new ArrayDeque<>(List.of(frame));
+        TestShard.Told told = null;
+        while (!log.isEmpty())
+        {
+            try
+            {
+                if (!file.hasTransactionSpace())
+                {
+                    shard.store.commit();
+                    uncommitted.clear();
+                    commitCount++;
+                }
+
+                told = shard.apply(log.peek());
+                uncommitted.add(log.remove());
+            }
+            catch (final StoreFullException ex)
+            {
+                file = folder.repack(file, shard.state.used());
+                shard = new TestShard(file);
+                assertNotEquals(packedTxid, shard.state.txid(), "it is full again before its next commit");
+                packedTxid = shard.state.txid();
+                packCount++;
+                Collections.reverse(uncommitted);
+                uncommitted.forEach(log::push);
+                uncommitted.clear();
+            }
+        }
+
+        return told;
+    }
+
+    private KvCode apply(final TestCommand command) throws IOException
+    {
+        return apply(command.frame(shard.state.txid() + 1, shard.state.clock())).code();
+    }
+
+    private void compact() throws IOException
+    {
+        final long limit = shard.state.clock();
+        while (shard.applier.firstCompactable() <= limit)
+        {
+            apply(TestCommand.upkeep(UpkeepKind.COMPACT, limit));
+        }
+    }
+
+    private List<List<String>> fill(final Random random, final Supplier<String> values, final int batch) throws IOException
+    {
+        final List<List<String>> batches = new ArrayList<>();
+        while (true)
+        {
+            final List<String> keys = random.longs(Math.min(batch, 20)).mapToObj(Long::toHexString)
+                .flatMap((place) -> IntStream.range(0, Math.max(1, batch / 20)).mapToObj((i) -> place + i)).toList();
+            final TestCommand command = new TestCommand();
+            keys.forEach((key) -> command.put(key, values.get()));
+            if (KvCode.FULL == apply(command))
+            {
+                return batches;
+            }
+
+            batches.add(keys);
+        }
+    }
+
+    private void delete(final List<List<String>> batches) throws IOException
+    {
+        for (final List<String> keys : batches)
+        {
+            final TestCommand command = new TestCommand();
+            keys.forEach(command::delete);
+            assertEquals(KvCode.DONE, apply(command));
+        }
+    }
+
+    /** Pages are emptiest where two values fill one, and long values need free pages in a row. */
+    @ParameterizedTest
+    @CsvSource({ "150, 2000", "1400, 20", "2100, 20", "1000000, 1" })
+    void shouldHoldItsCapacityThroughChurnAndDeletes(final int length, final int batch) throws IOException
+    {
+        final Random random = new Random(length);
+        final String value = "v".repeat(length);
+        apply(TestCommand.upkeep(UpkeepKind.CAPACITY, CONFIG.capacity()));
+        final List<List<String>> batches = fill(random, () -> value, batch);
+        assertTrue(shard.state.used() > CONFIG.capacity() * 9 / 10);
+
+        delete(batches.subList(0, batches.size() / 4));
+        compact();
+        for (final List<String> keys : batches.subList(batches.size() / 4, batches.size()))
+        {
+            final TestCommand command = new TestCommand();
+            keys.forEach((key) -> command.put(key, random.nextBoolean() ? value : ""));
+            if (KvCode.FULL == apply(command))
+            {
+                compact();
+            }
+        }
+
+        compact();
+        batches.addAll(fill(random, () -> "v".repeat(random.nextInt(1_000_000)), 1));
+        delete(batches);
+        compact();
+
+        assertEquals(0, shard.state.used(), () -> "after " + commitCount + " commits and " + packCount + " packings");
+    }
+
+    @Test
+    void shouldTakeACommandThatSplitsEveryPageOfAPackedFile() throws IOException
+    {
+        apply(TestCommand.upkeep(UpkeepKind.CAPACITY, CONFIG.capacity()));
+        final String value = "v".repeat(150);
+        int count = 0;
+        while (shard.state.used() < CONFIG.capacity() * 4 / 5)
+        {
+            final TestCommand command = new TestCommand();
+            IntStream.range(count, count + 2_000).forEach((i) -> command.put("k" + (1_000_000 + i), value));
+            apply(command);
+            count += 2_000;
+        }
+
+        for (int round = 0; round < 2; round++)
+        {
+            final TestCommand command = new TestCommand();
+            for (int i = 0; i < count; i += 20)
+            {
+                command.put("k" + (1_000_000 + i) + round, value);
+            }
+
+            assertEquals(KvCode.DONE, apply(command));
+        }
+
+        assertEquals(value, shard.get("k10000001"));
+    }
+
+    /** Values that shrink leave their pages nearly empty, and LMDB does not join those. */
+    @Test
+    void shouldBePackedAnewWhenItsPagesAreNearlyEmpty() throws IOException
+    {
+        final String value = "v".repeat(1400);
+        final List<String> emptied = new ArrayList<>();
+        apply(TestCommand.upkeep(UpkeepKind.CAPACITY, CONFIG.capacity()));
+        for (int i = 0; i < 3_000 && 0 == packCount; i++)
+        {
+            final TestCommand command = new TestCommand();
+            IntStream.range(10, 60).forEach((k) -> command.put("k" + (10_000 + emptied.size()) + "/" + k, value));
+            IntStream.range(10, 60).forEach((k) -> command.put("k" + (10_000 + emptied.size()) + "/" + k, ""));
+            assertEquals(KvCode.DONE, apply(command));
+            emptied.add("k" + (10_000 + i) + "/" + 10);
+        }
+
+        assertEquals(1, packCount);
+        emptied.forEach((key) -> assertEquals("", shard.get(key)));
+        assertFalse(Files.exists(folder.streamFile()));
+    }
+}

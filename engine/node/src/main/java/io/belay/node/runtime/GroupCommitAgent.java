@@ -1,0 +1,157 @@
+package io.belay.node.runtime;
+
+import io.belay.replication.OwnerAgent;
+import io.belay.wake.ForwardingAgent;
+import io.belay.wake.WaitBackoff;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Implements group commit. While one batch of appends is being replicated and fsynced, new appends accumulate in their Aeron
+ * stream. The appends of a batch then share the fixed costs: one wake-up of each thread on the write path, and one fsync on each
+ * replica.
+ * <p>
+ * A client that receives an outcome typically sends its next append shortly afterwards. While a batch is smaller than the
+ * previous one, this agent therefore yields briefly after each append, so that such clients can run. Otherwise a batch would
+ * split into two that alternate. If waiting does not help, because appends arrive independently of outcomes, the next batches are
+ * sent without waiting. A single append is also sent immediately.
+ */
+final class GroupCommitAgent extends ForwardingAgent
+{
+    /** How long to wait for another append while the batch is smaller than the previous one. */
+    static final long REFILL_NS = 100_000;
+
+    private final Agent owner;
+    private final AppendSource source;
+    private final Runnable yielding;
+    private final NanoClock clock;
+    private final long gatherNs;
+    private final WaitBackoff backoff = new WaitBackoff();
+    private boolean isPaused;
+    private boolean isSynced;
+    private long sinceNs;
+    private long lastBatch;
+    private long lastPolledCount;
+    private long lastSyncCount;
+
+    /** The owner's source of appends. */
+    interface AppendSource
+    {
+        long polledCount();
+
+        /** Returns the number of accepted appends that await their outcome. */
+        int pendingCount();
+
+        /** Returns the number of fsyncs that the owner's thread has performed. */
+        long syncCount();
+
+        /** Pauses or resumes the polling of appends. Called in every duty cycle while polling is paused. */
+        void setPaused(boolean shouldPause);
+    }
+
+    /**
+     * Wraps the owner agent.
+     *
+     * @param owner    the agent that accepts appends.
+     * @param yielding yields the CPU to other threads.
+     * @param gatherNs the maximum time for which appends accumulate while outcomes are pending. If this thread performs the
+     *                 batch's fsync, the time counts from the end of that fsync. Otherwise the standby's acknowledgement would
+     *                 arrive during the next fsync, and be delayed by it.
+     */
+    GroupCommitAgent(final Agent owner, final AppendSource source, final Runnable yielding, final NanoClock clock,
+        final long gatherNs)
+    {
+        super(owner);
+        this.owner = owner;
+        this.source = source;
+        this.yielding = yielding;
+        this.clock = clock;
+        this.gatherNs = gatherNs;
+    }
+
+    @Override
+    public int doWork() throws Exception
+    {
+        if (isPaused)
+        {
+            updatePause(source.pendingCount() > 0 && hasTimeLeft());
+        }
+
+        final int work = owner.doWork();
+        final long first = newlyPolledCount();
+
+        return 0 == first ? work : work + fill(first);
+    }
+
+    private boolean hasTimeLeft()
+    {
+        final long nowNs = clock.nanoTime();
+        if (!isSynced && source.syncCount() != lastSyncCount)
+        {
+            isSynced = true;
+            sinceNs = nowNs;
+        }
+
+        return nowNs - sinceNs < gatherNs;
+    }
+
+    /**
+     * Polls the rest of a batch, then pauses polling so that the next batch accumulates. Appends that trickle in extend the batch
+     * only for a limited time, because every duty cycle finds new ones when the cycles are long, as during a catch-up.
+     */
+    private int fill(final long first) throws Exception
+    {
+        final boolean mayWait = backoff.shouldWait();
+        int work = 0;
+        long batch = first;
+        long more = first;
+        final long firstNs = clock.nanoTime();
+        long lastNs = firstNs;
+        long waitedNs = 0;
+        while (more >= OwnerAgent.APPEND_LIMIT ||
+            (lastNs - firstNs < gatherNs && (more > 0 || (mayWait && batch < lastBatch && waitedNs < REFILL_NS))))
+        {
+            if (0 == more)
+            {
+                yielding.run();
+                waitedNs = clock.nanoTime() - lastNs;
+            }
+
+            work += owner.doWork();
+            more = newlyPolledCount();
+            batch += more;
+            if (more > 0)
+            {
+                lastNs = clock.nanoTime();
+                waitedNs = waitedNs < WaitBackoff.LATE_NS ? 0 : waitedNs; // A wait that took too long ends the waiting.
+            }
+        }
+
+        if (mayWait)
+        {
+            backoff.onWaitEnded(batch >= lastBatch, waitedNs);
+        }
+
+        lastBatch = batch;
+        sinceNs = clock.nanoTime();
+        lastSyncCount = source.syncCount();
+        isSynced = false;
+        updatePause(true);
+
+        return work;
+    }
+
+    private void updatePause(final boolean shouldPause)
+    {
+        isPaused = shouldPause;
+        source.setPaused(shouldPause);
+    }
+
+    private long newlyPolledCount()
+    {
+        final long before = lastPolledCount;
+        lastPolledCount = source.polledCount();
+
+        return lastPolledCount - before;
+    }
+}

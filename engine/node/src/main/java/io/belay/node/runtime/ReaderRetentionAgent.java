@@ -1,0 +1,188 @@
+package io.belay.node.runtime;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+import io.belay.fanout.ObservedReader;
+import io.belay.files.FilesConfig;
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.Cycle;
+import io.belay.journal.EntryHolder;
+import io.belay.node.NodeConfig;
+import io.belay.node.status.ReaderRetentionFile;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Prevents retention from deleting journal files that named readers still need, up to {@code belay.readers.keep.bytes}. Reads the
+ * readers' progress files once a second. Whatever those files contain, the retained size cannot exceed the limit. Runs on a
+ * thread that may block.
+ */
+final class ReaderRetentionAgent implements Agent
+{
+    private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
+    /** The time that readers have to reconnect after a restart. A restarted driver has no progress files until they do. */
+    private static final long RECONNECT_NS = 5_000_000_000L;
+
+    private final Path driverDirectory;
+    private final ReaderRetentionFile retentionFile;
+    private final Set<Long> marketIds;
+    private final String coldReader;
+    private final boolean hasColdTier;
+    private final ChronicleJournal journal;
+    private final EntryHolder holder;
+    private final NanoClock clock;
+    private final Consumer<String> log;
+    private final long startNs;
+    private Set<String> unreadable = Set.of();
+    private long checkedNs;
+
+    /**
+     * Creates the agent, which retains all files up to the limit until its first check.
+     *
+     * @param driverDirectory the directory that contains the readers' progress files.
+     * @param retentionFile           publishes the size retained for each reader.
+     * @param marketIds       the ids of the node's markets.
+     * @param journal         the node's journal.
+     * @param config          the node's configuration.
+     * @param clock           a monotonic clock.
+     * @param log             receives log messages.
+     */
+    ReaderRetentionAgent(
+        final Path driverDirectory,
+        final ReaderRetentionFile retentionFile,
+        final Set<Long> marketIds,
+        final ChronicleJournal journal,
+        final NodeConfig config,
+        final NanoClock clock,
+        final Consumer<String> log)
+    {
+        this.driverDirectory = driverDirectory;
+        this.retentionFile = retentionFile;
+        this.marketIds = marketIds;
+        this.journal = journal;
+        this.clock = clock;
+        this.log = log;
+        coldReader = FilesConfig.readerName(config.self().name());
+        hasColdTier = config.hasColdTier();
+        holder = journal.newHolder("readers", config.readersKeepBytes());
+        holder.holdFrom(1);
+        startNs = clock.nanoTime();
+        checkedNs = startNs;
+    }
+
+    @Override
+    public int doWork()
+    {
+        final long nowNs = clock.nanoTime();
+        if (nowNs - checkedNs >= CHECK_INTERVAL_NS)
+        {
+            checkedNs = nowNs;
+            check(nowNs - startNs < RECONNECT_NS);
+        }
+
+        return 0; // This work is never urgent.
+    }
+
+    private void check(final boolean mayReconnect)
+    {
+        final TreeMap<String, Long> keptBytes = new TreeMap<>();
+        long from = mayReconnect ? 1 : Long.MAX_VALUE;
+        try
+        {
+            final List<ObservedReader> named = ObservedReader.in(driverDirectory).stream().filter((r) -> !r.name().isEmpty())
+                .toList();
+            reportUnreadable(named);
+            for (final ObservedReader reader : named)
+            {
+                if (reader.nodeId() > 0 || reader.isUnreadable()) // A reader of another reader's journal needs no files here.
+                {
+                    final long needed = reader.isUnreadable() ? 1 : neededFrom(reader);
+                    from = Math.min(from, needed);
+                    keptBytes.put(reader.name(), journal.heldBytes(needed));
+                }
+            }
+
+            if (hasColdTier && !keptBytes.containsKey(coldReader))
+            {
+                // The uploader has not read since the driver started, so nothing is known to be in the cold tier.
+                from = 1;
+                keptBytes.put(coldReader, journal.heldBytes(from));
+            }
+
+            holder.holdFrom(from);
+            retentionFile.publish(keptBytes);
+        }
+        catch (final IOException ignore)
+        {
+            // The driver and its directory are gone, which the node will detect. Until then the same files are retained.
+        }
+    }
+
+    private void reportUnreadable(final List<ObservedReader> readers)
+    {
+        final Set<String> names = new HashSet<>();
+        for (final ObservedReader reader : readers)
+        {
+            if (reader.isUnreadable() && names.add(reader.name()) && !unreadable.contains(reader.name()))
+            {
+                log.accept("keeping all files up to belay.readers.keep.bytes for reader '" +
+                    URLEncoder.encode(reader.name(), StandardCharsets.UTF_8) + "', because " + reader.error());
+            }
+        }
+
+        unreadable = names;
+    }
+
+    /**
+     * Returns the first journal sequence that a reader needs. A reader whose position has already been deleted needs a snapshot
+     * instead of old files, except for the cold tier's reader, which uploads whatever remains.
+     */
+    private long neededFrom(final ObservedReader reader)
+    {
+        long from = Long.MAX_VALUE;
+        for (final ObservedReader.Market market : reader.markets())
+        {
+            if (marketIds.contains(market.id()) && market.position() > 0)
+            {
+                final long first = journal.firstPosition(market.id());
+                if (market.position() >= first || coldReader.equals(reader.name()))
+                {
+                    from = Math.min(from, journal.sequenceNotAfter(market.id(), Math.max(first, market.position())));
+                }
+            }
+        }
+
+        return Long.MAX_VALUE == from ? from : fileBefore(from);
+    }
+
+    /** Retains one more file, because a killed reader resumes from its last saved position, which is slightly earlier. */
+    private long fileBefore(final long sequence)
+    {
+        long before = sequence;
+        for (final Cycle cycle : journal.cycles())
+        {
+            if (cycle.firstSequence() >= sequence)
+            {
+                return before;
+            }
+
+            before = cycle.firstSequence();
+        }
+
+        return before;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "reader-holds";
+    }
+}

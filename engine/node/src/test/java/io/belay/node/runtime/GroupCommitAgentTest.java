@@ -1,0 +1,225 @@
+package io.belay.node.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.Test;
+
+/** An owner that takes what has come in its stream, a hundred at a time; each look at the clock takes a microsecond. */
+class GroupCommitAgentTest
+{
+    private static final long GATHER_NS = 500_000;
+
+    private int arrived;
+    private int refills;
+    private long taken;
+    private int awaited;
+    private boolean isGathering;
+    private long nowNs;
+    private int yields;
+    private long cycleNs;
+    private long yieldNs;
+    private Runnable onYield = () -> {};
+    private long syncs;
+    private final GroupCommitAgent gathering = new GroupCommitAgent(new Agent()
+    {
+        @Override
+        public int doWork()
+        {
+            final int count = isGathering ? 0 : Math.min(arrived, 100);
+            taken += count;
+            awaited += count;
+            arrived -= count;
+            nowNs += cycleNs;
+            arrived += cycleNs > 0 && !isGathering && taken < 100 ? 1 : 0;
+            if (refills > 0 && 0 == count)
+            {
+                refills--;
+                arrived++;
+            }
+
+            return count;
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "owner";
+        }
+    }, new Stream(), this::giveWay, () -> nowNs += 1000, GATHER_NS);
+
+    private final class Stream implements GroupCommitAgent.AppendSource
+    {
+        @Override
+        public long polledCount()
+        {
+            return taken;
+        }
+
+        @Override
+        public int pendingCount()
+        {
+            return awaited;
+        }
+
+        @Override
+        public long syncCount()
+        {
+            return syncs;
+        }
+
+        @Override
+        public void setPaused(final boolean isToGather)
+        {
+            isGathering = isToGather;
+        }
+    }
+
+    private void giveWay()
+    {
+        yields++;
+        nowNs += yieldNs;
+        onYield.run();
+    }
+
+    private int work(final int arrivals) throws Exception
+    {
+        arrived += arrivals;
+
+        return gathering.doWork();
+    }
+
+    @Test
+    void shouldLetAppendsGatherWhileOthersAreOnTheirWay() throws Exception
+    {
+        assertEquals(0, work(0));
+        assertFalse(isGathering);
+        assertEquals(1, work(1));
+        assertTrue(isGathering);
+        assertEquals(0, work(250));
+        awaited = 0;
+        assertEquals(250, work(0));
+        assertTrue(isGathering);
+    }
+
+    @Test
+    void shouldNotLetThemWaitForAMarketThatStandsStill() throws Exception
+    {
+        work(1);
+        assertEquals(0, work(1));
+        nowNs += GATHER_NS;
+        assertEquals(1, work(0));
+        assertEquals(2, awaited);
+    }
+
+    @Test
+    void shouldGiveTheStandbyItsTimeBehindASlowSyncOfTheSameThreadButNotBehindLaterOnes() throws Exception
+    {
+        work(1);
+        nowNs += 4 * GATHER_NS;
+        syncs++;
+        assertEquals(0, work(1));
+
+        nowNs += GATHER_NS;
+        syncs++;
+        assertEquals(1, work(0));
+    }
+
+    @Test
+    void shouldWaitAMomentForThoseWhoHaveJustHeardOfTheLastBatch() throws Exception
+    {
+        work(10);
+        awaited = 0;
+        refills = 9;
+        assertEquals(10, work(1));
+
+        awaited = 0;
+        final long startNs = nowNs;
+        assertEquals(1, work(1));
+        assertTrue(nowNs - startNs >= GroupCommitAgent.REFILL_NS);
+        awaited = 0;
+        final long secondNs = nowNs;
+        assertEquals(1, work(1));
+        assertTrue(nowNs - secondNs < GroupCommitAgent.REFILL_NS, "one at a time is the rule by now");
+    }
+
+    /** On few cores they wait for the one that the owner has. */
+    @Test
+    void shouldLetThoseRunWhoAreToSendTheRest() throws Exception
+    {
+        work(10);
+        assertEquals(0, yields);
+        awaited = 0;
+        work(1);
+        assertTrue(yields > 0);
+    }
+
+    @Test
+    void shouldEndABatchThoughEachSlowDutyCycleFindsAnotherAppend() throws Exception
+    {
+        cycleNs = GATHER_NS / 2;
+
+        assertEquals(3, work(1));
+        assertTrue(isGathering);
+    }
+
+    @Test
+    void shouldEndSuchABatchAfterAYieldThatHasCostATimeSliceToo() throws Exception
+    {
+        work(10);
+        awaited = 0;
+        onYield = () ->
+        {
+            nowNs += 3_000_000;
+            cycleNs = GATHER_NS / 2;
+            arrived++;
+        };
+
+        assertEquals(2, work(1));
+    }
+
+    /** Appends that come by themselves are there after each time slice. */
+    @Test
+    void shouldNotYieldAgainWhereThatHasCostATimeSlice() throws Exception
+    {
+        work(10);
+        yieldNs = 3_000_000;
+        awaited = 0;
+        refills = 100;
+
+        work(1);
+
+        assertEquals(1, yields);
+    }
+
+    @Test
+    void shouldWaitEverMoreRarelyForAppendsThatComeByThemselves() throws Exception
+    {
+        int waits = 0;
+        for (int i = 0; i < 100; i++)
+        {
+            awaited = 0;
+            final long startNs = nowNs;
+            assertEquals(1 + i % 2, work(1 + i % 2));
+            waits += nowNs - startNs >= GroupCommitAgent.REFILL_NS ? 1 : 0;
+        }
+
+        assertTrue(waits > 0 && waits < 8, waits + " batches of 100 waited");
+
+        int batch = 0;
+        for (int i = 0; i < 200; i++)
+        {
+            awaited = 0;
+            arrived = 0;
+            refills = 0;
+            work(10);
+            awaited = 0;
+            refills = 9;
+            batch = work(1);
+        }
+
+        assertEquals(10, batch, "those who answer are waited for again");
+    }
+}

@@ -1,0 +1,385 @@
+package io.belay.replication.log;
+
+import io.belay.journal.CommonPoint;
+import io.belay.journal.EpochChain;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.SnapshotHead;
+import io.belay.journal.Watermarks;
+import io.belay.replication.MarketDefinition;
+import io.belay.wire.Epoch;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+
+/**
+ * The state of each market that the owner, journal and snapshot agents of one node share outside their messages. Any thread may
+ * read it.
+ */
+public final class SharedMarketStates
+{
+    private final ConcurrentMap<Long, SharedState> statesByMarketId = new ConcurrentHashMap<>();
+    private final Queue<SnapshotHead> pendingBases = new ManyToOneConcurrentLinkedQueue<>();
+    private final AtomicLong journalCycleCount = new AtomicLong();
+
+    /**
+     * The shared state of one market. The owner agent writes through {@link OwnerAgentWriter}, and the journal agent through
+     * {@link JournalAgentWriter}.
+     */
+    public static final class SharedState
+    {
+        private static final AtomicLongFieldUpdater<SharedState> DURABLE_POSITION =
+            AtomicLongFieldUpdater.newUpdater(SharedState.class, "durablePosition");
+        private static final AtomicLongFieldUpdater<SharedState> DURABLE_TXID =
+            AtomicLongFieldUpdater.newUpdater(SharedState.class, "durableTxid");
+
+        private final Watermarks watermarks = new Watermarks();
+        private volatile boolean isOwned;
+        private volatile int replicaNodeId = MarketDefinition.NOBODY;
+        private volatile long committedTxid;
+        private volatile long ownerSnapshotTriggers;
+        private volatile SnapshotHead deletedEntriesSummary;
+        private volatile int followedNodeId = MarketDefinition.NOBODY;
+        private volatile long fenceEpoch = Epoch.NONE;
+        private volatile EpochChain chain = new EpochChain();
+        private volatile long successor = Epoch.NONE;
+        private volatile int foreignNodeId = MarketDefinition.NOBODY;
+        private volatile boolean isIdle = true;
+        private volatile long heartbeatCount;
+        private volatile long durablePosition;
+        private volatile long durableTxid;
+        private volatile long lastTxidAtTrigger;
+        private volatile long baseTxid;
+        private volatile long basePosition;
+        private volatile long snapshotTriggerCount;
+        private volatile ReportedHistory reportedHistory;
+
+        /** Returns the commit watermarks. */
+        public Watermarks watermarks()
+        {
+            return watermarks;
+        }
+
+        /** Returns whether this node owns the market or is becoming its owner. */
+        public boolean isOwned()
+        {
+            return isOwned;
+        }
+
+        /** Returns the node to which this node replicates the market as its owner, or 0 if there is none. */
+        public int replicaNodeId()
+        {
+            return replicaNodeId;
+        }
+
+        /** Returns the owner's committed txid as of the most recent snapshot upload chunk. The value is not updated otherwise. */
+        public long committedTxid()
+        {
+            return committedTxid;
+        }
+
+        /**
+         * Returns a summary of the control entries that the other replica lacks and that retention has deleted here, or null if
+         * there are none.
+         */
+        public SnapshotHead deletedEntriesSummary()
+        {
+            return deletedEntriesSummary;
+        }
+
+        /** Returns the owner that the local journal follows. */
+        public int followedNodeId()
+        {
+            return followedNodeId;
+        }
+
+        /** Returns the highest epoch that the local journal has accepted; initially {@link Epoch#NONE}. */
+        public long fenceEpoch()
+        {
+            return fenceEpoch;
+        }
+
+        /**
+         * Returns the epoch chain of the local journal, which must not be modified. A new object is published whenever an epoch
+         * is established or discarded.
+         */
+        public EpochChain chain()
+        {
+            return chain;
+        }
+
+        /** Returns the newest epoch that the local journal knows to be established, or {@link Epoch#NONE}. */
+        public long newestEstablished()
+        {
+            final EpochChain known = chain;
+            final int newest = known.newestEstablished();
+
+            return newest < 0 ? Epoch.NONE : known.epoch(newest);
+        }
+
+        /**
+         * Returns whether a snapshot belongs to a log that has diverged from the local journal, which has committed frames or an
+         * established epoch after the common point. A snapshot that is merely ahead of the local journal has not diverged.
+         */
+        public boolean isDiverged(final SnapshotHead head)
+        {
+            final EpochChain known = chain;
+            final long position = head.numbers().position();
+            final long common = CommonPoint.position(known, Long.MAX_VALUE, head.chain(), position);
+
+            return common < position && (CommonPoint.isEstablishedFrom(known, common + 1) ||
+                CommonPoint.firstTxidAfter(known, Long.MAX_VALUE, head.chain(),
+                head.numbers().txid()) <= watermarks.committedTxid());
+        }
+
+        /**
+         * Returns the epoch of a newer, diverged log that the local journal cannot follow without discarding entries, or
+         * {@link Epoch#NONE} if there is none.
+         */
+        public long successor()
+        {
+            return successor;
+        }
+
+        /**
+         * Returns an owner that was rejected because its journal belongs to another cluster. The value is reset to 0 when an
+         * owner is accepted.
+         */
+        public int foreignNodeId()
+        {
+            return foreignNodeId;
+        }
+
+        /** Returns whether the local journal has no session with an owner. */
+        public boolean isIdle()
+        {
+            return isIdle;
+        }
+
+        /**
+         * Returns the number of the owner's heartbeats that have covered this market. The count stops increasing when that node
+         * steps down.
+         */
+        public long heartbeatCount()
+        {
+            return heartbeatCount;
+        }
+
+        /** Returns the position of the last entry that the local journal has fsynced. */
+        public long durablePosition()
+        {
+            return durablePosition;
+        }
+
+        /** Returns the txid of the last frame that the local journal has fsynced. */
+        public long durableTxid()
+        {
+            return durableTxid;
+        }
+
+        /** Returns a counter that increases whenever a snapshot should be requested from the other replica. */
+        public long snapshotTriggerCount()
+        {
+            return snapshotTriggerCount + ownerSnapshotTriggers;
+        }
+
+        /** Returns the last txid in the local journal when the journal agent last triggered a snapshot request. */
+        public long lastTxidAtTrigger()
+        {
+            return lastTxidAtTrigger;
+        }
+
+        /** Returns the txid after which the market's history begins in the local journal. */
+        public long baseTxid()
+        {
+            return baseTxid;
+        }
+
+        /** Returns the position after which the market's history begins in the local journal. */
+        public long basePosition()
+        {
+            return basePosition;
+        }
+
+        /** The owner agent's write access to the shared state of one market. */
+        public final class OwnerAgentWriter
+        {
+            private long triggerCount;
+
+            /**
+             * Records a change of ownership, and resets the committed position: under another owner more may be committed than
+             * this node knows, and entries not known to be committed may be superseded.
+             */
+            public void setOwned(final boolean value)
+            {
+                isOwned = value;
+                watermarks.commit(0);
+            }
+
+            public void setReplicaNodeId(final int nodeId)
+            {
+                replicaNodeId = nodeId;
+            }
+
+            public void commit(final long txid)
+            {
+                committedTxid = txid;
+            }
+
+            /** Triggers a snapshot request, because the other replica cannot supply the entries that the local journal lacks. */
+            public void triggerSnapshotRequest()
+            {
+                triggerCount++;
+                ownerSnapshotTriggers = triggerCount;
+            }
+
+            public void setDeletedEntriesSummary(final SnapshotHead head)
+            {
+                deletedEntriesSummary = head;
+            }
+
+            /**
+             * Records that the other replica has all entries up to a position. The summary of deleted entries is kept only if it
+             * extends beyond that position.
+             */
+            public void onReplicaMatched(final long position)
+            {
+                final SnapshotHead head = deletedEntriesSummary;
+                if (null != head && position >= head.numbers().position())
+                {
+                    deletedEntriesSummary = null;
+                }
+            }
+
+            /**
+             * Removes and returns the history that the local journal reported for a session, or returns null if a later session
+             * has replaced it.
+             */
+            public MarketHistory takeReportedHistory(final long session)
+            {
+                final ReportedHistory reported = reportedHistory;
+                if (null == reported || reported.session() != session)
+                {
+                    return null;
+                }
+
+                reportedHistory = null;
+
+                return reported.history();
+            }
+        }
+
+        /** The journal agent's write access to the shared state of one market. */
+        public final class JournalAgentWriter
+        {
+            private long heartbeats;
+            private long triggerCount;
+
+            /** Records that the local journal follows an owner, in a session with the given epoch. */
+            public void follow(final int ownerNodeId, final long epoch)
+            {
+                followedNodeId = ownerNodeId;
+                fenceEpoch = epoch;
+            }
+
+            public void setSuccessor(final long epoch)
+            {
+                successor = epoch;
+            }
+
+            public void setForeignNodeId(final int nodeId)
+            {
+                foreignNodeId = nodeId;
+            }
+
+            public void setIdle(final boolean value)
+            {
+                isIdle = value;
+            }
+
+            public void onHeartbeat()
+            {
+                heartbeats++;
+                heartbeatCount = heartbeats;
+            }
+
+            /**
+             * Publishes the epoch chain after an epoch was established or discarded. The copy must not be modified afterwards.
+             */
+            public void publishChain(final EpochChain copy)
+            {
+                chain = copy;
+            }
+
+            /**
+             * Publishes the last durable position and txid, and the highest txid known to be committed. Called once per fsync.
+             */
+            public void publishDurable(final long position, final long txid, final long committed)
+            {
+                DURABLE_POSITION.lazySet(SharedState.this, position);
+                DURABLE_TXID.lazySet(SharedState.this, txid);
+                watermarks.commitFrame(committed);
+            }
+
+            /**
+             * Publishes a copy of the history for a session with the local owner agent. Must be called before the status is sent.
+             */
+            public void publishHistory(final long session, final MarketHistory copy)
+            {
+                reportedHistory = new ReportedHistory(session, copy);
+            }
+
+            /** Triggers a snapshot request, because the other replica may have a snapshot that the local journal needs. */
+            public void triggerSnapshotRequest(final MarketHistory history)
+            {
+                lastTxidAtTrigger = history.lastTxid();
+                baseTxid = history.chain().baseTxid();
+                basePosition = history.chain().basePosition();
+                triggerCount++;
+                snapshotTriggerCount = triggerCount;
+            }
+
+            public void setDeletedEntriesSummary(final SnapshotHead head)
+            {
+                deletedEntriesSummary = head;
+            }
+        }
+    }
+
+    /** The local journal's history at the time when it accepted a session. */
+    private record ReportedHistory(long session, MarketHistory history)
+    {
+    }
+
+    /**
+     * Returns the queue from which the journal agent takes the heads of downloaded snapshots. The journal must continue the
+     * market's history after each of them.
+     */
+    public Queue<SnapshotHead> pendingBases()
+    {
+        return pendingBases;
+    }
+
+    /**
+     * Records that the journal agent has fsynced everything that it received. Called in each of its duty cycles, so that a
+     * stalled disk can be detected.
+     */
+    public void onJournalCycle()
+    {
+        journalCycleCount.lazySet(journalCycleCount.getPlain() + 1);
+    }
+
+    /** Returns the number of calls of {@link #onJournalCycle}. */
+    long journalCycleCount()
+    {
+        return journalCycleCount.get();
+    }
+
+    public SharedState get(final long marketId)
+    {
+        return statesByMarketId.computeIfAbsent(marketId, (id) -> new SharedState());
+    }
+}

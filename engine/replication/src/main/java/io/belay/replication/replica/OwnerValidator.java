@@ -1,0 +1,87 @@
+package io.belay.replication.replica;
+
+import io.belay.journal.CommonPoint;
+import io.belay.journal.EpochChain;
+import io.belay.replication.FrameSink;
+import io.belay.sbe.wal.Claim;
+import io.belay.sbe.wal.StateReason;
+import io.belay.wire.Epoch;
+
+/**
+ * Decides whether a replica may follow an owner, including the local node's, based on the owner's epoch, its claim and both epoch
+ * chains. Runs on the thread that appends to the journal, so that no entry is appended between the decision and the raising of
+ * the fence.
+ */
+final class OwnerValidator
+{
+    private final int nodeId;
+    private final FrameSink sink;
+
+    OwnerValidator(final int nodeId, final FrameSink sink)
+    {
+        this.nodeId = nodeId;
+        this.sink = sink;
+    }
+
+    /**
+     * Returns the reason to reject an owner, or null to accept it. An epoch is fenced if it is below the fence epoch, or if it
+     * equals the fence epoch but is a new proposal by another incarnation. A higher epoch alone does not make an owner
+     * legitimate: the epoch chains decide that.
+     */
+    StateReason rejectionReason(final ReplicaMarket market, final MarketOpenRequest marketOpenRequest)
+    {
+        final long epoch = marketOpenRequest.epoch();
+        if (epoch < market.fenceEpoch ||
+            (epoch == market.fenceEpoch && marketOpenRequest.ownerInstance() != market.fenceInstance &&
+            marketOpenRequest.chain().indexOf(epoch) < 0))
+        {
+            return StateReason.FENCED;
+        }
+
+        return nodeId == marketOpenRequest.ownerNodeId() ?
+            localRejectionReason(market, marketOpenRequest.claim(), marketOpenRequest.chain()) :
+            remoteRejectionReason(market, marketOpenRequest.ownerNodeId(), marketOpenRequest.claim(), marketOpenRequest.chain());
+    }
+
+    private StateReason localRejectionReason(final ReplicaMarket market, final Claim claim, final EpochChain ownerChain)
+    {
+        final EpochChain chain = market.history.chain();
+
+        return switch (claim)
+        {
+            case TOKEN -> chain.mayGoAlone(sink.journalId()) ? null : StateReason.NOT_ELIGIBLE;
+            case GRANTED -> chain.mayBeLetAlone(sink.journalId()) ? null : StateReason.NOT_ELIGIBLE;
+            case HANDED -> chain.isNewestHeldBy(sink.journalId()) ? null : StateReason.NOT_ELIGIBLE;
+            case FORCED -> null;
+            default -> isCreatorOf(nodeId, CommonPoint.newestEstablished(chain, ownerChain)) ? null : StateReason.OWNED;
+        };
+    }
+
+    private StateReason remoteRejectionReason(
+        final ReplicaMarket market, final int ownerNodeId, final Claim claim, final EpochChain ownerChain)
+    {
+        final EpochChain chain = market.history.chain();
+        final boolean ownerHasNewerEpoch = Epoch.NONE != CommonPoint.successor(chain, ownerChain);
+        final boolean isOwnedLocally = nodeId == market.ownerNodeId && market.sharedState.isOwned();
+        if (Claim.HANDED != claim &&
+            (!isCreatorOf(ownerNodeId, CommonPoint.newestEstablished(chain, ownerChain)) ||
+            (isOwnedLocally && !ownerHasNewerEpoch)))
+        {
+            return StateReason.OWNED;
+        }
+
+        if (Claim.FORCED == claim || !CommonPoint.hasDiverged(chain, ownerChain))
+        {
+            return null;
+        }
+
+        market.sharedStateWriter.setSuccessor(CommonPoint.successor(chain, ownerChain));
+
+        return StateReason.DIVERGED;
+    }
+
+    private static boolean isCreatorOf(final int nodeId, final long epoch)
+    {
+        return Epoch.NONE == epoch || Epoch.nodeId(epoch) == nodeId;
+    }
+}

@@ -1,0 +1,212 @@
+package io.belay.replication.snapshot;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotStore;
+import io.belay.journal.StoredSnapshot;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.log.ReplicationException;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.transfer.FetchState;
+import org.agrona.ErrorHandler;
+
+/**
+ * Downloads snapshots from the other replica of each market. It first requests a snapshot that the local journal needs because
+ * retention at the other node has deleted missing frames. Otherwise it requests the newest snapshot, so that this survives the
+ * loss of one disk.
+ * <p>
+ * A download is triggered when the journal agent accepts an owner's session or stores a SnapshotMark. Markets are served one at a
+ * time. Runs on the snapshot thread.
+ */
+public final class SnapshotReplicator
+{
+    private static final long RETRY_NS = 250_000_000L;
+    private static final long RETRY_MAX_NS = 10_000_000_000L;
+    private static final int FAILURES_BEFORE_REPORT = 4;
+
+    private final int nodeId;
+    private final SharedMarketStates sharedStates;
+    private final SnapshotStore store;
+    private final SnapshotReceiver receiver;
+    private final Consumer<StoredSnapshot> onStored;
+    private final ErrorHandler errorHandler;
+    private final List<MarketDownload> downloads = new ArrayList<>();
+    private final Queue<MarketDownload> due = new ArrayDeque<>();
+    private MarketDownload current;
+    private boolean isForJournal;
+
+    /** The download state of one market. */
+    private static final class MarketDownload
+    {
+        final MarketDefinition market;
+        final SharedMarketStates.SharedState sharedState;
+        long triggerCount;
+        boolean isDue;
+        int failureCount;
+        long retryNs;
+        String error = "";
+
+        MarketDownload(final MarketDefinition market, final SharedMarketStates.SharedState sharedState)
+        {
+            this.market = market;
+            this.sharedState = sharedState;
+        }
+    }
+
+    public SnapshotReplicator(
+        final int nodeId,
+        final SharedMarketStates sharedStates,
+        final SnapshotStore store,
+        final SnapshotReceiver receiver,
+        final Consumer<StoredSnapshot> onStored,
+        final ErrorHandler errorHandler)
+    {
+        this.nodeId = nodeId;
+        this.sharedStates = sharedStates;
+        this.store = store;
+        this.receiver = receiver;
+        this.onStored = onStored;
+        this.errorHandler = errorHandler;
+    }
+
+    public void add(final MarketDefinition market)
+    {
+        downloads.add(new MarketDownload(market, sharedStates.get(market.marketId())));
+    }
+
+    public int doWork(final long nowNs)
+    {
+        queueDueMarkets(nowNs);
+        final int work = receiver.doWork(nowNs);
+        if (null != current && receiver.state().isTerminal())
+        {
+            onFetchEnded(nowNs);
+        }
+
+        if (null == current)
+        {
+            current = due.poll();
+            if (null != current)
+            {
+                current.isDue = false;
+                request(true, current.sharedState.lastTxidAtTrigger() + 1, nowNs);
+            }
+        }
+
+        return work;
+    }
+
+    private void queueDueMarkets(final long nowNs)
+    {
+        for (int i = downloads.size() - 1; i >= 0; i--)
+        {
+            final MarketDownload download = downloads.get(i);
+            final long triggerCount = download.sharedState.snapshotTriggerCount();
+            if (triggerCount != download.triggerCount || (download.failureCount > 0 && nowNs - download.retryNs >= 0))
+            {
+                download.retryNs = nowNs + RETRY_MAX_NS;
+                download.triggerCount = triggerCount;
+                if (!download.isDue)
+                {
+                    download.isDue = true;
+                    due.add(download);
+                }
+            }
+        }
+    }
+
+    /**
+     * Requests a snapshot: one that covers frames missing from the journal, or else one that is newer than the newest local one.
+     */
+    private void request(final boolean forJournal, final long fromTxid, final long nowNs)
+    {
+        final int source = source(current);
+        isForJournal = forJournal;
+        if (0 == source)
+        {
+            current = null;
+        }
+        else
+        {
+            receiver.fetch(source, current.market.marketId(), current.sharedState.fenceEpoch(), fromTxid, nowNs);
+        }
+    }
+
+    /** Returns the node to download from: the market's owner or, if that is this node, its standby. */
+    private int source(final MarketDownload download)
+    {
+        final int followed = download.sharedState.followedNodeId();
+
+        return followed == nodeId ? download.sharedState.replicaNodeId() : followed;
+    }
+
+    private void onFetchEnded(final long nowNs)
+    {
+        final MarketDownload download = current;
+        final StoredSnapshot stored = FetchState.STORED == receiver.state() ? receiver.snapshot() : null;
+        if (FetchState.GIVEN_UP == receiver.state() && (isForJournal || null != receiver.offer()))
+        {
+            download.error = receiver.failureReason(); // It is not an error if the other node has no snapshot to replicate.
+        }
+
+        if (null != stored)
+        {
+            onStored.accept(stored);
+        }
+
+        if (isForJournal && null != receiver.deletedEntriesSummary())
+        {
+            sharedStates.pendingBases().add(receiver.deletedEntriesSummary());
+        }
+        else if (isForJournal && null == stored)
+        {
+            final StoredSnapshot newest = store.newest(download.market.marketId(), 0);
+            request(false, null == newest ? 1 : newest.txid() + 1, nowNs);
+            if (null != current)
+            {
+                return;
+            }
+        }
+        else if (isForJournal && null != receiver.offer() && receiver.offer().areFramesDeleted())
+        {
+            requestRebase(download, stored);
+        }
+
+        current = null;
+        recordResult(download, nowNs);
+    }
+
+    /** Asks the journal agent to rebase on a snapshot. A snapshot that was stored earlier may have been moved in the meantime. */
+    private void requestRebase(final MarketDownload download, final StoredSnapshot stored)
+    {
+        try
+        {
+            sharedStates.pendingBases().add(store.head(stored));
+        }
+        catch (final SnapshotException ex)
+        {
+            download.error = ex.getMessage();
+        }
+    }
+
+    /**
+     * Schedules a retry after a failure. The error is reported only after several attempts, because two nodes that are starting
+     * do not become replicas at the same moment.
+     */
+    private void recordResult(final MarketDownload download, final long nowNs)
+    {
+        download.failureCount = download.error.isEmpty() ? 0 : download.failureCount + 1;
+        download.retryNs = nowNs + Math.min(RETRY_NS << Math.min(download.failureCount, Byte.SIZE), RETRY_MAX_NS);
+        if (FAILURES_BEFORE_REPORT == download.failureCount)
+        {
+            errorHandler.onError(new ReplicationException("market " + download.market.name() + ": " + download.error, null));
+        }
+
+        download.error = "";
+    }
+}

@@ -1,0 +1,166 @@
+package io.belay.replication.term;
+
+import java.util.stream.IntStream;
+
+import io.belay.journal.EpochChain;
+import io.belay.replication.feed.ReplicaErrorMessages;
+import io.belay.replication.log.OwnerNode;
+import io.belay.sbe.wal.Claim;
+import io.belay.wire.Epoch;
+import org.agrona.collections.IntHashSet;
+
+/**
+ * Checks with the other nodes before a term starts on possibly outdated knowledge.
+ * <p>
+ * An owner that starts with an empty journal either has a new market or has lost its disk. In the latter case it does not know
+ * the last replica set, because its configured standby may have been replaced. The same applies to an owner whose standby has
+ * lost its disk. The owner therefore asks all other nodes for their newest established epoch. It normally waits only briefly,
+ * because a node may be configured before it exists. If the local disk is known to be lost, it waits until every node has
+ * responded.
+ */
+final class FirstTermCheck
+{
+    /** The id of all requests of this check. They need no correlation, because any response is equally valid. */
+    static final long REQUEST_ID = 0;
+
+    private static final long RESPONSE_TIMEOUT_NS = 500_000_000L;
+    private static final long RETRY_NS = 50_000_000L;
+
+    private final MarketOwnership market;
+    private final OwnerNode node;
+    private final PeerNodes nodes;
+    private final MissingOwnerDetector missingOwnerDetector;
+    /** The newest established epoch that another node has reported. */
+    private long newestReportedEpoch = Epoch.NONE;
+    private final IntHashSet respondedNodeIds = new IntHashSet();
+    private boolean isComplete;
+    private boolean isOwnershipUnknown;
+    private long lastPollNs;
+    private long nextRequestNs;
+    private long deadlineNs;
+
+    FirstTermCheck(
+        final MarketOwnership market, final OwnerNode node, final PeerNodes nodes,
+        final MissingOwnerDetector missingOwnerDetector)
+    {
+        this.market = market;
+        this.node = node;
+        this.nodes = nodes;
+        this.missingOwnerDetector = missingOwnerDetector;
+        lastPollNs = node.nanoTime() - RESPONSE_TIMEOUT_NS;
+        isComplete = !market.log().chain().isEmpty();
+    }
+
+    /** Ends the check, because this process has established a term. */
+    void complete()
+    {
+        isComplete = true;
+    }
+
+    /** Restarts the check, because the intended standby has lost its disk and may have owned the market with another standby. */
+    void restart()
+    {
+        isComplete = false;
+    }
+
+    /** Returns whether the check is unnecessary. That includes a promoted node, which has replicated from the previous owner. */
+    private boolean isCheckUnnecessary()
+    {
+        return !market.log().chain().isEmpty() && (isComplete || Claim.OWNS != market.term.claim());
+    }
+
+    /**
+     * Returns whether an empty journal may be restored from a standby that reports this chain. A standby that has since been
+     * released may have entries that were never committed, and restoring them would diverge from the other nodes' logs.
+     */
+    boolean mayRestoreFrom(final EpochChain reportedChain, final long nowNs)
+    {
+        final int newest = reportedChain.newestEstablished();
+        newestReportedEpoch = newest < 0 ? newestReportedEpoch : Math.max(newestReportedEpoch, reportedChain.epoch(newest));
+
+        final boolean mayRestore = !market.log().chain().isEmpty() || mayBegin(nowNs);
+        final String unresponsiveNode = mayRestore && market.log().chain().isEmpty() ? unresponsiveNode() : null;
+        if (null != unresponsiveNode && !isOwnershipUnknown)
+        {
+            market.problem(ReplicaErrorMessages.mayHaveNewerEntries(
+                market.name(), unresponsiveNode, nodes.name(market.term.linkNodeId())));
+        }
+
+        isOwnershipUnknown = null != unresponsiveNode;
+
+        return mayRestore && !isOwnershipUnknown;
+    }
+
+    /** Returns whether ownership is undetermined because a node that may know a newer epoch is unresponsive. */
+    boolean isOwnershipUnknown()
+    {
+        return isOwnershipUnknown;
+    }
+
+    /**
+     * Returns the name of a node that has not responded, or null. That node may be the only one with the market's newest entries,
+     * and appending without them would make the logs diverge.
+     */
+    private String unresponsiveNode()
+    {
+        final int standbyNodeId = market.term.linkNodeId();
+
+        return IntStream.of(nodes.otherNodeIds())
+            .filter((nodeId) -> nodeId != standbyNodeId && !respondedNodeIds.contains(nodeId))
+            .mapToObj(nodes::name).findFirst().orElse(null);
+    }
+
+    /**
+     * Returns whether a term may start, because no node has reported a newer epoch within the waiting time. The caller polls this
+     * method, which sends and repeats the requests.
+     */
+    boolean mayBegin(final long nowNs)
+    {
+        final int standbyNodeId = market.term.linkNodeId();
+        if (isCheckUnnecessary() || !nodes.hasPeerOtherThan(standbyNodeId))
+        {
+            return true;
+        }
+
+        if (nowNs - lastPollNs >= RESPONSE_TIMEOUT_NS)
+        {
+            respondedNodeIds.clear();
+            nextRequestNs = nowNs;
+            deadlineNs = nowNs + 2 * node.config().replicaTimeoutNs();
+        }
+
+        lastPollNs = nowNs;
+        if (nowNs - nextRequestNs >= 0)
+        {
+            nextRequestNs = nowNs + RETRY_NS;
+            if (nodes.requestStatusFromPeers(REQUEST_ID, market.log().marketId(), standbyNodeId) &&
+                deadlineNs - nowNs > RESPONSE_TIMEOUT_NS)
+            {
+                deadlineNs = nowNs + RESPONSE_TIMEOUT_NS; // All requests were sent, so a shorter wait is enough.
+            }
+        }
+
+        return nowNs - deadlineNs >= 0;
+    }
+
+    /** Handles another node's replica status. If it names a newer established epoch, the market continues from that epoch. */
+    OwnershipDecision onPeerStatus(final PeerReplicaStatus peerReplicaStatus, final long nowNs)
+    {
+        respondedNodeIds.add(peerReplicaStatus.nodeId());
+        final long epoch = peerReplicaStatus.epoch();
+        if (!market.isOwner() || !market.isBetweenTerms() || isCheckUnnecessary() ||
+            epoch <= Math.max(newestReportedEpoch, market.log().history().lastEpoch()))
+        {
+            return null;
+        }
+
+        newestReportedEpoch = epoch;
+        missingOwnerDetector.onEpochReported(epoch);
+        lastPollNs = nowNs - RESPONSE_TIMEOUT_NS; // Restart the check, this time including the previously intended standby.
+
+        return Epoch.nodeId(epoch) == node.id() ?
+            OwnershipDecision.begin(market.replicatedTerm(Claim.OWNS, peerReplicaStatus.nodeId()),
+            ReplicaErrorMessages.unknownEpoch(epoch)) :
+            OwnershipDecision.follow(Epoch.nodeId(epoch), ReplicaErrorMessages.unknownEpoch(epoch));
+    }
+}

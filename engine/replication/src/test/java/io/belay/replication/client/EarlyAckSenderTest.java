@@ -1,0 +1,43 @@
+package io.belay.replication.client;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.replication.Pipe;
+import org.agrona.collections.MutableInteger;
+import org.junit.jupiter.api.Test;
+
+/** For how long the replicas of a market are asked to say what they hold. */
+class EarlyAckSenderTest
+{
+    private final EarlyAckSender words = new EarlyAckSender(77, null, null);
+
+    private ClientSession opened(final long id, final boolean wantsHeld)
+    {
+        final ClientSession session = new ClientSession(id, id, true, "client", new Pipe(), 1, false, new MutableInteger());
+        session.wantsEarlyAcks = wantsHeld;
+        words.onMarketOpened(session);
+
+        return session;
+    }
+
+    @Test
+    void shouldAskNothingForAClientThatDoesNotWantTheWord()
+    {
+        opened(1, false);
+
+        assertFalse(words.isWanted());
+    }
+
+    @Test
+    void shouldAskUntilTheLastClientThatWantsTheWordHasGone()
+    {
+        final ClientSession first = opened(1, true);
+        opened(2, true).close();
+        assertTrue(words.isWanted());
+
+        first.close();
+
+        assertFalse(words.isWanted());
+    }
+}

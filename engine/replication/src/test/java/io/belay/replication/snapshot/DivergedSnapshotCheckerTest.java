@@ -1,0 +1,181 @@
+package io.belay.replication.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.journal.EpochChain;
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.SnapshotConfig;
+import io.belay.journal.SnapshotHead;
+import io.belay.journal.SnapshotWriter;
+import io.belay.journal.StoredSnapshot;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.TestCluster;
+import io.belay.replication.TestEntries;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A snapshot as of txid 10, and what the own journal holds instead of the frames before it, or as well.
+ * <pre>
+ *   position   1      2            3   4   ...  12
+ *              start  established  1   2   ...  10
+ * </pre>
+ */
+class DivergedSnapshotCheckerTest
+{
+    private static final long MARKET = 77;
+    private static final long FIRST = Epoch.next(Epoch.NONE, TestCluster.ALPHA);
+    private static final long SECOND = Epoch.next(FIRST, TestCluster.BETA);
+
+    private final TestEntries entries = new TestEntries(MARKET);
+    private final SharedMarketStates sharedStates = new SharedMarketStates();
+    private final MarketHistory own = new MarketHistory(MARKET);
+    private final List<Throwable> errors = new ArrayList<>();
+    private final List<Long> changed = new ArrayList<>();
+    private FileSnapshotStore store;
+    private DivergedSnapshotChecker givenUp;
+    private StoredSnapshot snapshot;
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void store()
+    {
+        store = FileSnapshotStore.open(new SnapshotConfig(directory, 2, 0), errors::add);
+        final MarketHistory history = new MarketHistory(MARKET);
+        takeFrames(history, 10);
+        final SnapshotHead head =
+            SnapshotHead.asOf(history, entries.frame(FIRST, 12, 10), 0, 101, 1, history.clientsAsOf(12, 10));
+        try (SnapshotWriter writer = store.begin(head, 0))
+        {
+            snapshot = writer.commit(null);
+        }
+
+        givenUp = new DivergedSnapshotChecker(sharedStates, store, changed::add, errors::add);
+        givenUp.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
+    }
+
+    private static void take(final MarketHistory history, final UnsafeBuffer entry)
+    {
+        history.onEntry(Entry.templateId(entry, 0), entry, 0);
+    }
+
+    private void takeFrames(final MarketHistory history, final int count)
+    {
+        take(history, entries.start(FIRST, 1, 1));
+        take(history, entries.established(FIRST, 2, 0));
+        for (int txid = 1; txid <= count; txid++)
+        {
+            take(history, entries.frame(FIRST, 2 + txid, txid));
+        }
+    }
+
+    /** As the journal's agent does. */
+    private void know()
+    {
+        final EpochChain copy = new EpochChain();
+        copy.addFirst(own.chain(), own.chain().size());
+        final SharedMarketStates.SharedState.JournalAgentWriter notes = sharedStates.get(MARKET).new JournalAgentWriter();
+        notes.publishDurable(own.lastPosition(), own.lastTxid(), own.committedTxid());
+        notes.publishChain(copy);
+        givenUp.doWork();
+    }
+
+    private void assertInUse()
+    {
+        assertEquals(List.of(snapshot), store.list(MARKET));
+        assertEquals(List.of(), errors);
+        assertEquals(List.of(), changed);
+    }
+
+    private void assertSetAside()
+    {
+        assertEquals(List.of(), store.list(MARKET));
+        assertEquals(List.of(MARKET), changed);
+        final String words = errors.get(0).getMessage();
+        final String file = words.replaceAll(".* it is kept as (\\S+) until .*", "$1");
+        assertTrue(Files.exists(Path.of(file)), words);
+    }
+
+    @Test
+    void shouldSetAsideWhatAnotherNodeHadAloneBeforeTheMarketWentOnWithoutIt()
+    {
+        takeFrames(own, 5);
+        take(own, entries.start(SECOND, 8, 6));
+        take(own, entries.established(SECOND, 9, 5));
+        know();
+
+        assertSetAside();
+    }
+
+    @Test
+    void shouldSetAsideWhatTheOwnJournalHasSuperseded()
+    {
+        takeFrames(own, 12);
+        know();
+        assertInUse();
+
+        take(own, entries.superseded(SECOND, 8, 6));
+        take(own, entries.start(SECOND, 8, 6));
+        take(own, entries.established(SECOND, 9, 5));
+        know();
+        assertSetAside();
+    }
+
+    @Test
+    void shouldSetAsideWhatContradictsAFrameThatIsCommittedHere()
+    {
+        takeFrames(own, 5);
+        take(own, entries.start(SECOND, 8, 6));
+        take(own, entries.frame(SECOND, 9, 6));
+        take(own, entries.frame(SECOND, 10, 7, 6));
+        know();
+
+        assertSetAside();
+    }
+
+    @Test
+    void shouldKeepWhatGoesFurtherThanTheOwnJournal()
+    {
+        know();
+        assertInUse();
+
+        takeFrames(own, 5);
+        know();
+        assertInUse();
+    }
+
+    @Test
+    void shouldKeepWhatOnlyAnAttemptThatCameToNothingContradicts()
+    {
+        takeFrames(own, 5);
+        take(own, entries.frame(FIRST, 8, 6, 5));
+        take(own, entries.start(SECOND, 9, 7));
+        know();
+
+        assertInUse();
+    }
+
+    @Test
+    void shouldKeepWhatLaterEpochsGoOnFrom()
+    {
+        takeFrames(own, 10);
+        take(own, entries.start(SECOND, 13, 11));
+        take(own, entries.established(SECOND, 14, 10));
+        know();
+
+        assertInUse();
+    }
+}

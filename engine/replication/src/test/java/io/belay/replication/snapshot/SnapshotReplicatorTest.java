@@ -1,0 +1,260 @@
+package io.belay.replication.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.Sha256;
+import io.belay.journal.SnapshotConfig;
+import io.belay.journal.SnapshotHead;
+import io.belay.journal.SnapshotWriter;
+import io.belay.journal.StoredSnapshot;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.TestCluster;
+import io.belay.replication.TestEntries;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.sbe.wal.ResponseCode;
+import io.belay.transfer.ReceiverConfig;
+import io.belay.wire.Epoch;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a node asks the other one for a snapshot, and what it does with each answer. */
+class SnapshotReplicatorTest
+{
+    private static final long MARKET = 77;
+    private static final int GAMMA = 3;
+    private static final long MS = 1_000_000;
+    private static final long FIRST = Epoch.next(Epoch.NONE, TestCluster.ALPHA);
+
+    private final List<SnapshotRequest> asked = new ArrayList<>();
+    private final List<Throwable> errors = new ArrayList<>();
+    private final SharedMarketStates sharedStates = new SharedMarketStates();
+    private final SharedMarketStates.SharedState.JournalAgentWriter notes = sharedStates.get(MARKET).new JournalAgentWriter();
+    private FileSnapshotStore store;
+    private SnapshotReceiver receiver;
+    private SnapshotReplicator copies;
+    private long nowNs = -1;
+    @TempDir
+    private Path directory;
+
+    /** Writes down what is asked. */
+    private final class Asked implements SnapshotOutput
+    {
+        @Override
+        public boolean request(final SnapshotRequest request)
+        {
+            return asked.add(request);
+        }
+
+        @Override
+        public boolean response(
+            final SnapshotResponse response, final DirectBuffer buffer, final int offset, final int length)
+        {
+            throw new AssertionError("nobody has asked");
+        }
+
+        @Override
+        public int chunkLengthMax(final int nodeId)
+        {
+            return 1_000;
+        }
+    }
+
+    @BeforeEach
+    void start()
+    {
+        store = FileSnapshotStore.open(new SnapshotConfig(directory, 1, 0), errors::add);
+        receiver = new SnapshotReceiver(TestCluster.BETA, 202, 1, store, (head) -> false, new Asked(), ReceiverConfig.DEFAULT);
+        copies = new SnapshotReplicator(TestCluster.BETA, sharedStates, store, receiver, (snapshot) -> { }, errors::add);
+        copies.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
+    }
+
+    /** The journal's agent has accepted an owner's session, and holds frames up to a txid. */
+    private void cue(final int ownerNodeId, final long heldTxid)
+    {
+        final MarketHistory history = new MarketHistory(MARKET);
+        history.restore(heldTxid + 2, heldTxid, 1, 1, 0, 0, 0);
+        notes.follow(ownerNodeId, 1);
+        notes.triggerSnapshotRequest(history);
+    }
+
+    private void pass(final long durationMs)
+    {
+        for (long i = 0; i < durationMs; i++)
+        {
+            nowNs += MS;
+            copies.doWork(nowNs);
+        }
+    }
+
+    private void answer(final ResponseCode code)
+    {
+        final SnapshotRequest last = asked.get(asked.size() - 1);
+        receiver.onResponse(
+            new SnapshotResponse(
+                code, last.toNodeId(), last.fromNodeId(), MARKET, 1, 0, 0, 101, last.session(), 0, 0, null, 0, false),
+            new UnsafeBuffer(0, 0), 0, 0, nowNs);
+    }
+
+    private void offer(final long totalLength)
+    {
+        offer(totalLength, Sha256.of(new byte[Sha256.LENGTH]), false);
+    }
+
+    private void offer(final long totalLength, final Sha256 headSha256, final boolean areFramesRetired)
+    {
+        final SnapshotRequest last = asked.get(asked.size() - 1);
+        receiver.onResponse(
+            new SnapshotResponse(ResponseCode.OK, last.toNodeId(), last.fromNodeId(), MARKET, 1, 0, 0, 101, last.session(),
+                0, totalLength, headSha256, 1_000, areFramesRetired),
+            new UnsafeBuffer(new byte[100]), 0, 100, nowNs);
+    }
+
+    @Test
+    void shouldAskNobodyWithoutAReason()
+    {
+        pass(100);
+
+        assertEquals(List.of(), asked);
+    }
+
+    @Test
+    void shouldAskAgainWhileTheOtherNodeCannotSayAndTellItOnceThatLasts()
+    {
+        cue(TestCluster.ALPHA, 40);
+        for (int i = 1; i <= 6; i++)
+        {
+            awaitQuestion(41);
+            answer(ResponseCode.UNKNOWN_MARKET);
+            awaitQuestion(1);
+            answer(ResponseCode.OK);
+            pass(2);
+            assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
+        }
+
+        assertTrue(errors.get(0).getMessage().contains("store a snapshot"), errors::toString);
+    }
+
+    @Test
+    void shouldTellOnceItLastsThatThereIsNoRoomForACopy()
+    {
+        cue(TestCluster.ALPHA, 40);
+        for (int i = 1; i <= 6; i++)
+        {
+            awaitQuestion(41);
+            answer(ResponseCode.OK); // The journal lacks nothing.
+            awaitQuestion(1);
+            offer(1L << 50);
+            pass(2);
+            assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
+        }
+
+        assertTrue(errors.get(0).getMessage().contains("BTC-USD: not enough free space for snapshot"), errors::toString);
+    }
+
+    @Test
+    void shouldSayNothingWhereNobodyHasStoredASnapshot()
+    {
+        cue(TestCluster.ALPHA, 40);
+        awaitQuestion(41);
+        answer(ResponseCode.OK);
+        awaitQuestion(1);
+        answer(ResponseCode.UNKNOWN_MARKET); // Retention has deleted the first frames.
+        pass(20_000);
+
+        assertEquals(2, asked.size());
+        assertEquals(List.of(), errors);
+    }
+
+    private void awaitQuestion(final long fromTxid)
+    {
+        final int before = asked.size();
+        for (int i = 0; i < 100_000 && asked.size() == before; i++)
+        {
+            pass(1);
+        }
+
+        assertEquals(fromTxid, asked.get(asked.size() - 1).fromTxid());
+    }
+
+    @Test
+    void shouldAskForWhatTheJournalLacksAndThenForANewerSnapshot()
+    {
+        cue(TestCluster.ALPHA, 40);
+        pass(2);
+        assertEquals(TestCluster.ALPHA, asked.get(0).toNodeId());
+        assertEquals(41, asked.get(0).fromTxid());
+        answer(ResponseCode.OK);
+        pass(3);
+        assertEquals(1, asked.get(1).fromTxid());
+        answer(ResponseCode.OK);
+        pass(20_000);
+
+        assertEquals(2, asked.size());
+        assertEquals(List.of(), errors);
+    }
+
+    /** The other node offers one that is stored here already, as far as this node knows. */
+    @Test
+    void shouldTellOnceItLastsThatASnapshotWasMovedAway() throws IOException
+    {
+        final TestEntries entries = new TestEntries(MARKET);
+        final StoredSnapshot stored;
+        try (SnapshotWriter writer = store.begin(SnapshotHead.asOf(
+            entries.journal(60).markets().getOrCreate(MARKET), entries.frame(FIRST, 51, 50), 0, 101, 1, new byte[0]), 0))
+        {
+            stored = writer.commit(null);
+        }
+
+        try (Stream<Path> files = Files.walk(directory).filter(Files::isRegularFile))
+        {
+            for (final Path file : files.toList())
+            {
+                Files.delete(file);
+            }
+        }
+
+        cue(TestCluster.ALPHA, 40);
+        for (int i = 1; i <= 6; i++)
+        {
+            awaitQuestion(41);
+            offer(stored.totalLength(), stored.headSha256(), true);
+            pass(2);
+            assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
+        }
+
+        assertTrue(errors.get(0).getMessage().contains("the file may have been moved or deleted"), errors::toString);
+    }
+
+    @Test
+    void shouldAskNobodyWhenItKeepsTheMarketAlone()
+    {
+        cue(TestCluster.BETA, 0);
+        pass(2);
+
+        assertEquals(List.of(), asked);
+    }
+
+    @Test
+    void shouldAskItsPresentStandbyWhenItOwnsTheMarketItself()
+    {
+        sharedStates.get(MARKET).new OwnerAgentWriter().setReplicaNodeId(GAMMA);
+        cue(TestCluster.BETA, 0);
+        pass(2);
+
+        assertEquals(GAMMA, asked.get(0).toNodeId());
+        assertEquals(1, asked.get(0).fromTxid());
+    }
+}

@@ -1,0 +1,273 @@
+package io.belay.replication.term;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.Pipe;
+import io.belay.replication.TestCluster;
+import io.belay.replication.TestNode;
+import io.belay.replication.TestNodes;
+import io.belay.replication.log.OwnerState;
+import io.belay.sbe.client.Command;
+import io.belay.sbe.wal.HandoverAnswerEncoder;
+import io.belay.sbe.wal.HandoverCode;
+import io.belay.sbe.wal.MessageHeaderDecoder;
+import io.belay.sbe.wal.MessageHeaderEncoder;
+import io.belay.sbe.wal.PassDecoder;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node is told to stop, and the other one goes on without it before it has ended. */
+class GracefulShutdownTest
+{
+    private static final String BTC = "BTC-USD";
+    private static final long AFTER_NS = 500_000_000L;
+
+    private TestNodes nodes = new TestNodes(2);
+    private TestNode alpha = nodes.node(TestNodes.ALPHA);
+    private TestNode beta = nodes.node(TestNodes.BETA);
+
+    private void reset(final int count)
+    {
+        nodes = new TestNodes(count);
+        alpha = nodes.node(TestNodes.ALPHA);
+        beta = nodes.node(TestNodes.BETA);
+    }
+
+    private void live(final long degradeAfterNs, final long failoverAfterNs)
+    {
+        nodes.markets.add(new MarketDefinition(
+            BTC, MarketId.of(BTC), TestNodes.ALPHA, TestNodes.BETA, 2, degradeAfterNs, failoverAfterNs, 0));
+        nodes.startAll();
+        assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
+        nodes.pass(TestNodes.SECOND_NS);
+    }
+
+    /** Answers how long it took. */
+    private long leave(final TestNode node)
+    {
+        final long startNs = nodes.nowNs;
+        node.leave();
+        nodes.runUntil(node::hasLeft);
+        node.kill();
+
+        return nodes.nowNs - startNs;
+    }
+
+    private void awaitPair(final TestNode owner)
+    {
+        nodes.runUntil(() -> OwnerState.LIVE == owner.view(BTC).state() && 2 == owner.view(BTC).w());
+    }
+
+    @Test
+    void shouldEndAtOnceWhereTheMarketNeedsBothDisks()
+    {
+        live(0, 0);
+
+        assertTrue(leave(alpha) < TestCluster.HEARTBEAT_NS);
+        assertEquals(OwnerState.FOLLOWING, beta.view(BTC).state());
+    }
+
+    @Test
+    void shouldEndAtOnceWhereNobodyIsThere()
+    {
+        live(0, AFTER_NS);
+        beta.kill();
+        nodes.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
+
+        assertTrue(leave(alpha) < TestCluster.HEARTBEAT_NS);
+    }
+
+    /** It knows no market of the id 0. */
+    @Test
+    void shouldNotWaitForANodeOfAnEarlierVersion()
+    {
+        live(0, AFTER_NS);
+        beta.kill();
+        final Pipe.Ear ear = alpha.peerStreamTo(TestNodes.BETA).listen(null);
+        alpha.leave();
+        nodes.step();
+        final byte[] word = ear.takeAll().stream()
+            .filter((message) -> PassDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0)).findFirst()
+            .orElseThrow();
+        assertTrue(!alpha.hasLeft());
+
+        final UnsafeBuffer answer = new UnsafeBuffer(new byte[64]);
+        final HandoverAnswerEncoder encoder = new HandoverAnswerEncoder();
+        encoder.wrapAndApplyHeader(answer, 0, new MessageHeaderEncoder())
+            .code(HandoverCode.UNKNOWN_MARKET)
+            .handover(new PassDecoder().wrapAndApplyHeader(new UnsafeBuffer(word), 0, new MessageHeaderDecoder()).handover())
+            .marketId(0).epoch(0).fromNodeId(TestNodes.BETA).toNodeId(TestNodes.ALPHA);
+        beta.peerStreamTo(TestNodes.ALPHA).offer(answer, 0, encoder.limit());
+        nodes.step();
+        nodes.step();
+
+        assertTrue(alpha.hasLeft());
+    }
+
+    /** Each of them asks the other one to go on, and both end. */
+    @Test
+    void shouldEndAtOnceWhenBothLeave()
+    {
+        live(0, AFTER_NS);
+        alpha.leave();
+        beta.leave();
+        final long startNs = nodes.nowNs;
+        nodes.runUntil(() -> alpha.hasLeft() && beta.hasLeft());
+        assertTrue(nodes.nowNs - startNs < TestCluster.HEARTBEAT_NS);
+        alpha.kill();
+        beta.kill();
+
+        beta.start();
+        alpha.start();
+        awaitPair(alpha);
+        assertEquals("DURABLE W=2", alpha.append(BTC, "b"));
+    }
+
+    /** With the right of the standby, of the owner, and of whom a group lets, which is not there. */
+    @ParameterizedTest
+    @CsvSource({"0, 500", "1500, 0", "500, 500"})
+    void shouldBeAPauseAndChangeNothing(final long degradeAfterMs, final long failoverAfterMs)
+    {
+        live(degradeAfterMs * 1_000_000, failoverAfterMs * 1_000_000);
+        for (int i = 0; i < 3; i++)
+        {
+            assertTrue(leave(beta) < AFTER_NS);
+            assertEquals("DURABLE W=1", alpha.append(BTC, "b"));
+            beta.start();
+            awaitPair(alpha);
+            assertTrue(leave(alpha) < AFTER_NS);
+            assertEquals("DURABLE W=1", beta.append(BTC, "c"));
+            alpha.start();
+            awaitPair(beta);
+            assertEquals("DURABLE W=2", beta.append(BTC, "d"));
+            awaitPair(alpha);
+        }
+
+        assertEquals("DURABLE W=2", alpha.append(BTC, "e"));
+        assertEquals(List.of("1:a", "2:b", "3:c", "4:d", "5:b", "6:c", "7:d", "8:b", "9:c", "10:d", "11:e"), alpha.frames(BTC));
+        assertEquals(alpha.frames(BTC), beta.frames(BTC));
+    }
+
+    /** An operator has the last word. */
+    @Test
+    void shouldNotTakeBackWhatAnOperatorHasGivenToTheOtherNode()
+    {
+        live(0, AFTER_NS);
+        leave(alpha);
+        alpha.start();
+        awaitPair(beta);
+        assertEquals("DONE W=2 ", beta.command(Command.HANDOVER, BTC, TestNodes.ALPHA));
+        awaitPair(alpha);
+        nodes.step();
+        assertEquals("DONE W=2 ", alpha.command(Command.HANDOVER, BTC, TestNodes.BETA));
+        nodes.pass(10 * TestNodes.SECOND_NS);
+
+        assertEquals("DURABLE W=2", beta.append(BTC, "b"));
+    }
+
+    /** With thousands of markets the first ones are well before the last ones are back. */
+    @Test
+    void shouldHaveItsMarketsBackThoughTheOtherNodeIsRestartedFirst()
+    {
+        live(0, AFTER_NS);
+        leave(alpha);
+        alpha.start();
+        awaitPair(beta);
+        leave(beta);
+        beta.start();
+        awaitPair(alpha);
+        nodes.pass(10 * TestNodes.SECOND_NS);
+
+        assertEquals("DURABLE W=2", alpha.append(BTC, "b"));
+    }
+
+    /** It was a death then, and what the heir has is its own. */
+    @Test
+    void shouldNotGetBackWhatItDidNotHandOver()
+    {
+        live(0, AFTER_NS);
+        alpha.leave();
+        alpha.step();
+        beta.step();
+        alpha.kill();
+        nodes.runUntil(() -> OwnerState.LIVE == beta.view(BTC).state());
+        alpha.start();
+        awaitPair(beta);
+        nodes.pass(10 * TestNodes.SECOND_NS);
+
+        assertEquals("DURABLE W=2", beta.append(BTC, "b"));
+    }
+
+    /** Its coordinator may need seconds to end. */
+    @Test
+    void shouldNotBeCountedOnWhileItEnds()
+    {
+        live(0, AFTER_NS);
+        alpha.leave();
+        nodes.runUntil(alpha::hasLeft);
+        nodes.pass(5 * TestNodes.SECOND_NS);
+
+        assertEquals("DURABLE W=1", beta.append(BTC, "b"));
+    }
+
+    /** It knows itself as the standby that it was. */
+    @Test
+    void shouldNotWaitForANodeThatWasReleased()
+    {
+        reset(3);
+        live(0, AFTER_NS);
+        assertEquals("DONE W=2 ", alpha.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
+
+        assertTrue(leave(alpha) < AFTER_NS);
+        assertEquals("DURABLE W=1", nodes.node(TestNodes.GAMMA).append(BTC, "b"));
+    }
+
+    @Test
+    void shouldLeaveThousandsOfMarketsSomeAtATime()
+    {
+        for (int i = 0; i < 300; i++)
+        {
+            nodes.markets.add(new MarketDefinition(
+                "M" + i, MarketId.of("M" + i), TestNodes.ALPHA, TestNodes.BETA, 2, 0, AFTER_NS, 0));
+        }
+
+        live(0, AFTER_NS);
+        leave(alpha);
+
+        nodes.markets.forEach((market) -> assertEquals("DURABLE W=1", beta.append(market.name(), "b")));
+    }
+
+    /** Killed at any step of it, whoever is left goes on as after a death, and all comes together again. */
+    @Test
+    void shouldBearToBeKilledAtEachStep()
+    {
+        for (int steps = 0; steps < 20; steps++)
+        {
+            reset(2);
+            live(0, AFTER_NS);
+            alpha.leave();
+            for (int i = 0; i < steps; i++)
+            {
+                nodes.nowNs += 1_000_000;
+                nodes.step();
+            }
+
+            alpha.kill();
+            final long killedNs = nodes.nowNs;
+            nodes.runUntil(() -> OwnerState.LIVE == beta.view(BTC).state());
+            assertTrue(nodes.nowNs - killedNs < 3 * AFTER_NS, "after " + steps + " steps");
+            assertEquals("DURABLE W=1", beta.append(BTC, "b"));
+            alpha.start();
+            awaitPair(beta);
+            assertEquals(List.of("1:a", "2:b"), alpha.frames(BTC));
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.belay.journal;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A file that is not there, or not yet, is no closed door. */
+class ReadPermissionTest
+{
+    private static final int LOOKS = 50_000;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void shouldMissNothingBehindAFile() throws IOException
+    {
+        assertFalse(ReadPermission.isDenied(Files.createFile(folder.resolve("file")).resolve("below")));
+    }
+
+    @Test
+    void shouldMissNothingThatComesAndGoes() throws InterruptedException
+    {
+        final Path file = folder.resolve("file");
+        final AtomicBoolean isOver = new AtomicBoolean();
+        final Thread other = new Thread(() ->
+        {
+            while (!isOver.get())
+            {
+                comeAndGo(file);
+            }
+        });
+        other.start();
+        try
+        {
+            for (int i = 0; i < LOOKS; i++)
+            {
+                assertFalse(ReadPermission.isDenied(file));
+            }
+        }
+        finally
+        {
+            isOver.set(true);
+            other.join();
+        }
+    }
+
+    private static void comeAndGo(final Path file)
+    {
+        try
+        {
+            Files.createFile(file);
+            Files.delete(file);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.belay.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.aeron.exceptions.AeronException;
+import io.aeron.exceptions.DriverTimeoutException;
+import org.agrona.concurrent.AgentTerminationException;
+import org.junit.jupiter.api.Test;
+
+/** What a client reports when the driver has given it up, in whichever way it notices. */
+class DriverLossDetectorTest
+{
+    private final List<Throwable> errors = new ArrayList<>();
+    private final List<Throwable> losses = new ArrayList<>();
+    private final DriverLossDetector watch = new DriverLossDetector(errors::add, losses::add);
+
+    @Test
+    void shouldReportWhatIsNoLoss()
+    {
+        final Throwable error = new AeronException("something else");
+        final Throwable silent = new AeronException();
+        watch.onError(error);
+        watch.onError(silent);
+
+        assertEquals(List.of(error, silent), errors);
+        assertTrue(losses.isEmpty());
+    }
+
+    @Test
+    void shouldTellTheLossOnceWhenTheClientMissesItsOwnHeartbeat()
+    {
+        final Throwable loss = new AeronException("unexpected close of heartbeat timestamp counter: 46");
+        watch.onError(loss);
+        watch.onError(new AgentTerminationException());
+        watch.onClosed();
+
+        assertEquals(List.of(loss), losses);
+        assertEquals(List.of(loss), errors, "the end of its thread is no news");
+        assertTrue(AeronStreams.isStandstill(loss));
+    }
+
+    /** As when memory is full and a page cannot be given: the thread ends, and with it the client, but for its streams. */
+    @Test
+    void shouldTakeTheDeathOfTheClientsThreadForALoss()
+    {
+        final Throwable death = new InternalError("a fault occurred in a recent unsafe memory access operation");
+        watch.onError(death);
+
+        assertEquals(List.of(death), losses);
+        assertEquals(List.of(death), errors);
+    }
+
+    /** A client that is closed for the loss of its driver unmaps what other threads may be reading. */
+    @Test
+    void shouldGiveThreadsTimeToNoticeALossAndNoneToAnOrderlyEnd()
+    {
+        final long startNs = System.nanoTime();
+        watch.onClosed();
+        assertTrue(System.nanoTime() - startNs >= DriverLossDetector.UNMAP_DELAY_NS);
+        assertEquals(1, losses.size());
+
+        final DriverLossDetector expected = new DriverLossDetector(errors::add, losses::add);
+        expected.expectClose();
+        long shortestNs = Long.MAX_VALUE;
+        for (int i = 0; i < 20 && shortestNs >= DriverLossDetector.UNMAP_DELAY_NS; i++) // A busy machine gets several tries.
+        {
+            final long endNs = System.nanoTime();
+            expected.onClosed();
+            shortestNs = Math.min(shortestNs, System.nanoTime() - endNs);
+        }
+
+        assertTrue(shortestNs < DriverLossDetector.UNMAP_DELAY_NS, shortestNs + " ns");
+    }
+
+    @Test
+    void shouldWaitAfterALossForWhoeverIsInTheMiddleOfSomething()
+    {
+        final List<Boolean> atWork = new ArrayList<>(List.of(true, true, false));
+        new DriverLossDetector(errors::add, new DriverListener()
+        {
+            @Override
+            public void onDriverLost(final Throwable cause)
+            {
+                losses.add(cause);
+            }
+
+            @Override
+            public boolean isAtWork()
+            {
+                return atWork.remove(0);
+            }
+        }).onClosed();
+
+        assertEquals(List.of(), atWork);
+        assertEquals(1, losses.size());
+    }
+
+    /** Whoever opens a stream looks after the driver, too, and may be the one that ends the client for its silence. */
+    @Test
+    void shouldTellTheLossAndNothingElseWhenAnotherThreadHasEndedTheClient()
+    {
+        watch.onError(new AgentTerminationException());
+        watch.onOpenFailed(new DriverTimeoutException("MediaDriver keepalive: age=2137ms > timeout=2000ms"), true);
+        watch.onClosed();
+
+        assertEquals(List.of(), errors);
+        assertEquals(1, losses.size(), losses::toString);
+    }
+}

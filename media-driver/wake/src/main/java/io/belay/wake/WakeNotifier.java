@@ -1,0 +1,111 @@
+package io.belay.wake;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+
+import org.agrona.CloseHelper;
+
+/** Sends wake-up signals to other threads, over one persistent connection per thread. Not thread-safe. */
+final class WakeNotifier implements AutoCloseable
+{
+    private final WakeTable table;
+    private final boolean isAgent;
+    private final SocketChannel[] connections = new SocketChannel[WakeTable.SLOTS];
+    private final long[] ids = new long[WakeTable.SLOTS];
+    private final ByteBuffer signal = ByteBuffer.allocateDirect(1);
+
+    WakeNotifier(final WakeTable table, final boolean isAgent)
+    {
+        this.isAgent = isAgent;
+        this.table = table;
+    }
+
+    /** Frees the slots of threads that were killed while awake. They are never signalled, so no failed signal frees them. */
+    static void freeDeadSlots(final WakeTable table)
+    {
+        for (int slot = 0; slot < WakeTable.SLOTS; slot++)
+        {
+            final long id = table.id(slot);
+            if (0 != id && !isAlive(table, id))
+            {
+                table.free(slot, id);
+            }
+        }
+    }
+
+    private static boolean isAlive(final WakeTable table, final long id)
+    {
+        try (SocketChannel connection = SocketChannel.open(StandardProtocolFamily.UNIX))
+        {
+            connection.configureBlocking(false);
+            connection.connect(UnixDomainSocketAddress.of(table.socketPath(id)));
+
+            return true;
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
+    /** Wakes the sleeping threads among a bit set of slots. The caller must issue a full fence after writing its messages. */
+    void wake(final long slots)
+    {
+        for (long remaining = slots; 0 != remaining; remaining &= remaining - 1)
+        {
+            final int slot = Long.numberOfTrailingZeros(remaining);
+            if (table.tryClearAsleep(slot, isAgent))
+            {
+                signal(slot);
+            }
+        }
+    }
+
+    private void signal(final int slot)
+    {
+        final long id = table.id(slot);
+        if (0 == id)
+        {
+            return; // The thread has exited.
+        }
+
+        try
+        {
+            if (null == connections[slot] || ids[slot] != id)
+            {
+                connect(slot, id); // Connecting also wakes the thread.
+            }
+            else
+            {
+                connections[slot].write(signal.clear()); // Never blocks. If the socket is full, a signal is already pending.
+            }
+        }
+        catch (final IOException ex)
+        {
+            table.free(slot, id); // The thread that owned the slot is dead.
+            CloseHelper.quietClose(connections[slot]);
+            connections[slot] = null;
+        }
+    }
+
+    private void connect(final int slot, final long id) throws IOException
+    {
+        CloseHelper.quietClose(connections[slot]);
+        connections[slot] = SocketChannel.open(StandardProtocolFamily.UNIX);
+        ids[slot] = id;
+        connections[slot].configureBlocking(false);
+        if (!connections[slot].connect(UnixDomainSocketAddress.of(table.socketPath(id))))
+        {
+            ids[slot] = 0; // The accept backlog is full, so the thread has already been woken.
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(connections);
+    }
+}

@@ -1,0 +1,91 @@
+package io.belay.wake;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.Test;
+
+class EarlyAckWaitTest
+{
+    private long nowNs;
+    private long ownWords;
+    private long standbyWords = 40;
+    private int wordsToSay;
+    private int cycles;
+
+    private final EarlyAckWait journal =
+        new EarlyAckWait(new Journal(), () -> ownWords, () -> standbyWords, () -> nowNs += EarlyAckWait.WAIT_NS / 4, () -> nowNs);
+
+    private final class Journal implements Agent
+    {
+        @Override
+        public int doWork()
+        {
+            cycles++;
+            ownWords += wordsToSay;
+            wordsToSay = 0;
+
+            return 0;
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "journal";
+        }
+    }
+
+    @Test
+    void shouldNotWaitWhereNobodyAsks() throws Exception
+    {
+        run(3);
+
+        assertEquals(3, cycles);
+        assertEquals(0, nowNs);
+    }
+
+    @Test
+    void shouldSyncThoughTheStandbySaysNothing() throws Exception
+    {
+        wordsToSay = 1;
+
+        run(5);
+        assertEquals(1, cycles);
+        run(2);
+        assertEquals(3, cycles);
+    }
+
+    @Test
+    void shouldHardlyEverWaitForAStandbyThatNeverSaysIt() throws Exception
+    {
+        while (cycles < 1000)
+        {
+            wordsToSay = 1;
+            journal.doWork();
+        }
+
+        assertEquals(10 * EarlyAckWait.WAIT_NS, nowNs, "at occasions 1, 3, 7 and so on to 511, and at 767");
+    }
+
+    @Test
+    void shouldSyncAsSoonAsTheStandbyHasSpokenOfAsManyMarkets() throws Exception
+    {
+        wordsToSay = 2;
+        run(1);
+
+        standbyWords++;
+        assertEquals(1, journal.doWork(), "its thread does not sleep");
+        assertEquals(1, cycles);
+        standbyWords++;
+        run(1);
+        assertEquals(2, cycles);
+    }
+
+    private void run(final int count) throws Exception
+    {
+        for (int i = 0; i < count; i++)
+        {
+            journal.doWork();
+        }
+    }
+}
