@@ -3,22 +3,22 @@ package io.belay.bench.audit;
 import io.belay.wire.Epoch;
 
 /**
- * One append, as the trading process that made it knows it.
+ * One append, as recorded by the trading process that sent it.
  *
- * @param clientId       of its connection.
- * @param clientSequence of the append.
- * @param marketId       that it went to.
- * @param number         of the event, in no other append of the run.
- * @param crc            CRC32C of its bytes.
- * @param fate           how it ended.
- * @param txid           that it was given, when it is durable.
- * @param epoch          in which it was numbered, when it is durable.
- * @param hlc            its timestamp, when it is durable; 0 when that was not told.
- * @param sentNs         when it was first sent, on the clock of {@link System#nanoTime()}, which all processes share.
- * @param endedNs        when its end was heard, on the same clock.
- * @param w              on how many disks it is, when it is durable.
- * @param isRepeated     whether it was answered for an earlier attempt.
- * @param tries          how often it was sent.
+ * @param clientId       the client id of the trading process.
+ * @param clientSequence the client's sequence number for the append.
+ * @param marketId       the market that the append was sent to.
+ * @param number         the event number, which is unique within the run.
+ * @param crc            the CRC32C of the payload.
+ * @param fate           the outcome, as far as the trading process knows it.
+ * @param txid           the assigned txid, if the append is durable.
+ * @param epoch          the epoch in which the txid was assigned, if the append is durable.
+ * @param hlc            the frame's timestamp if the append is durable; 0 if the outcome did not include one.
+ * @param sentNs         the {@link System#nanoTime()} of the first attempt. All processes on a machine share that clock.
+ * @param endedNs        the time at which the outcome arrived, on the same clock.
+ * @param w              the number of replicas that had fsynced the frame, if the append is durable.
+ * @param isRepeated     whether the owner deduplicated a retry and returned the outcome of an earlier attempt.
+ * @param tries          the number of attempts.
  */
 public record Append(
     long clientId,
@@ -42,8 +42,9 @@ public record Append(
     }
 
     /**
-     * Index of the machine that holds it alone, or {@link Span#NO_NODE} when that is not known, or both do. Who answers
-     * again for an earlier attempt need not be the one that numbered it.
+     * Returns the index of the only machine that stores the frame, or {@link Span#NO_NODE} if both store it or the machine is
+     * unknown. The machine is unknown for a deduplicated retry, because the node that acknowledges a retry may not be the node
+     * that assigned the txid.
      */
     public int soleHolder()
     {

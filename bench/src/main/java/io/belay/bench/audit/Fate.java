@@ -1,19 +1,19 @@
 package io.belay.bench.audit;
 
 /**
- * How an append ended, as its trading process was told.
+ * The outcome of an append, as far as its trading process knows it.
  */
 public enum Fate
 {
-    /** It has not ended, or its process died before it was told. It may be there or not. */
+    /** No outcome has arrived yet, or the process died before one did. The frame may or may not be in the journal. */
     IN_FLIGHT(0),
-    /** Acknowledged. */
+    /** The append was acknowledged. */
     DURABLE(1),
-    /** Refused: it must not be there. */
+    /** The append was refused, so the frame must not be in the journal. */
     REFUSED(2),
-    /** It may be there or not. */
+    /** The outcome is unknown. The frame may or may not be in the journal. */
     UNKNOWN(3),
-    /** Refused for good although nothing was wrong with it: the market has forgotten or confused what it holds. */
+    /** A valid append was refused permanently, which means that the market's deduplication state is lost or wrong. */
     DISOWNED(4);
 
     private static final Fate[] BY_CODE = {IN_FLIGHT, DURABLE, REFUSED, UNKNOWN, DISOWNED};
@@ -30,7 +30,7 @@ public enum Fate
         return code;
     }
 
-    /** Whether it is to be sent again, until it is known. */
+    /** Returns whether the outcome is still undecided, so that the append must be retried. */
     public boolean isOpen()
     {
         return IN_FLIGHT == this || UNKNOWN == this;

@@ -1,18 +1,18 @@
 package io.belay.bench.audit;
 
 /**
- * One frame, as a journal has it.
+ * One frame, as read from a journal.
  *
- * @param marketId       of its market.
- * @param position       in the market's history.
- * @param txid           of the frame.
- * @param epoch          in which it was numbered.
- * @param hlc            its timestamp.
- * @param clientId       of the connection that appended it.
- * @param clientSequence of the append.
- * @param number         of the event.
- * @param crc            CRC32C of the bytes that were appended.
- * @param entryCrc       CRC32C of the whole entry.
+ * @param marketId       the frame's market.
+ * @param position       the frame's position in the market's log.
+ * @param txid           the frame's txid.
+ * @param epoch          the epoch in which the txid was assigned.
+ * @param hlc            the frame's timestamp.
+ * @param clientId       the client that appended the frame.
+ * @param clientSequence the client's sequence number for the append.
+ * @param number         the event number in the payload, or -1 if the payload is too short for an order event.
+ * @param crc            the CRC32C of the payload.
+ * @param entryCrc       the CRC32C of the whole entry.
  */
 public record Frame(
     long marketId,

@@ -14,24 +14,26 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What one trading process did and was told, in a file in memory that outlives it: written before an append is sent, and
- * before anything else is done about its outcome. Whoever checks it reads it at any time, and leaves wishes there.
+ * Records the appends of one trading process and their outcomes in a memory-mapped file that survives the process. An append is
+ * recorded before it is sent, and an outcome before the process acts on it. The harness may read the file at any time, and writes
+ * its instructions for the process into the header.
  * <pre>
- *   0        8       16       24         32       40      44     48      52     56       64       576   4096
- *  +--------+-------+--------+----------+--------+-------+------+-------+------+--------+--------+-----+--------+-- - -
- *  | count  | wish  | state  | connects | durable| room  | kept | bytes | want-| client | market | sum | append | append
- *  |        |       |        |          |        |       |      | each  | ed   | id     | ids    |     |        |
- *  +--------+-------+--------+----------+--------+-------+------+-------+------+--------+--------+-----+--------+-- - -
+ *   0        8       16       24         32       40      44     48      52     56       64       576      4096
+ *  +--------+-------+--------+----------+--------+-------+------+-------+------+--------+--------+--------+--------+-- - -
+ *  | count  | instr-| state  | connects | durable| capa- | re-  | bytes | limit| client | market | totals | append | append
+ *  |        | uction|        |          |        | city  | tain | each  |      | id     | ids    |        |        |
+ *  +--------+-------+--------+----------+--------+-------+------+-------+------+--------+--------+--------+--------+-- - -
  *
  *  an append:
- *   0          8        16     24      32    40     48      56      60     61    62     63       64      68     72
- *  +----------+--------+------+-------+-----+------+-------+-------+------+-----+------+--------+-------+------+
- *  | client   | number | txid | epoch | HLC | sent | ended | CRC   | fate | W   | re-  | market | tries |      |
- *  | sequence |        |      |       |     | ns   | ns    | 32C   |      |     | peat |        |       |      |
- *  +----------+--------+------+-------+-----+------+-------+-------+------+-----+------+--------+-------+------+
+ *   0          8        16     24      32    40     48      56      60      61    62     63       64      68     72
+ *  +----------+--------+------+-------+-----+------+-------+-------+-------+-----+------+--------+-------+------+
+ *  | client   | number | txid | epoch | HLC | sent | ended | CRC   | state | W   | re-  | market | tries |      |
+ *  | sequence |        |      |       |     | ns   | ns    | 32C   |       |     | peat |        |       |      |
+ *  +----------+--------+------+-------+-----+------+-------+-------+-------+-----+------+--------+-------+------+
  * </pre>
- * Behind all appends are the bytes of the last few, so that they can be sent again, by a later process too: each a
- * length and room for the longest. One process writes appends; all fields are little-endian.
+ * The append records are followed by a ring with the payloads of the most recent appends, so that this process or its successor
+ * can retry them. Each slot has a length and space for the longest payload. Only one process writes appends. All fields are
+ * little-endian.
  */
 public final class History implements AutoCloseable
 {
@@ -68,12 +70,12 @@ public final class History implements AutoCloseable
     private final int keptLength;
 
     /**
-     * What a history has room for.
+     * The dimensions of a history file.
      *
-     * @param appends   that fit.
-     * @param kept      of them whose bytes are kept: a power of two.
-     * @param bytes     of the longest.
-     * @param isTouched whether all memory is taken at once, so that no append is held up by that.
+     * @param appends   the maximum number of appends.
+     * @param kept      the number of recent appends whose payloads are retained; a power of two.
+     * @param bytes     the maximum payload length.
+     * @param isTouched whether to touch all pages at creation, so that page faults do not delay appends.
      */
     public record Room(int appends, int kept, int bytes, boolean isTouched)
     {
@@ -84,26 +86,26 @@ public final class History implements AutoCloseable
     }
 
     /**
-     * What a process has come to when it ends.
+     * The totals that a trading process records when it exits.
      *
-     * @param resent    how often its client has sent an append again by itself.
-     * @param stateHash of its books.
-     * @param resting   orders in them.
+     * @param resent    the number of automatic resends by its client.
+     * @param stateHash the state hash of its order books.
+     * @param resting   the number of resting orders in the books.
      */
     public record Sum(long resent, long stateHash, int resting)
     {
     }
 
-    /** What the harness wants of the process. */
+    /** An instruction from the harness to the trading process. */
     public enum Wish
     {
-        /** Appends at its pace. */
+        /** Append at the configured rate. */
         TRADE(0),
-        /** Long appends, as fast as they are taken. */
+        /** Append payloads of the maximum length as fast as they are accepted. */
         HURRY(1),
-        /** No new appends. */
+        /** Send no new appends. */
         REST(2),
-        /** To end. */
+        /** Exit. */
         END(3);
 
         private static final Wish[] BY_CODE = {TRADE, HURRY, REST, END};
@@ -126,10 +128,12 @@ public final class History implements AutoCloseable
     }
 
     /**
-     * @param path     of a new file.
-     * @param room     in it.
-     * @param clientId of the process, and of those that take its place.
-     * @param markets  names of those that it appends to, 64 at most.
+     * Creates a history file.
+     *
+     * @param path     the file, which must not exist.
+     * @param room     the dimensions of the file.
+     * @param clientId the client id of the trading process and of its successors.
+     * @param markets  the names of the markets that the process appends to; at most 64.
      */
     public static History create(final Path path, final Room room, final long clientId, final List<String> markets)
     {
@@ -148,7 +152,7 @@ public final class History implements AutoCloseable
         return new History(mapped);
     }
 
-    /** The history that another process has made. */
+    /** Opens a history file that another process has created. */
     public static History open(final Path path)
     {
         return new History(IoUtil.mapExistingFile(path.toFile(), "history"));
@@ -164,13 +168,13 @@ public final class History implements AutoCloseable
         return Wish.BY_CODE[(int)buffer.getLongVolatile(WISH)];
     }
 
-    /** Of all appends that there is room for, so many are wanted by now. */
+    /** Sets the number of appends after which the trading process pauses. Initially this is the capacity. */
     public void wanted(final int appends)
     {
         buffer.putIntVolatile(WANTED, appends);
     }
 
-    /** Whether no more are wanted now. */
+    /** Returns whether the limit set by {@link #wanted} has been reached. */
     public boolean isEnough()
     {
         return count() >= buffer.getIntVolatile(WANTED);
@@ -194,7 +198,7 @@ public final class History implements AutoCloseable
         return buffer.getLong(CLIENT_ID, LITTLE_ENDIAN);
     }
 
-    /** The process has nothing in flight and makes no append before the wish changes. */
+    /** Publishes whether the process is idle: it has nothing in flight, and sends nothing until it is instructed to. */
     public void isAtRest(final boolean value)
     {
         buffer.putLongVolatile(STATE, value ? 1 : 0);
@@ -225,19 +229,19 @@ public final class History implements AutoCloseable
         return room == count();
     }
 
-    /** How many of the last appends can be sent again. */
+    /** Returns the number of recent appends whose payloads are retained for retries. */
     public int kept()
     {
         return kept;
     }
 
-    /** Of an append, in bytes. */
+    /** Returns the maximum payload length in bytes. */
     public int lengthMax()
     {
         return keptLength - Long.BYTES;
     }
 
-    /** Writes down an append that is about to be sent to one of the markets; answers where. */
+    /** Records an append that is about to be sent, and returns its index. */
     public int sent(
         final long clientSequence, final int market, final long number, final int crc, final long nowNs,
         final DirectBuffer bytes, final int length)
@@ -259,7 +263,7 @@ public final class History implements AutoCloseable
         return index;
     }
 
-    /** An append is about to be sent again. */
+    /** Records that an append is about to be retried. */
     public void sentAgain(final int index)
     {
         final int offset = offset(index);
@@ -272,7 +276,7 @@ public final class History implements AutoCloseable
         return Fate.of(buffer.getByteVolatile(offset(index) + FATE));
     }
 
-    /** How often an append was sent. */
+    /** Returns the number of attempts of an append. */
     public int tries(final int index)
     {
         return buffer.getInt(offset(index) + TRIES, LITTLE_ENDIAN);
@@ -283,7 +287,7 @@ public final class History implements AutoCloseable
         return buffer.getLong(offset(index), LITTLE_ENDIAN);
     }
 
-    /** Which of the markets an append went to. */
+    /** Returns the index of the market that an append was sent to. */
     public int market(final int index)
     {
         return buffer.getByte(offset(index) + MARKET);
@@ -294,7 +298,7 @@ public final class History implements AutoCloseable
         return buffer.getLong(offset(index) + SENT_NS, LITTLE_ENDIAN);
     }
 
-    /** Copies the bytes of one of the last {@link #kept()} appends, and answers how many they are. */
+    /** Copies the payload of one of the last {@link #kept()} appends, and returns its length. */
     public int copyKept(final int index, final MutableDirectBuffer to)
     {
         final int copy = keptOffset(index);
@@ -304,7 +308,7 @@ public final class History implements AutoCloseable
         return length;
     }
 
-    /** It was refused, or may be there or not. */
+    /** Records an outcome other than DURABLE. */
     public void ended(final int index, final Fate fate, final long nowNs)
     {
         ended(index, fate, 0, 0, 0, 0, false, nowNs);
@@ -328,13 +332,19 @@ public final class History implements AutoCloseable
         }
     }
 
-    /** About how many are acknowledged by now, for progress: those that a process heard just before it died may lack. */
+    /**
+     * Returns the number of acknowledged appends, for progress reports. The count may miss an acknowledgement that a process
+     * received just before it died.
+     */
     public long durableCount()
     {
         return buffer.getLongVolatile(DURABLE_COUNT);
     }
 
-    /** All appends from one on that there are by now, in the order in which they were made; each is read when asked for. */
+    /**
+     * Returns a view of the appends recorded so far, in send order, starting at an index. Each element is read from the file on
+     * access.
+     */
     public List<Append> appends(final int from)
     {
         final int count = count() - from;
@@ -357,7 +367,8 @@ public final class History implements AutoCloseable
 
     private Append append(final int offset)
     {
-        final Fate fate = Fate.of(buffer.getByteVolatile(offset + FATE)); // First: what it promises is there then.
+        // Read first: this volatile read makes the other fields of the outcome visible.
+        final Fate fate = Fate.of(buffer.getByteVolatile(offset + FATE));
 
         return new Append(
             clientId(),

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import io.belay.bench.audit.Violations.Kind;
 
 /**
- * Compares one journal with what trading processes were told, frame by frame, in little more memory than some bits for each
- * append. Of one thread.
+ * Compares one journal, frame by frame, with the outcomes that the trading processes received. Needs only a few bits of memory
+ * per append. Not thread-safe.
  */
 public final class JournalAudit
 {
@@ -28,9 +28,11 @@ public final class JournalAudit
     }
 
     /**
-     * @param node    whose journal it is, for people.
-     * @param appends of all trading processes, in the order of their numbers.
-     * @param heads   the last frame of each market before those to come.
+     * Creates an audit of one journal.
+     *
+     * @param node    the name of the journal's node, for messages.
+     * @param appends the appends of all trading processes, sorted by event number.
+     * @param heads   for each market, the last frame before the first one to be audited.
      */
     public JournalAudit(final String node, final List<Append> appends, final Map<Long, Frame> heads)
     {
@@ -44,7 +46,7 @@ public final class JournalAudit
         return violations;
     }
 
-    /** What stands in a journal stands there once and in order, and was sent by somebody and not refused. */
+    /** Checks that a frame occurs only once and in order, and that a client sent it and it was not refused. */
     public void isSound(final Frame frame)
     {
         inOrder(lastFrames.put(frame.marketId(), frame), frame);
@@ -65,7 +67,7 @@ public final class JournalAudit
 
         there.set(index);
         sequences.set(sequence);
-        if (1 == append.tries()) // What was sent again may stand behind what was sent later.
+        if (1 == append.tries()) // A retried append may be stored after appends that were first sent later.
         {
             inOrderOfClient(lastSequences.put(new Sender(frame.marketId(), frame.clientId()), frame.clientSequence()), frame);
         }
@@ -75,7 +77,7 @@ public final class JournalAudit
             violations.add(Kind.INVENTED, "at " + node + ", though it was refused: " + frame);
         }
         else if (append.marketId() != frame.marketId() || !isOf(append, frame) ||
-            (!append.isDurable() && append.crc() != frame.crc())) // The bytes of the others: see acknowledged.
+            (!append.isDurable() && append.crc() != frame.crc())) // The payload of a durable append is checked separately.
         {
             violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; sent was " + append);
         }
@@ -108,7 +110,10 @@ public final class JournalAudit
         }
     }
 
-    /** The append that was acknowledged for a frame, or null; what was acknowledged stands there as it was given. */
+    /**
+     * Returns the append that was acknowledged as this frame, or null if there is none. Records a violation if the frame differs
+     * from what was acknowledged.
+     */
     public Append acknowledged(final Frame frame)
     {
         final int index = indexOf(frame.number());
@@ -128,7 +133,7 @@ public final class JournalAudit
         return append;
     }
 
-    /** When all frames were seen: every acknowledgement that the journal must hold was for one of them. */
+    /** Records as lost each acknowledged append that the journal must contain but does not. Call this after the last frame. */
     public void holds(final Predicate<Append> isToBeHeld)
     {
         for (int i = 0; i < appends.size(); i++)
@@ -145,7 +150,7 @@ public final class JournalAudit
         return append.clientId() == frame.clientId() && append.clientSequence() == frame.clientSequence();
     }
 
-    /** Mostly numbers follow each other without a gap. */
+    /** Binary search. Event numbers are usually consecutive, so the first probe assumes that they are. */
     private int indexOf(final long number)
     {
         int low = 0;

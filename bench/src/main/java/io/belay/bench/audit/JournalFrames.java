@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads the frames that live in a journal, in the order in which they stand there, twice: what stands in a tail that a
- * later entry took back was never acknowledged, and counts as not there.
+ * Reads the live frames of a journal in journal order. A first pass finds the superseded tails, and a second pass delivers the
+ * frames outside them. A frame in a superseded tail was never acknowledged, and is treated as absent.
  */
 public final class JournalFrames
 {
@@ -38,7 +38,7 @@ public final class JournalFrames
     private long nextSequence;
     private boolean mayBeTorn;
 
-    /** Is told of each frame; the bytes that were appended are valid until it returns. */
+    /** Receives each frame. The payload in the buffer is valid only during the call. */
     @FunctionalInterface
     public interface Handler
     {
@@ -54,12 +54,12 @@ public final class JournalFrames
     }
 
     /**
-     * Reads from outside, whether a node writes there, was stopped or has died.
+     * Reads a journal from its files. The node may be running, stopped or crashed.
      *
-     * @param directory    of the journal.
-     * @param fromSequence to begin with, or 0 for all.
-     * @return what it holds.
-     * @throws IOException when the files cannot be read.
+     * @param directory    the journal's directory.
+     * @param fromSequence the journal sequence to start at, or 0 to read everything.
+     * @return the frames of the journal.
+     * @throws IOException if the files cannot be read.
      */
     public static JournalFrames read(final Path directory, final long fromSequence) throws IOException
     {
@@ -87,7 +87,7 @@ public final class JournalFrames
         return frames;
     }
 
-    /** The same of a whole journal that may be too long for the memory: frames are handed over, and forgotten. */
+    /** Passes each frame of a journal to a handler without retaining it, so the journal may be larger than the heap. */
     public static void read(final Path directory, final Handler handler) throws IOException
     {
         new JournalFrames().read(directory, 0, handler);
@@ -107,7 +107,8 @@ public final class JournalFrames
                 handler.onFrame(frame(buffer, offset, length), buffer, offset + Entry.FRAME_BYTES_OFFSET);
             }
 
-            return sequence < nextSequence; // What was written since may take back what was read.
+            // Stop where the first pass ended: later entries could be superseded without that pass having seen it.
+            return sequence < nextSequence;
         });
     }
 
@@ -118,7 +119,7 @@ public final class JournalFrames
         {
             while (reader.poll(handler, POLL_LIMIT) > 0)
             {
-                // Until there is no more.
+                // Poll until the end of the journal.
             }
         }
         catch (final CorruptJournalException ex)
@@ -130,19 +131,19 @@ public final class JournalFrames
         }
     }
 
-    /** Of the entry behind the last one that was read. */
+    /** Returns the journal sequence after the last entry that was read. */
     public long nextSequence()
     {
         return nextSequence;
     }
 
-    /** The frames that live, by market. */
+    /** Returns the live frames by market id. */
     public Map<Long, List<Frame>> markets()
     {
         return markets;
     }
 
-    /** The epochs whose start says that one disk is enough, whether they live or were taken back. */
+    /** Returns the epochs that started with W=1, including superseded ones. */
     public Set<Long> soleEpochs()
     {
         return soleEpochs;

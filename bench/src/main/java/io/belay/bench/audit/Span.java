@@ -1,16 +1,16 @@
 package io.belay.bench.audit;
 
 /**
- * A time, on the clock of {@link System#nanoTime()}, and why it matters.
+ * A time interval on the clock of {@link System#nanoTime()}, with the reason why it was recorded.
  *
- * @param fromNs when it began.
- * @param toNs   when it ended.
- * @param why    in words.
- * @param node   index of the machine that it befell, or {@link #NO_NODE} for both or the network between them.
+ * @param fromNs the start, inclusive.
+ * @param toNs   the end, exclusive.
+ * @param why    the reason, for messages.
+ * @param node   the index of the affected machine, or {@link #NO_NODE} for both machines or the network between them.
  */
 public record Span(long fromNs, long toNs, String why, int node)
 {
-    /** Not one machine alone. */
+    /** The node index for something that does not concern exactly one machine. */
     public static final int NO_NODE = -1;
 
     public Span(final long fromNs, final long toNs, final String why)
@@ -23,7 +23,7 @@ public record Span(long fromNs, long toNs, String why, int node)
         return timeNs - fromNs >= 0 && toNs - timeNs > 0;
     }
 
-    /** Whether any of it lies between two times. */
+    /** Returns whether this interval overlaps the given one. */
     public boolean touches(final long beginNs, final long endNs)
     {
         return endNs - fromNs >= 0 && toNs - beginNs > 0;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What was found that must not be, with the first few of each kind in words.
+ * The violations that an audit has found: a count per kind, and descriptions of the first few of each kind.
  */
 public final class Violations
 {
@@ -16,32 +16,32 @@ public final class Violations
     private final Map<Kind, Integer> counts = new TreeMap<>();
     private final List<String> lines = new ArrayList<>();
 
-    /** What can be wrong. */
+    /** The kinds of violation. */
     public enum Kind
     {
-        /** Acknowledged, and not there. */
+        /** An acknowledged append is missing. */
         LOST,
-        /** There twice, or acknowledged twice under one txid. */
+        /** An append is stored twice, or one txid was acknowledged for two appends. */
         DOUBLED,
-        /** There with other bytes, another client, epoch or time than acknowledged, or than the other journal has. */
+        /** A frame's payload, client, epoch or timestamp differs from what was acknowledged, or from the other journal. */
         ALTERED,
-        /** In an order that contradicts what clients were told. */
+        /** The order of frames contradicts the outcomes that clients received. */
         REORDERED,
-        /** A txid that is missing between two. */
+        /** A txid is missing between two frames. */
         GAP,
-        /** Timestamps that do not increase. */
+        /** Timestamps do not increase. */
         TIME,
-        /** Refused for good, as if it were not the process's own. */
+        /** A valid append was refused permanently, as if another process had sent it. */
         DISOWNED,
-        /** There, but refused, or never sent. */
+        /** A stored frame was refused or never sent. */
         INVENTED,
-        /** Acknowledged while no second disk could have had it, or after a failed force. */
+        /** An append was acknowledged while no second replica could have stored it, or after a failed fsync. */
         UNDUE,
-        /** An operator's command that was refused, or was not, against the rules. */
+        /** An operator command was refused when it should have been accepted, or the reverse. */
         COMMAND,
-        /** Verify or diff said no. */
+        /** {@code belay verify} or {@code belay diff} reported a problem. */
         TOOL,
-        /** A process that ended, or did not, or does not come back. */
+        /** A process exited unexpectedly, failed to exit, or failed to restart. */
         PROCESS
     }
 
@@ -74,7 +74,7 @@ public final class Violations
         return counts.isEmpty();
     }
 
-    /** The first few of each kind, and how many more there are. */
+    /** Returns the descriptions of the first few violations of each kind, followed by the total for each kind that has more. */
     public List<String> lines()
     {
         final List<String> all = new ArrayList<>(lines);

@@ -1,2 +1,5 @@
-/** What trading processes were told, compared with what a journal holds; the demo and the crash harness judge by this. */
+/**
+ * Compares the outcomes that trading processes received with the contents of a journal. The demo and the crash harness use this
+ * audit to detect lost, duplicated, reordered and altered frames. Begin with {@link io.belay.bench.audit.JournalAudit}.
+ */
 package io.belay.bench.audit;

@@ -8,7 +8,7 @@ import io.belay.wire.MarketId;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The state of a trading process: one book a market.
+ * The state of a trading process: one order book per market.
  */
 public final class Books
 {
@@ -28,15 +28,15 @@ public final class Books
     public void apply(final long marketId, final OrderEvent event)
     {
         final LimitOrderBook book = byMarketId.get(marketId);
-        if (null != book) // Else the event is nobody's.
+        if (null != book) // Events of other markets are ignored.
         {
             book.apply(event);
         }
     }
 
     /**
-     * One hash of all books, whose order is that of the markets' names as configured; of one book alone it is the hash
-     * that a replay to the books prints.
+     * Returns a hash over all books, in the configured order of the markets. For a single book it equals the hash that a replay
+     * to the {@code book} target prints.
      */
     public long stateHash()
     {
@@ -49,7 +49,7 @@ public final class Books
         return hash;
     }
 
-    /** How many orders rest in them. */
+    /** Returns the number of resting orders in all books. */
     public int orderCount()
     {
         return books.stream().mapToInt(LimitOrderBook::orderCount).sum();

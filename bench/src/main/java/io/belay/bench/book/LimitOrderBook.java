@@ -6,16 +6,17 @@ import io.belay.bench.flow.OrderEvent;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The book of one market, as its order events say. Of one thread; allocates nothing once it has had its largest size.
+ * The order book of one market, built from its order events. Not thread-safe. Allocates nothing once it has reached its peak
+ * size.
  * <p>
- * It follows what an exchange did and decides nothing itself. A recording begins in the middle of a day, so events of
- * orders that it has never seen are normal: they are counted and change no price. An event that contradicts the book
- * (a second order with the id of one that rests, more shares taken than there are) is counted as a contradiction; the
- * book then keeps what is certain: the first order stays, and an order never has fewer than 0 shares.
+ * The book mirrors what an exchange did; it does no matching. A recording may start in the middle of a trading day, so events for
+ * unknown orders are normal: they are counted and change no price level. An event that contradicts the book (a new order with the
+ * id of a resting one, or the removal of more shares than an order has) is counted as a contradiction. In that case the first
+ * order stays, and an order's size never drops below 0.
  */
 public final class LimitOrderBook
 {
-    /** What {@link #bestBid()} and {@link #bestAsk()} answer for an empty side. */
+    /** The value that {@link #bestBid()} and {@link #bestAsk()} return for an empty side. */
     public static final long NO_PRICE = 0;
 
     private static final int TRADING = 1;
@@ -31,10 +32,10 @@ public final class LimitOrderBook
     private int state = TRADING;
 
     /**
-     * Follows one event.
+     * Applies one event.
      *
-     * @param event of this market, in order.
-     * @throws IllegalArgumentException when its type is unknown.
+     * @param event the next event of this market.
+     * @throws IllegalArgumentException if the event's type is unknown.
      */
     public void apply(final OrderEvent event)
     {
@@ -124,10 +125,8 @@ public final class LimitOrderBook
     }
 
     /**
-     * Hashes the whole state: each resting order with its place in its queue, and every count. The sum over the orders
-     * does not depend on the order in which a hash map lists them.
-     *
-     * @return 64 bits.
+     * Returns a 64-bit hash of the whole state: each resting order with its time priority, and all counters. The hashes of the
+     * orders are summed, so the result does not depend on the iteration order of the hash map.
      */
     public long stateHash()
     {
@@ -155,7 +154,7 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return highest price that somebody offers to buy at, {@link #NO_PRICE} when there is none.
+     * Returns the highest price of a resting buy order, or {@link #NO_PRICE} if there is none.
      */
     public long bestBid()
     {
@@ -163,27 +162,27 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return lowest price that somebody offers to sell at, {@link #NO_PRICE} when there is none.
+     * Returns the lowest price of a resting sell order, or {@link #NO_PRICE} if there is none.
      */
     public long bestAsk()
     {
         return side(OrderEvent.SELL).mapToLong((order) -> order.price).min().orElse(NO_PRICE);
     }
 
-    /** How many shares rest at a price. */
+    /** Returns the number of resting shares at a price. */
     long sharesAt(final int direction, final long price)
     {
         return side(direction).filter((order) -> price == order.price).mapToLong((order) -> order.shares).sum();
     }
 
-    /** Prices are asked for once, when all events were followed: so nothing keeps them in order meanwhile. */
+    /** Scans all orders. Prices are queried only once, after the last event, so the book maintains no sorted price levels. */
     private Stream<RestingOrder> side(final int direction)
     {
         return orders.values().stream().filter((order) -> (OrderEvent.BUY == direction) == (OrderEvent.BUY == order.direction));
     }
 
     /**
-     * @return how many orders rest.
+     * Returns the number of resting orders.
      */
     public int orderCount()
     {
@@ -191,7 +190,7 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return how many events were followed.
+     * Returns the number of events applied.
      */
     public long eventCount()
     {
@@ -199,7 +198,7 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return how many events were of orders never seen.
+     * Returns the number of events that referred to unknown orders.
      */
     public long unseenCount()
     {
@@ -207,7 +206,7 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return how many events contradicted the book.
+     * Returns the number of events that contradicted the book.
      */
     public long contradictionCount()
     {
@@ -215,7 +214,7 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return shares of visible orders that were executed.
+     * Returns the number of shares executed against visible orders.
      */
     public long tradedShares()
     {
@@ -223,7 +222,7 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return shares of hidden orders that were executed.
+     * Returns the number of shares executed against hidden orders.
      */
     public long hiddenShares()
     {
@@ -231,14 +230,14 @@ public final class LimitOrderBook
     }
 
     /**
-     * @return shares traded in auctions.
+     * Returns the number of shares traded in auctions.
      */
     public long crossedShares()
     {
         return crossedShares;
     }
 
-    /** As the last halt says: 1 when orders are executed, 0 when they are only taken, -1 when nothing happens. */
+    /** Returns the state set by the last halt event: 1 for trading, 0 for quoting without executions, -1 for halted. */
     int state()
     {
         return state;

@@ -1,15 +1,15 @@
 package io.belay.bench.book;
 
 /**
- * A limit order in a book. Reused, so that the book allocates nothing in steady state.
+ * A limit order in a book. Instances are pooled, so that the book allocates nothing in steady state.
  */
 final class RestingOrder
 {
     long price;
     int shares;
     int direction;
-    /** Its place in the queue of its price: the book's count of events when it came. */
+    /** The time priority within the price level: the book's event count when the order arrived. */
     long priority;
-    /** The next unused order, while this one is unused. */
+    /** The next order in the free list, while this one is unused. */
     RestingOrder nextFree;
 }

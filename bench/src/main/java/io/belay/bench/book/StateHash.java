@@ -1,8 +1,8 @@
 package io.belay.bench.book;
 
 /**
- * Mixes numbers into 64 bits. Not a checksum against an adversary: equal states have equal hashes, and states that differ
- * in one bit almost surely have not.
+ * Hashes a sequence of numbers into 64 bits. Not cryptographic: equal states have equal hashes, and states that differ in a
+ * single bit almost certainly have different ones.
  */
 final class StateHash
 {
@@ -17,7 +17,7 @@ final class StateHash
         return this;
     }
 
-    /** Takes one more number; their order matters. */
+    /** Adds a number to the hash. The order of the numbers matters. */
     StateHash add(final long value)
     {
         hash = mix(hash ^ mix(value + SEED)) + 0x9E3779B97F4A7C15L;

@@ -1,2 +1,2 @@
-/** A limit order book that follows order events, and the hash of its state. */
+/** A sample limit order book that applies order events, and a hash of its state. */
 package io.belay.bench.book;

@@ -8,7 +8,7 @@ import io.belay.bench.run.Findings;
 import org.HdrHistogram.Histogram;
 
 /**
- * What is found about changes of owners, on the screen at once and in the results later.
+ * Prints the measurements of owner changes as they are made, and adds them to the results.
  */
 final class ChangeFigures
 {

@@ -29,8 +29,8 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * Measures how long appends pause at a planned hand-over, how soon a promoted standby acknowledges after its owner was
- * killed, and how soon one does that nobody has promoted.
+ * Measures the pause in acknowledgements during a planned hand-over, after a manual promotion of the standby of a killed owner,
+ * and during an automatic failover.
  */
 @Command(
     name = "changes",
@@ -47,7 +47,7 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
     })
 public final class ChangesCommand extends Benchmark
 {
-    /** A node that is configured everywhere, and started when a third one is wanted. */
+    /** The third node. Every node's configuration lists it, but it is started only for the promotions at W=2. */
     private static final String THIRD = "gamma";
     private static final int WARM_UP_HANDOVERS = 100;
     private static final long TIMEOUT_NS = 30_000_000_000L;
@@ -159,8 +159,10 @@ public final class ChangesCommand extends Benchmark
         try (BelayClient first = BelayClient.connect(PacedTrader.context(cluster, owner));
             BelayClient second = BelayClient.connect(PacedTrader.context(cluster, standby)))
         {
-            Thread.sleep(TimeUnit.NANOSECONDS.toMillis(warmup.ns())); // The JVMs compile: they take a third of a core until then.
-            System.gc(); // The trading process is here, and its pauses are not the nodes'.
+            // Wait for JIT compilation, which uses a third of a core until it is done.
+            Thread.sleep(TimeUnit.NANOSECONDS.toMillis(warmup.ns()));
+            // The trading client runs in this JVM. Collect now, so that its GC pauses are not attributed to the nodes.
+            System.gc();
             final int warmUp = warmUpHandovers();
             for (int i = 0; i < warmUp + handovers; i++)
             {
@@ -201,14 +203,17 @@ public final class ChangesCommand extends Benchmark
         return Math.min(handovers, WARM_UP_HANDOVERS);
     }
 
-    /** With two nodes the promoted one is alone, with a third one it soon has two disks again. */
+    /**
+     * Measures promotions after a kill of the owner. With two nodes the promoted one runs at W=1; with a third it soon returns to
+     * W=2.
+     */
     private void promote(final LocalCluster cluster, final NodeRing ring, final int w) throws RunException, InterruptedException
     {
         final Histogram firsts = ChangeFigures.newTimes();
         for (int i = 0; i < promotions; i++)
         {
             ring.awaitPair();
-            Thread.sleep(SETTLE_MS * 4); // All nodes have heard each other.
+            Thread.sleep(SETTLE_MS * 4); // Let all nodes exchange heartbeats.
             ring.killOwner();
             firsts.recordValue(promote(cluster, ring.standby(), w));
             ring.restartKilled();

@@ -27,21 +27,21 @@ import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Option;
 
 /**
- * The part of the measurement in which nobody helps: failovers of Belay, as many of Aeron Cluster beside them, and pauses that
- * must not cause any.
+ * The part of the benchmark that needs no operator: automatic failovers of Belay, the same number of Aeron Cluster failovers for
+ * comparison, rolling restarts, and short pauses of the owner that must not cause a failover.
  */
 final class FailoverPart
 {
     private static final int RATE = 1_000;
     private static final int APPENDS_MAX = 20_000_000;
-    /** Longer than any of them takes with the return of the killed node. */
+    /** An upper bound for one failover or restart, including the return of the stopped node. */
     private static final int SECONDS_EACH = 60;
-    /** A failover takes some seconds, with the return of the node. */
+    /** Progress is printed after this many failovers. Each takes several seconds, including the return of the killed node. */
     private static final int SHOWN_EVERY = 10;
     private static final long CLUSTER_FAILOVER_MS_MAX = 90_000;
     private static final int CLUSTER_BYTES = 256;
     private static final long CLUSTER_ROOM_BYTES = 4L << 30;
-    /** The setting in which Aeron Cluster says why it has fewer failovers than were asked for. */
+    /** The key of the setting in which the Aeron Cluster process reports why it completed fewer failovers than requested. */
     private static final String ENDED_EARLY = "ended early";
     private static final double NS_PER_MS = 1e6;
     /** Typical times, for the estimate. A failover counts for Belay and Aeron Cluster together, a restart for both nodes. */
@@ -65,7 +65,7 @@ final class FailoverPart
             "standby waits, and counts failovers that nobody caused. Default: not at all.")
     private Duration pressure;
 
-    /** Refuses options that make no sense. */
+    /** Rejects invalid options. */
     void check()
     {
         if (count < 0)
@@ -74,7 +74,7 @@ final class FailoverPart
         }
     }
 
-    /** Estimates how long this part takes. */
+    /** Returns the estimated duration of this part in seconds. */
     double seconds(final Duration warmup)
     {
         final double work = count * FAILOVER_SECONDS + restarts * RESTART_SECONDS + (null == pressure ? 0 : pressure.seconds());
@@ -82,13 +82,13 @@ final class FailoverPart
         return 0 == work ? 0 : START_SECONDS + warmup.seconds() + work;
     }
 
-    /** How Belay is run for it. */
+    /** Returns the description of Belay's settings for the result file. */
     static String conditions()
     {
         return RATE + " appends a second, belay.market.failover.after=" + FailoverRun.LIMIT_MS + "ms";
     }
 
-    /** Answers whether both journals held all that was acknowledged, and nothing else. */
+    /** Runs Belay's measurements. Returns whether both journals passed the audit against the acknowledgements. */
     boolean measureBelay(final Findings found, final SystemOptions system, final Duration warmup, final boolean isKept)
         throws RunException, IOException, InterruptedException
     {
@@ -98,7 +98,7 @@ final class FailoverPart
         }
 
         final ChangeFigures figures = new ChangeFigures(found);
-        // The journals are evidence until they are found sound.
+        // Keep the journals for diagnosis until they have passed the audit.
         try (LocalCluster cluster = new LocalCluster(found.directory().resolve("failovers"), true);
             FailoverRun run = new FailoverRun(cluster, appendsMax()))
         {
@@ -143,7 +143,7 @@ final class FailoverPart
         }
         finally
         {
-            if (gaps.getTotalCount() > 0) // Also what was found before something broke.
+            if (gaps.getTotalCount() > 0) // Report the completed failovers even if a later one failed.
             {
                 figures.times(ChangeGoals.FAILOVER,
                     "failover: from the old owner's last acknowledgement to the first of the new one", gaps);
@@ -217,7 +217,10 @@ final class FailoverPart
         }
     }
 
-    /** It loses its leader as a market loses its owner, with the flags of Belay's own processes: a figure for each failover. */
+    /**
+     * Kills the Aeron Cluster leader repeatedly, as Belay's owner is killed and with the same JVM flags. The result has one
+     * measurement per failover.
+     */
     private ChildResult failClusterOver(final RunProcesses processes) throws RunException, InterruptedException
     {
         final JavaCommand java = JavaCommand.ofThisProcess().with(List.of(), PeerCommand.jar().toString());

@@ -27,17 +27,20 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * One market on two nodes whose standby goes on by itself, and a trading process that appends at a fixed rate and writes down
- * what it is told. Nobody commands anything.
+ * Runs one market on two nodes with automatic failover, and a trading process that appends at a fixed rate and records its
+ * outcomes. No operator command is used.
  */
 final class FailoverRun implements AutoCloseable
 {
-    /** So long the standby hears nothing of the owner before it goes on in its place. */
+    /** The failover timeout: how long the standby waits without a message from the owner before it takes over. */
     static final long LIMIT_MS = 500;
 
-    /** Between two heartbeats a pause may begin right before the next one: less than this is no silence of the whole limit. */
+    /**
+     * The heartbeat interval. A pause may begin just before a heartbeat is due, so the standby can observe a silence that is
+     * longer than the pause by this much.
+     */
     private static final long HEARTBEAT_MS = 100;
-    /** A busy machine adds some tens of milliseconds by itself. */
+    /** The length of a pause. It leaves 50 ms of margin, because a busy machine lengthens a pause by tens of milliseconds. */
     private static final long PAUSE_MS = LIMIT_MS - HEARTBEAT_MS - 50;
     private static final long REST_MS = 1_000;
     private static final long SETTLE_MS = 1_000;
@@ -52,33 +55,35 @@ final class FailoverRun implements AutoCloseable
     private ChildProcess trader;
 
     /**
-     * What came of pauses under full load.
+     * The result of pausing the owner while all CPUs are saturated.
      *
-     * @param pauses    of the owner.
-     * @param longestNs that one of them may have been.
-     * @param tooLong   how many of them may have been as long as the standby waits, for the machine was busy.
-     * @param caused    failovers after these.
-     * @param failovers that nobody caused.
+     * @param pauses    the number of pauses.
+     * @param longestNs an upper bound for the longest pause.
+     * @param tooLong   the number of pauses that may have reached the failover timeout because the machine was busy.
+     * @param caused    the number of failovers after such pauses.
+     * @param failovers the number of spurious failovers, after pauses that were short enough.
      */
     record Endurance(int pauses, long longestNs, int tooLong, int caused, int failovers)
     {
     }
 
     /**
-     * What a restart cost.
+     * The cost of one planned restart.
      *
-     * @param pauseNs   longest time between the last acknowledgement of one term and the first of the next.
-     * @param longestNs longest time without an acknowledgement, also while the new process takes the processors.
-     * @param endNs     from the signal to the end of the process.
-     * @param pairNs    from the signal until all was as before.
+     * @param pauseNs   the longest time between the last acknowledgement of one term and the first of the next.
+     * @param longestNs the longest gap between acknowledgements, including while the new process competes for the CPUs.
+     * @param endNs     the time from the signal until the process had exited.
+     * @param pairNs    the time from the signal until the original owner was live at W=2 again.
      */
     record Restart(long pauseNs, long longestNs, long endNs, long pairNs)
     {
     }
 
     /**
-     * @param cluster    that is empty.
-     * @param appendsMax that there is room for in what the trading process writes down.
+     * Prepares a run.
+     *
+     * @param cluster    a cluster in which nothing has been started.
+     * @param appendsMax the capacity of the trading process's history.
      */
     FailoverRun(final LocalCluster cluster, final int appendsMax)
     {
@@ -106,14 +111,17 @@ final class FailoverRun implements AutoCloseable
         cluster.processes().awaitReady(trader);
     }
 
-    /** Appends go on, so that the JVMs compile. */
+    /** Lets the trading process append for a while to warm up the JVMs. */
     void warmUp(final long ns) throws RunException, InterruptedException
     {
         Thread.sleep(TimeUnit.NANOSECONDS.toMillis(ns));
         requireTrader();
     }
 
-    /** Kills the owner, and answers the time between the acknowledgements of the two. The killed node comes back then. */
+    /**
+     * Kills the owner, waits for the failover and restarts the killed node. Returns the time in nanoseconds between the old
+     * owner's last acknowledgement and the new owner's first.
+     */
     long failOver() throws RunException, InterruptedException
     {
         ring.awaitPair();
@@ -129,7 +137,7 @@ final class FailoverRun implements AutoCloseable
         return gapNs;
     }
 
-    /** Stops a node as its supervisor does, and starts it again. */
+    /** Stops a node with SIGTERM, as a service manager does, and starts it again. */
     Restart restart(final boolean isOwner) throws RunException, InterruptedException
     {
         ring.awaitPair();
@@ -156,7 +164,7 @@ final class FailoverRun implements AutoCloseable
         return new Restart(pauseNs, longestNs, endNs, pairNs);
     }
 
-    /** Holds the owner up for a little less than its standby waits, again and again, while every processor is busy. */
+    /** Repeatedly pauses the owner for slightly less than the failover timeout while all CPUs are saturated. */
     Endurance endure(final long ns) throws RunException, InterruptedException
     {
         ring.awaitPair();
@@ -194,7 +202,7 @@ final class FailoverRun implements AutoCloseable
         return new Endurance(pauses, longestNs, tooLong, caused, failovers);
     }
 
-    /** Ends all but the driver, and compares both journals with what was acknowledged. */
+    /** Stops the trading process and the nodes, and audits both journals against the acknowledgements. */
     Violations audit() throws RunException, IOException, InterruptedException
     {
         ring.awaitPair();
@@ -222,7 +230,7 @@ final class FailoverRun implements AutoCloseable
         return audit.violations();
     }
 
-    /** How many appends were acknowledged. */
+    /** Returns the number of acknowledged appends. */
     long durable()
     {
         return history.durableCount();
@@ -237,7 +245,7 @@ final class FailoverRun implements AutoCloseable
         }
     }
 
-    /** Gives up when a process has ended, or the trader can append no more. */
+    /** Waits for a condition. Fails early if a process has exited or the history is full. */
     private void await(final String trouble, final BooleanSupplier condition) throws RunException, InterruptedException
     {
         cluster.await(trouble, LOOK_MS, TIMEOUT_NS, () ->

@@ -10,7 +10,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * The nodes of a run in the order in which they come to own the market: the first one owns it, the next one stands by.
+ * The nodes of a run, in the order in which they become the market's owner. The first is the owner and the second its standby.
  */
 final class NodeRing
 {
@@ -26,7 +26,7 @@ final class NodeRing
         this.cluster = cluster;
     }
 
-    /** Starts a node behind the others. */
+    /** Starts a node and adds it at the end of the order. */
     void add(final String name) throws RunException, InterruptedException
     {
         cluster.start(name);
@@ -43,19 +43,19 @@ final class NodeRing
         return names.get(1);
     }
 
-    /** The owner dies at once; the standby is to follow it. */
+    /** Kills the owner with SIGKILL. The standby is expected to succeed it. */
     void killOwner() throws RunException, InterruptedException
     {
         cluster.kill(owner());
     }
 
-    /** The node that was killed comes back, behind the others. */
+    /** Restarts the killed node and moves it to the end of the order. */
     void restartKilled() throws RunException, InterruptedException
     {
         add(names.remove(0));
     }
 
-    /** A node is told to stop, and started again when it has ended; answers how long it took to end. */
+    /** Stops a node with SIGTERM and restarts it after it has exited. Returns the shutdown time in nanoseconds. */
     long restart(final String name) throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
@@ -66,18 +66,20 @@ final class NodeRing
         }
 
         final long endNs = System.nanoTime();
-        cluster.start(name); // It keeps its place: what it has owned comes back to it.
+        cluster.start(name); // The order is unchanged, because the node's markets fail back to it.
 
         return endNs - startNs;
     }
 
-    /** Ends the nodes, the owner first: without its standby it would go on to write entries of its own. */
+    /**
+     * Stops the nodes, the owner first. An owner that outlived its standby would write control entries that the standby lacks.
+     */
     void stop()
     {
         names.forEach(cluster::stop);
     }
 
-    /** Whether the standby has come to own the market; it is the first node from then on. */
+    /** Returns whether the standby has become the owner, and if so makes it the first node. */
     boolean hasMoved()
     {
         if (ownedEpoch(standby()) <= ownedEpoch(owner()))
@@ -90,14 +92,14 @@ final class NodeRing
         return true;
     }
 
-    /** The epoch in which a node owns the market, 0 when it does not. */
+    /** Returns the epoch in which a node owns the market, or 0 if it is not the owner. */
     private long ownedEpoch(final String name)
     {
         return cluster.markets(name).stream()
             .filter(NodeStatus.Market::isOwner).mapToLong(NodeStatus.Market::epoch).findFirst().orElse(0);
     }
 
-    /** Until the market is live on two disks, owned by the first node. */
+    /** Waits until the first node owns the market and the market is live at W=2. */
     void awaitPair() throws RunException, InterruptedException
     {
         cluster.awaitLive(owner(), 2, LOOK_MS, TIMEOUT_NS);

@@ -7,24 +7,27 @@ import java.util.function.Predicate;
 import io.belay.bench.audit.Append;
 
 /**
- * The time between the acknowledgements of two owners, as a trading process saw it.
+ * The gap in acknowledgements during an owner change, as observed by a trading process.
  *
- * @param lastNs  when the last one of the old owner came, on the clock of {@link System#nanoTime()}.
- * @param firstNs when the first one of the new owner came.
+ * @param lastNs  the {@link System#nanoTime()} of the old owner's last acknowledgement.
+ * @param firstNs the time of the new owner's first acknowledgement.
  */
 record OwnerGap(long lastNs, long firstNs)
 {
     /**
-     * @param appends of the process, from shortly before the kill on.
-     * @param killNs  when the old owner was killed.
-     * @return the gap, or null while the new owner has not acknowledged anything.
+     * Finds the gap around a kill.
+     *
+     * @param appends the appends of the process, starting shortly before the kill.
+     * @param killNs  the time at which the old owner was killed.
+     * @return the gap, or null if the new owner has not acknowledged anything yet.
      */
     static OwnerGap of(final List<Append> appends, final long killNs)
     {
         final List<Append> acked = appends.stream().filter(Append::isDurable).toList();
         final long oldEpoch = acked.stream().filter((each) -> each.endedNs() <= killNs).mapToLong(Append::epoch).max().orElse(0);
 
-        // What the old owner has numbered and not acknowledged, the new one answers for: in the old epoch.
+        // The new owner also acknowledges retries of appends that the old owner had sequenced. Those outcomes carry the old
+        // epoch.
         final Predicate<Append> isOfNewOwner =
             (each) -> each.endedNs() > killNs && (each.epoch() > oldEpoch || each.isRepeated());
         final OptionalLong firstNs = acked.stream().filter(isOfNewOwner).mapToLong(Append::endedNs).min();

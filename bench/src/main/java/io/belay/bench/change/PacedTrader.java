@@ -14,22 +14,25 @@ import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A trading process that appends at a fixed rate, and leaves it to its client to follow the owner of the market. It notes
- * the longest time without an acknowledgement, and how long each took from when it was due. Anything that is not DURABLE
- * counts as an error.
+ * A trading client that appends at a fixed rate, and relies on {@link BelayClient} to follow the market's owner. Records the
+ * longest gap between acknowledgements, and the latency of each append from its scheduled send time. Any outcome other than
+ * DURABLE counts as an error.
  */
 final class PacedTrader
 {
-    /** The one market of all runs with changes. */
+    /** The only market in the owner change and recovery benchmarks. */
     static final String MARKET = "BTC-USD";
 
     private static final long CLIENT_TIMEOUT_NS = 30_000_000_000L;
     private static final int IN_FLIGHT_MAX = 1024;
     private static final int SLOT_MASK = IN_FLIGHT_MAX - 1;
     private static final int RESEND_BUFFER_LENGTH = 4 << 20;
-    /** Half of the time between two appends: with shorter ones this thread took more of the two cores than any other. */
+    /**
+     * Half the interval between appends at the default rate. With shorter parks this thread uses more CPU than any other on a
+     * two-core machine.
+     */
     private static final long IDLE_NS = 100_000;
-    /** What it does while there is nothing to do, in words. */
+    /** The description of the idle strategy for the result file. */
     static final String IDLE = "parks for " + IDLE_NS / 1_000 + " us";
 
     private static final long DRAIN_NS = 5_000_000_000L;
@@ -61,7 +64,7 @@ final class PacedTrader
             context.resendBufferLength(RESEND_BUFFER_LENGTH).outcomeHandler(this::onOutcome));
     }
 
-    /** Refuses, before anything is started, a rate that cannot be kept. */
+    /** Rejects an invalid rate. Call this before starting any process. */
     static void check(final int rate)
     {
         if (rate < 1)
@@ -70,7 +73,7 @@ final class PacedTrader
         }
     }
 
-    /** For a client of one node, which waits as long as a change may take. */
+    /** Returns the context for a client of one node, with timeouts long enough for an owner change. */
     static BelayClient.Context context(final LocalCluster cluster, final String node)
     {
         return new BelayClient.Context()
@@ -80,7 +83,7 @@ final class PacedTrader
             .outcomeTimeoutNs(CLIENT_TIMEOUT_NS);
     }
 
-    /** Trades from now on, on a thread of its own. */
+    /** Starts appending on a separate thread. */
     void start()
     {
         market = client.market(MARKET);
@@ -109,7 +112,7 @@ final class PacedTrader
         }
     }
 
-    /** The longest time without an acknowledgement since the last call, and up to now. */
+    /** Returns the longest time without an acknowledgement since the previous call, including the gap that is still open. */
     synchronized long takeLongestNs()
     {
         final long nowNs = System.nanoTime();
@@ -120,19 +123,19 @@ final class PacedTrader
         return taken;
     }
 
-    /** Of the last acknowledgement. */
+    /** Returns the epoch of the last acknowledgement. */
     synchronized long epoch()
     {
         return epoch;
     }
 
-    /** From the last acknowledgement of one epoch to the first one of the next, where that was newest. */
+    /** Returns, for the most recent epoch change, the time from the last acknowledgement before it to the first one after it. */
     synchronized long betweenOwnersNs()
     {
         return betweenOwnersNs;
     }
 
-    /** How long the appends took that were acknowledged since the last call, from when they were due. */
+    /** Returns the latencies of the appends acknowledged since the previous call, measured from their scheduled send times. */
     synchronized Histogram takeTimes()
     {
         final Histogram taken = times;
@@ -141,7 +144,7 @@ final class PacedTrader
         return taken;
     }
 
-    /** When the first acknowledgement came that told of so many disks, 0 when none did. */
+    /** Returns the time of the first acknowledgement with the given W, or 0 if there has been none. */
     synchronized long firstAckNs(final int w)
     {
         return firstAckNs[w];
@@ -157,13 +160,13 @@ final class PacedTrader
         return errors;
     }
 
-    /** How those ended that were not durable. */
+    /** Returns the counts of the outcomes other than DURABLE, by kind and code. */
     synchronized Map<String, Long> endings()
     {
         return new TreeMap<>(endings);
     }
 
-    /** How many were answered for an earlier attempt. */
+    /** Returns the number of acknowledgements for deduplicated retries. */
     long repeated()
     {
         return repeated;
@@ -174,7 +177,7 @@ final class PacedTrader
         return failure;
     }
 
-    /** Returns when what was in flight is answered, and the client is closed. */
+    /** Stops appending. Blocks until the appends in flight have been drained and the client is closed. */
     void stop() throws InterruptedException
     {
         isRunning = false;
@@ -221,12 +224,13 @@ final class PacedTrader
             return false;
         }
 
-        dueNs[(int)sequence & SLOT_MASK] = atNs; // Its outcome is handed over by this thread, later.
+        // Safe after the append, because this thread delivers the outcome in a later poll.
+        dueNs[(int)sequence & SLOT_MASK] = atNs;
 
         return true;
     }
 
-    /** What is in flight is answered before the client closes. */
+    /** Waits a limited time for the outcomes of the appends in flight. */
     private void drain()
     {
         final long startNs = System.nanoTime();

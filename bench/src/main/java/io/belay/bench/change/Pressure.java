@@ -7,14 +7,14 @@ import io.belay.bench.process.LineProtocol;
 import io.belay.support.child.ChildProcess;
 
 /**
- * Gives every processor more to do than it can, and holds a process up now and then.
+ * Saturates every CPU with a spinning thread, and pauses a process on request.
  */
 final class Pressure implements AutoCloseable
 {
     private static final String GOES_ON = "goes on";
     private static final long PAUSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** It goes on to the end of its line when this process dies: nobody stays stopped. */
+    /** Sends the signals. The shell finishes its command line even if this process dies, so no process is left stopped. */
     private final ChildProcess shell = LineProtocol.start("shell", List.of("sh"));
     private volatile boolean isOver;
 
@@ -36,7 +36,10 @@ final class Pressure implements AutoCloseable
         }
     }
 
-    /** SIGSTOP, and SIGCONT after a time. Answers how long it may have been, for the machine is busy. */
+    /**
+     * Sends SIGSTOP, and SIGCONT after the given time. Returns an upper bound in nanoseconds for the actual pause, which is
+     * longer on a busy machine.
+     */
     long pause(final long pid, final long ms)
     {
         final long startNs = System.nanoTime();

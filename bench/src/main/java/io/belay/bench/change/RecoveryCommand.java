@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Measures how a node comes back: a standby that was away for many frames, and an owner whose journal is long.
+ * Measures recovery: the catch-up of a standby that has missed many frames, and the restart of an owner with a long journal.
  */
 @Command(
     name = "recovery",
@@ -116,7 +116,7 @@ public final class RecoveryCommand extends Benchmark
         }
     }
 
-    /** As the catch-up is measured: beside live appends of a market that is alone. */
+    /** Measures replay under the same conditions as the catch-up: while the market takes live appends at W=1. */
     private void replay(final JournalReplay replay) throws RunException, IOException, InterruptedException
     {
         figure(RecoveryGoals.REPLAY, replay.toNowhere(), "/s",

@@ -16,28 +16,28 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * One market on two nodes: its standby dies, the owner goes on alone for a long while, the standby comes back.
+ * Runs one market on two nodes. The standby is killed, the owner runs at W=1 for a long time, and the standby then rejoins.
  */
 final class RecoveryRun
 {
-    /** Before each load that counts: its own code is compiled, and the clock's ceiling is raised. */
+    /** The warm-up before each measured load, in which its code is compiled and the timestamp upper bound is raised. */
     static final long WARM_UP_MS = 2_000;
 
     private static final int UNLIMITED = 1_000_000_000;
     private static final long TIMEOUT_NS = 600_000_000_000L;
     private static final long LOOK_MS = 5;
-    /** While a standby is caught up: a look takes a millisecond of a processor that the nodes want. */
+    /** The poll interval during a catch-up. It is long because each poll takes a millisecond of CPU time from the nodes. */
     private static final long RARE_LOOK_MS = 100;
 
     private final LocalCluster cluster;
     private final int bytes;
 
-    /** What live appends took during a time, and how long that was. */
+    /** The latencies of live appends in a measurement window, their longest gap, and the length of the window. */
     record Traffic(Histogram times, long longestNs, long windowNs)
     {
     }
 
-    /** What is done while appends go on. */
+    /** A task that runs while appends continue. */
     interface Work
     {
         void run() throws RunException, IOException, InterruptedException;
@@ -60,14 +60,14 @@ final class RecoveryRun
         awaitLive(2);
     }
 
-    /** The standby dies, and the market goes on with the owner's disk alone. */
+    /** Kills the standby and waits until the market is live at W=1. */
     void loseStandby() throws RunException, InterruptedException
     {
         cluster.kill(STANDBY);
         awaitLive(1);
     }
 
-    /** Appends as fast as the owner takes them. */
+    /** Appends as fast as the owner accepts, and returns the rate in frames per second. */
     double append(final long frames) throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
@@ -80,7 +80,7 @@ final class RecoveryRun
         return durable * 1e9 / (endNs - startNs);
     }
 
-    /** Appends at a rate while something is done. */
+    /** Appends at a fixed rate while a task runs. */
     Traffic trade(final int rate, final Work work) throws RunException, IOException, InterruptedException
     {
         final PacedTrader trader = startTrader(rate);
@@ -96,12 +96,12 @@ final class RecoveryRun
         return traffic;
     }
 
-    /** What a standby took that came back, from its readiness on: until it had what it missed, until it counted. */
+    /** The entries that a restarted standby had missed, and the times from its start-up until it had them and until W=2. */
     record Return(long entries, long caughtUpNs, long countedNs)
     {
     }
 
-    /** Starts the standby again. */
+    /** Restarts the standby and waits until the market is live at W=2. */
     Return bringBack() throws RunException, InterruptedException
     {
         final long missed = position(OWNER);
@@ -119,7 +119,7 @@ final class RecoveryRun
         return cluster.markets(node).stream().mapToLong(NodeStatus.Market::position).findFirst().orElse(0);
     }
 
-    /** Kills the owner, starts it again, and answers how long it took from its start until the market is live again. */
+    /** Kills and restarts the owner. Returns the time in nanoseconds from its start until the market is live at W=2. */
     long restartOwner() throws RunException, InterruptedException
     {
         cluster.kill(OWNER);
@@ -130,7 +130,7 @@ final class RecoveryRun
         return System.nanoTime() - startNs;
     }
 
-    /** Every file but the last has its summary: what a node's housekeeping does behind the appends. */
+    /** Waits until housekeeping has sealed every journal file except the current one, on both nodes. */
     void awaitSealed() throws RunException, IOException, InterruptedException
     {
         cluster.await("files are not summed up", LOOK_MS, TIMEOUT_NS, () -> unsealed(OWNER) <= 1 && unsealed(STANDBY) <= 1);

@@ -1,2 +1,2 @@
-/** Measures what appends feel when a market changes its owner, and how soon a node that was lost is of use again. */
+/** Benchmarks for the effect of an owner change on appends, and for the time that a failed node takes to recover. */
 package io.belay.bench.change;

@@ -15,14 +15,14 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * The fault of a demo: kills a node in the middle of the run, starts it again, and watches it come back.
+ * Injects the demo's fault: kills a node in the middle of the run, restarts it, and monitors its catch-up.
  */
 final class Accident
 {
     private static final long TRADER_WAIT_NS_MAX = 10_000_000_000L;
-    /** So long a node misses the other one before it asks to go on alone. */
+    /** How long the surviving node waits for the killed one before it requests permission to run at W=1. */
     private static final String SOON = "500ms";
-    /** The same of the node that is not killed: on a busy machine it may stand still for a while. */
+    /** The same timeout in the other direction. It is long because the surviving node may stall for a while on a busy machine. */
     private static final String LATE = "5s";
     private static final long TAKE_OVER_TIMEOUT_NS = 30_000_000_000L;
     private static final long BACK_TIMEOUT_NS = 90_000_000_000L;
@@ -52,7 +52,7 @@ final class Accident
         survivorName = isOwnerKilled ? STANDBY : OWNER;
     }
 
-    /** What the nodes' files must say for it. */
+    /** Returns the node settings that a fault requires. */
     static List<String> configuration(final Fault fault)
     {
         return List.of(
@@ -61,25 +61,25 @@ final class Accident
             "belay.market.degrade.after=" + (Fault.KILL_STANDBY == fault ? SOON : LATE));
     }
 
-    /** Whether it is time for it. */
+    /** Returns whether the node should be killed now, which is after half of the events. */
     boolean isDue()
     {
         return !isOver() && history.durableCount() >= config.count() / 2;
     }
 
-    /** Whether it has happened, or never will. */
+    /** Returns whether the node has been killed, or the run has no fault. */
     boolean isOver()
     {
         return Fault.NONE == config.fault() || 0 != killNs;
     }
 
-    /** When the node was killed, or 0. */
+    /** Returns the time of the kill, or 0 before it. */
     long killNs()
     {
         return killNs;
     }
 
-    /** Kills the node. Ends when the trading process goes on with the other one, and the killed one starts again. */
+    /** Kills the node, waits until the trading process continues with the other node, and launches the killed node again. */
     void strike() throws RunException, InterruptedException
     {
         kill(Fault.KILL_OWNER == config.fault() ? "it owns every market" : "it keeps the second copy");
@@ -87,7 +87,7 @@ final class Accident
         restart();
     }
 
-    /** Nobody commands anything: the other node notices by itself, and so does the trading process. */
+    /** Waits until the surviving node runs at W=1. That node and the trading process detect the failure without an operator. */
     private void awaitAlone() throws RunException, InterruptedException
     {
         cluster.await("node " + survivorName + " has not gone on alone", LOOK_INTERVAL_MS, TAKE_OVER_TIMEOUT_NS,
@@ -118,7 +118,7 @@ final class Accident
         screen.step(SUBJECT, killedName + "      starts again, pid " + restarted.pid() + ", on the disk it left behind");
     }
 
-    /** Says so when the killed node holds everything again. Returns whether it does. */
+    /** Returns whether the killed node has caught up, and prints a line the first time that it has. */
     boolean look()
     {
         if (null != restarted && 0 == backNs && restarted.isReady() && isBack())
@@ -131,7 +131,7 @@ final class Accident
         return 0 != backNs;
     }
 
-    /** Waits until the killed node holds everything again. */
+    /** Waits until the killed node has caught up. */
     void awaitBack() throws RunException, InterruptedException
     {
         if (null != restarted)
@@ -149,23 +149,23 @@ final class Accident
         }
         catch (final ConfigException | IllegalStateException ignore)
         {
-            return false; // It has just begun to run.
+            return false; // The node has only just started, and its status cannot be read yet.
         }
     }
 
-    /** The node that owns the markets now. */
+    /** Returns the name of the current owner. */
     String ownerName()
     {
         return hasTakenOver ? STANDBY : OWNER;
     }
 
-    /** The node that stands by now. */
+    /** Returns the name of the current standby. */
     String standbyName()
     {
         return hasTakenOver ? OWNER : STANDBY;
     }
 
-    /** Times of what was done, and what the trading process saw of it. */
+    /** Combines the times of the kill and the restart with the interruption that the trading process observed. */
     AccidentReport report(final Interruption seen)
     {
         return new AccidentReport(config.fault(), seen, seen.pauseEndNs() - killNs, backNs - restartNs);

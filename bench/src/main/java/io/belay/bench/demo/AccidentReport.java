@@ -7,18 +7,18 @@ import java.util.concurrent.TimeUnit;
 import io.belay.bench.result.BenchJson;
 
 /**
- * What a fault has cost.
+ * The effect of an injected fault.
  *
- * @param fault   that it was.
- * @param seen    by the trading process.
- * @param pauseNs from the kill to the first acknowledgement after it.
- * @param backNs  from the start of the killed node until there were two copies of everything again.
+ * @param fault   the fault.
+ * @param seen    the interruption that the trading process observed.
+ * @param pauseNs the time from the kill until acknowledgements resumed.
+ * @param backNs  the time from the restart of the killed node until all markets were at W=2 again.
  */
 record AccidentReport(Fault fault, Interruption seen, long pauseNs, long backNs)
 {
     static final AccidentReport NONE = new AccidentReport(Fault.NONE, Interruption.NONE, 0, 0);
 
-    /** Tells it to people, with the figures of the checks. */
+    /** Prints the report, together with the results of the journal checks. */
     void show(final Screen screen, final Verdict verdict)
     {
         if (Fault.NONE == fault)
@@ -54,7 +54,7 @@ record AccidentReport(Fault fault, Interruption seen, long pauseNs, long backNs)
             "refusedAttempts", verdict.trader().refused(),
             "ackedWithOneCopy", seen.alone(),
             "pauseMs", ms(pauseNs),
-            "pauseFromPromoteMs", 0, // As where nothing was promoted.
+            "pauseFromPromoteMs", 0, // The demo runs no promotion. This key and the next remain for compatibility.
             "promoteMs", 0,
             "backMs", ms(backNs),
             "journalsEqual", verdict.areJournalsEqual());

@@ -27,22 +27,31 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * A site is lost while orders flow, and its markets come back from the cold tier.
+ * The disaster recovery demo: a whole site is lost under load, and its markets are rebuilt from the cold tier.
  */
 final class ColdDemo extends FilesDemo
 {
-    /** Less than in the other demos: two more processes share the cores. */
+    /** Lower than in the other demos, because two more processes share the CPUs. */
     static final double RATE_DEFAULT = 5_000;
     static final int RATE_MIN = 100;
     static final int RATE_MAX = 100_000;
 
-    /** In place of the minute, which nobody wants to sit through: what was acknowledged longer ago must come back. */
+    /**
+     * The recovery point objective: events acknowledged at least this long before the kill must be restored. It replaces the
+     * usual minute to keep the demo short.
+     */
     private static final int BOUND_S = 5;
-    /** Below the bound: writing gets the last tenth of an interval, and takes no less time because that is short. */
+    /**
+     * The upload interval. It is well below the objective, because only the last tenth of an interval is reserved for the upload,
+     * and an upload is no faster when the interval is short.
+     */
     private static final int INTERVAL_S = 2;
-    /** Beyond the bound, or nothing would have to come back. */
+    /** How long orders are sent before the kill. It exceeds the objective, or no event would have to be restored. */
     private static final int FLOW_S = 8;
-    /** The orders must not run out before the kill, on a machine that stalls either. */
+    /**
+     * The history has capacity for this many seconds of orders, so that they do not run out before the kill even if the machine
+     * stalls.
+     */
     private static final int ROOM_S = 3 * FLOW_S;
 
     private final String place;
@@ -54,7 +63,7 @@ final class ColdDemo extends FilesDemo
         this.place = place;
     }
 
-    /** Makes sure that a place is there and empty, and answers its whole name. */
+    /** Creates the cold tier location if necessary, checks that it is empty, and returns its URL or absolute path. */
     static String prepare(final String named, final Path out) throws RunException
     {
         try
@@ -155,7 +164,7 @@ final class ColdDemo extends FilesDemo
         return isPassed ? ExitCodes.OK : loss.isShort() || !isKept ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
     }
 
-    /** For a shell. */
+    /** Quotes an argument for a shell, if necessary. */
     private static String quoted(final String word)
     {
         return word.matches("[\\w/.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
@@ -179,7 +188,8 @@ final class ColdDemo extends FilesDemo
                 return System.nanoTime() - firstNs >= TimeUnit.SECONDS.toNanos(FLOW_S);
             });
 
-            // Straight behind an acknowledgement: in a pause the cold tier would catch up, and nothing would be shown.
+            // Kill right after an acknowledgement. During a pause the cold tier would catch up, and the demo would not show any
+            // loss.
             final long seen = history.durableCount();
             await("the orders do not flow", () -> history.durableCount() > seen);
             killNs = cluster.killAll();
@@ -207,7 +217,7 @@ final class ColdDemo extends FilesDemo
         return ms;
     }
 
-    /** For a second, by a new client: the old one was lost with its site. */
+    /** Sends one second of orders from a new client, since the old client was lost with its site. */
     private List<Append> tradeAgain(final int firstNumber) throws RunException, InterruptedException
     {
         startNodes(config.markets(), List.of());
@@ -225,7 +235,7 @@ final class ColdDemo extends FilesDemo
         }
     }
 
-    /** Answers whether both journals lack nothing. */
+    /** Audits both journals, and returns whether neither has lost a frame. */
     private boolean checkJournals(final List<Append> before, final List<Append> after, final ColdLoss loss)
         throws RunException, IOException
     {

@@ -14,22 +14,24 @@ import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
 
 /**
- * A journal that stems from a cold tier, against what was acknowledged.
+ * The audit of a journal that was rebuilt from a cold tier.
  *
- * @param frames     that it has.
- * @param held       the numbers of the acknowledged events among them.
- * @param lost       acknowledged events that it lacks.
- * @param oldestNs   how long before the kill the first of those was acknowledged; 0 without any.
- * @param violations of what the trading processes were told; lost is there only what had to be held.
+ * @param frames     the number of frames in the journal.
+ * @param held       the event numbers of the acknowledged events that the journal contains.
+ * @param lost       the number of acknowledged events that are missing.
+ * @param oldestNs   how long before the kill the oldest missing event was acknowledged; 0 if none is missing.
+ * @param violations the violations found. A missing event is a violation only if it was required to survive.
  */
 record ColdLoss(long frames, BitSet held, long lost, long oldestNs, Violations violations)
 {
     /**
-     * @param journal    which no node writes to.
-     * @param name       of it, for people.
-     * @param appends    in the order of their numbers.
-     * @param killNs     when the site was lost.
-     * @param isToBeHeld whether an acknowledged one must be there.
+     * Audits a journal.
+     *
+     * @param journal    the journal's directory. No node may be writing to it.
+     * @param name       the journal's name, for messages.
+     * @param appends    the appends, sorted by event number.
+     * @param killNs     the time at which the site was lost.
+     * @param isToBeHeld tests whether an acknowledged append is required to be in the journal.
      */
     static ColdLoss read(
         final Path journal, final String name, final List<Append> appends, final long killNs, final Predicate<Append> isToBeHeld)
@@ -60,13 +62,13 @@ record ColdLoss(long frames, BitSet held, long lost, long oldestNs, Violations v
         return held.get((int)append.number());
     }
 
-    /** Whether an event that had to be held is not there. */
+    /** Returns whether a required event is missing. */
     boolean isShort()
     {
         return violations.count(Violations.Kind.LOST) > 0;
     }
 
-    /** Whether what is there is there once, in order, without a gap, and as it was sent. */
+    /** Returns whether the frames that are present occur exactly once, in order, without gaps, and as they were sent. */
     boolean isSound()
     {
         return violations.count() == violations.count(Violations.Kind.LOST);

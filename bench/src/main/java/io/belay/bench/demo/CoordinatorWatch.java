@@ -14,12 +14,12 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.transport.TransportException;
 
 /**
- * Finds out when the coordinators of a demo can let either node go on alone: both nodes must have told them of each market, and
- * all three coordinators must be there, since one of them is killed with its node.
+ * Waits until the demo's coordinators are able to grant either node permission to run at W=1. Both nodes must have reported every
+ * market, and all three coordinators must be up, because one of them is killed together with its node.
  */
 final class CoordinatorWatch
 {
-    /** On a crowded machine each step of a question takes long, and a new one would begin at the first. */
+    /** Long, because each step of a request is slow on an overloaded machine, and a retry would start from the first step. */
     private static final long LOOK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
     private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long KNOWN_TIMEOUT_S = 60;
@@ -36,7 +36,7 @@ final class CoordinatorWatch
         this.directories = directories;
     }
 
-    /** Asks the coordinators from now on, on a thread of its own. */
+    /** Starts polling the coordinators on a separate thread. */
     void start()
     {
         final Thread thread = new Thread(this::look, "demo-group");
@@ -54,7 +54,7 @@ final class CoordinatorWatch
         known.countDown();
     }
 
-    /** Waits until they can decide. */
+    /** Blocks until the coordinators are ready. */
     void await() throws RunException, InterruptedException
     {
         if (!known.await(KNOWN_TIMEOUT_S, TimeUnit.SECONDS))
@@ -75,7 +75,7 @@ final class CoordinatorWatch
         }
         catch (final TransportException ex)
         {
-            return false; // The driver did not answer in time: it is asked again.
+            return false; // The media driver did not respond in time. The caller retries.
         }
     }
 }

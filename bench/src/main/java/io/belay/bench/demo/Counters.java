@@ -20,18 +20,21 @@ import io.belay.kv.StoreException;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * Clients that count up shared keys of a store, each on a thread of its own, and note what they were told.
+ * Clients that increment shared keys in a key-value store, each on its own thread, and count their successful transactions.
  */
 final class Counters
 {
     static final List<String> KEYS = List.of("visits", "orders", "trades");
     static final int CLIENT_COUNT = 4;
-    /** Of every other client: shorter than a failover, so that it meets UNKNOWN. */
+    /** The timeout of every second client. It is shorter than a failover, so that these clients get UNKNOWN results. */
     static final int IMPATIENT_MS = 300;
 
-    /** All begin on the same beat, and so conflict. Between beats the cores are free for the processes that start again. */
+    /**
+     * All clients start their transactions on the same tick, which provokes conflicts. Between ticks the CPUs are free for the
+     * restarting processes.
+     */
     private static final long BEAT_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** With which nothing was changed, and the next transaction may well succeed. */
+    /** The transient failures: nothing was changed, and the next transaction may succeed. */
     private static final List<Result> PASSING = List.of(Result.CONFLICT, Result.NO_OWNER, Result.NO_STORE);
 
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
@@ -40,7 +43,7 @@ final class Counters
     private volatile boolean isToStop;
     private volatile boolean isAbandoned;
 
-    /** Of a key; 0 before its first count. */
+    /** Returns the value of a key, or 0 if it has not been incremented yet. */
     static long valueOf(final Reads store, final String key)
     {
         final Item item = store.get(key);
@@ -77,7 +80,7 @@ final class Counters
         }
     }
 
-    /** Answers whether it has. */
+    /** Increments a key, and returns whether the transaction committed. */
     private boolean countUp(final BelayStore store, final String key)
     {
         try
@@ -118,7 +121,7 @@ final class Counters
         }
     }
 
-    /** The transactions on a key that have returned, or were found applied by a resend. */
+    /** Returns the number of transactions on a key that committed, including those confirmed by a resend. */
     long count(final String key)
     {
         return counts.get(KEYS.indexOf(key));
@@ -146,7 +149,7 @@ final class Counters
         }
     }
 
-    /** Each ends once it knows what has become of its last transaction. */
+    /** Asks each client to stop once it knows the result of its last transaction. */
     void stop()
     {
         isToStop = true;
@@ -157,7 +160,7 @@ final class Counters
         return clients.stream().allMatch(CompletableFuture::isDone);
     }
 
-    /** Each ends without that. */
+    /** Asks each client to stop without resolving an unknown result. */
     void abandon()
     {
         isAbandoned = true;

@@ -21,8 +21,8 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * What all demos have in common: a cluster, checks that are counted, and a summary. A demo may be closed from another thread at
- * any time, which closes its cluster.
+ * The base class of all demos: a local cluster, checks that decide whether the demo passes, and a summary. Another thread may
+ * close a demo at any time, which closes its cluster.
  */
 abstract class Demo implements AutoCloseable
 {
@@ -51,7 +51,7 @@ abstract class Demo implements AutoCloseable
         processes = cluster.processes();
     }
 
-    /** Runs it all, checks it, and answers the exit code. */
+    /** Runs the demo and its checks, and returns the exit status. */
     abstract int run() throws RunException, IOException, InterruptedException;
 
     static String text(final String format, final Object... values)
@@ -59,7 +59,7 @@ abstract class Demo implements AutoCloseable
         return String.format(Locale.ROOT, format, values);
     }
 
-    /** Starts the driver and both nodes, and waits until all markets are on two disks. */
+    /** Starts the media driver and both nodes, and waits until all markets are live at W=2. */
     final void startNodes(final List<String> markets, final List<String> nodeLines) throws RunException, InterruptedException
     {
         cluster.prepare(PROFILE, markets, nodeLines);
@@ -75,7 +75,7 @@ abstract class Demo implements AutoCloseable
             "3 coordinators decide who goes on alone: one inside each node, and pid " + cluster.launchCoordinator().pid());
     }
 
-    /** Answers false when the time is up, and throws when a process ends that must run. */
+    /** Waits for a condition. Returns false on timeout, and throws if a required process exits. */
     final boolean comes(final Until.Condition<RunException> condition) throws RunException, InterruptedException
     {
         return cluster.holds(LOOK_INTERVAL_MS, PATIENCE_NS, condition);
@@ -87,7 +87,7 @@ abstract class Demo implements AutoCloseable
         cluster.await(failure, LOOK_INTERVAL_MS, PATIENCE_NS, condition);
     }
 
-    /** A claim: one that does not hold fails the demo, and keeps its directories. */
+    /** Prints the result of a check. A failed check fails the demo, whose directories are then kept. */
     final void check(final String subject, final boolean holds, final String claim)
     {
         screen.verdict(subject, holds, claim);
@@ -95,7 +95,7 @@ abstract class Demo implements AutoCloseable
         keepEvidence(!isPassed);
     }
 
-    /** Sets whether the journals stay even without {@code --keep}. */
+    /** Sets whether the journals are kept for diagnosis even without {@code --keep}. */
     final void keepEvidence(final boolean isWanted)
     {
         isEvidence = isWanted;
@@ -117,7 +117,7 @@ abstract class Demo implements AutoCloseable
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
 
-    /** Writes the summary, and answers whether all claims held. */
+    /** Writes the summary, and returns whether all checks passed. */
     final boolean report(final String schema, final Map<String, Object> findings) throws IOException
     {
         final Map<String, Object> all = BenchJson.object("schema", schema, "passed", isPassed);
@@ -137,13 +137,13 @@ abstract class Demo implements AutoCloseable
             .write((to) -> to.write(summary.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** As JSON, when it has run. */
+    /** Returns the summary as JSON. It is empty until the demo has run. */
     final String summary()
     {
         return summary;
     }
 
-    /** On another thread, for Ctrl-C: says how far it came, and closes it. */
+    /** Reports how far the demo got, and closes it. Called on another thread after Ctrl-C. */
     final void interrupt()
     {
         if (!OutputPipeMonitor.isClosed())

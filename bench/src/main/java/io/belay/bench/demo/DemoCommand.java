@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Shows the whole thing on one machine: real processes, order flow, latencies, and a check of both journals.
+ * Runs Belay on one machine with real processes: sends order events, reports latencies, and verifies both journals.
  */
 @Command(
     name = "demo",
@@ -52,7 +52,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private static final double RATE_DEFAULT = 20_000;
     private static final int MARKETS_MAX = 64;
     private static final int READERS_MAX = 64;
-    /** A history is one mapped file, and has room for some more. */
+    /** The history is a single mapped file, which is limited to 2 GiB. This maximum leaves some margin. */
     private static final int COUNT_MAX = 26_843_545;
     private static final List<String> WITH_COLD =
         List.of("--orders", "--rate", "--markets", "--seed", "--out", "--keep", "--format");
@@ -176,7 +176,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             run.close();
             if (!onInterrupt.remove())
             {
-                // Ctrl-C: the hook cleans up, and the errors of processes that end with us are not worth a word.
+                // Ctrl-C: the shutdown hook cleans up. Wait for the JVM to halt, so that errors from the exiting child processes
+                // are not reported.
                 Thread.currentThread().join();
             }
         }
@@ -186,7 +187,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     {
         if (null != cold)
         {
-            RunDirectories.requireEmpty(config.out()); // So that a refusal of either leaves nothing behind.
+            // Check both directories before creating either, so that a rejection leaves nothing behind.
+            RunDirectories.requireEmpty(config.out());
             final String place = ColdDemo.prepare(cold, config.out());
 
             return new ColdDemo(config, screen, place);

@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a demo runs.
+ * The parameters of a demo run.
  *
- * @param orders  file of events, or null for made-up ones.
- * @param events  in that file; 0 for made-up ones.
- * @param seed    of made-up events.
- * @param count   of events.
- * @param rate    a second: of an even pace, or the average of made-up events.
- * @param speed   of the events' own times, 0 for an even pace.
- * @param asap    whether each event is sent as soon as there is room.
- * @param markets names of the markets.
- * @param out     directory of the results.
- * @param keep    whether the journals are kept there.
- * @param fault   in the middle of the run.
- * @param readers that follow the markets meanwhile.
- * @param sealed  whether each node has a driver of its own, which seals.
+ * @param orders  the file of order events, or null for synthetic events.
+ * @param events  the number of events in that file; 0 for synthetic events.
+ * @param seed    the seed for synthetic events.
+ * @param count   the number of events to send.
+ * @param rate    events per second: the fixed rate, or the average rate of synthetic events.
+ * @param speed   the speed-up factor for the events' own timestamps; 0 for a fixed rate.
+ * @param asap    whether events are sent as fast as they are accepted.
+ * @param markets the names of the markets.
+ * @param out     the output directory.
+ * @param keep    whether the journals are kept in the output directory.
+ * @param fault   the fault to inject in the middle of the run.
+ * @param readers the number of readers that follow the markets during the run.
+ * @param sealed  whether each node has its own media driver, with encrypted links.
  */
 record DemoConfig(
     Path orders,
@@ -44,19 +44,22 @@ record DemoConfig(
         markets = List.copyOf(markets);
     }
 
-    /** Events at the start whose latency is left out: the JVMs still compile then. */
+    /** Returns the number of initial events that are excluded from the latency statistics, to allow for JIT compilation. */
     int warmup()
     {
         return count / WARMUP_DIVISOR;
     }
 
-    /** So many events are sent before the fault: the others wait, so that it happens in the middle on a slow machine too. */
+    /**
+     * Returns the maximum number of events to send before the fault. The rest wait, so that the fault happens mid-run even on a
+     * slow machine.
+     */
     int countBeforeFault()
     {
         return Fault.NONE == fault ? count : count - count / 4;
     }
 
-    /** Events a second that a perfect run would send on average; 0 when that is not known. */
+    /** Returns the intended average rate in events per second, or 0 if there is none. */
     double targetRate()
     {
         return asap ? 0 : speed > 0 ? null == orders ? rate * speed : 0 : rate;
@@ -67,7 +70,7 @@ record DemoConfig(
         return sentRate < RATE_TOLERANCE * targetRate();
     }
 
-    /** How often the file is sent, each market's flow by itself, the last time maybe in part; 0 for made-up events. */
+    /** Returns the number of passes over the file in each market, counting a partial last pass; 0 for synthetic events. */
     int rounds()
     {
         final int perMarket = (count + markets.size() - 1) / markets.size();

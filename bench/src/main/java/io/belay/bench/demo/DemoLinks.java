@@ -28,8 +28,8 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * The sealed links of a demo. When all is traded, two readers come as from other machines: one with a wrong secret, and one with
- * the right one, which is replaced while that reads. {@link DemoRoles} follows.
+ * Demonstrates encrypted links. After trading has finished, two readers connect as if from other machines: one with a wrong
+ * secret, and one with the correct secret, which is rotated while that reader reads. {@link DemoRoles} runs afterwards.
  */
 final class DemoLinks
 {
@@ -60,7 +60,7 @@ final class DemoLinks
         books = new Books(config.markets());
     }
 
-    /** Returns the settings that seal the links, and by which the owner accepts clients of other machines. */
+    /** Returns the node settings that enable encryption and let the owner accept remote clients. */
     List<String> nodeLines()
     {
         return Stream.concat(secrets.nodeLines().stream(), Stream.of("belay.node." + OWNER + ".clients=" + clientsEndpoint))
@@ -73,8 +73,11 @@ final class DemoLinks
     }
 
     /**
-     * @param stateHash of the trader's books.
-     * @return whether only the right reader has read, and all.
+     * Runs the demonstration.
+     *
+     * @param stateHash the state hash of the trading process's order books.
+     * @return whether all checks passed: the wrong secret was rejected, the correct one read every frame, and roles were
+     *         enforced.
      */
     boolean prove(final long stateHash) throws RunException, IOException, InterruptedException
     {
@@ -142,7 +145,7 @@ final class DemoLinks
         return isWhole && isReplaced;
     }
 
-    /** Starts the driver of a client that has one secret. */
+    /** Starts an embedded media driver for a client that has a single secret. */
     static BelayDriver clientDriver(final String name, final RunDirectories directories, final String secret) throws IOException
     {
         return launchDriver(name, directories, new RunSecrets(directories, name + ".secret", secret));

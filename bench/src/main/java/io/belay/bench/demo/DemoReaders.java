@@ -18,8 +18,8 @@ import io.belay.fanout.ReaderException;
 import org.agrona.CloseHelper;
 
 /**
- * Follow the markets of a demo while it runs, each on a thread of its own, and rebuild the order books. Now and then one leaves
- * and comes again, with nothing but its positions.
+ * Readers that follow the demo's markets during the run, each on its own thread, and rebuild the order books. Each reader
+ * disconnects periodically and resumes from its saved positions.
  */
 final class DemoReaders implements AutoCloseable
 {
@@ -33,7 +33,7 @@ final class DemoReaders implements AutoCloseable
     private final List<BookReader> followers = new ArrayList<>();
     private volatile boolean isOver;
 
-    /** One of them. */
+    /** One reader with its own order books. */
     private final class BookReader implements Runnable
     {
         private final Thread thread = new Thread(this, "demo-reader");
@@ -87,9 +87,11 @@ final class DemoReaders implements AutoCloseable
     }
 
     /**
-     * @param readers         how many.
-     * @param driverDirectory of the media driver.
-     * @param config          of the demo.
+     * Starts the readers.
+     *
+     * @param readers         the number of readers.
+     * @param driverDirectory the media driver's directory.
+     * @param config          the demo's parameters.
      */
     DemoReaders(final int readers, final String driverDirectory, final DemoConfig config)
     {
@@ -104,7 +106,10 @@ final class DemoReaders implements AutoCloseable
         }
     }
 
-    /** All is appended: waits until they have read it, or none comes any further. */
+    /**
+     * Waits until the readers have read all frames or have stopped making progress, and closes them. Call this after the last
+     * append.
+     */
     void await(final long count)
     {
         long seen = 0;
@@ -121,7 +126,7 @@ final class DemoReaders implements AutoCloseable
         close();
     }
 
-    /** Whether each has got each frame once and in order, and come to the same books. */
+    /** Returns whether each reader received every frame exactly once and in order, and arrived at the given state hash. */
     boolean isWhole(final long count, final long stateHash)
     {
         return followers.stream().allMatch(

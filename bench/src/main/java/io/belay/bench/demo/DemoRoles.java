@@ -30,12 +30,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static io.belay.bench.process.LocalCluster.OWNER;
 
 /**
- * Shows the roles of secrets. A trading process with an {@code append} secret trades throughout. A risk system with a
- * {@code read} secret reads those orders, tries to append, and is then revoked. Both connect as from other machines.
+ * Demonstrates the roles of secrets. A trading process with an {@code append} secret trades throughout. A risk system with a
+ * {@code read} secret reads those orders, tries to append, and is then revoked. Both connect as if from other machines.
  */
 final class DemoRoles
 {
-    /** A market of its own, so that the orders of this part stay out of the demo's comparison of journals. */
+    /** A separate market, so that the orders of this part are excluded from the demo's journal audit. */
     static final String MARKET = "DEMO-ROLES";
     static final long MARKET_ID = MarketId.of(MARKET);
 
@@ -65,12 +65,12 @@ final class DemoRoles
         this.clientsEndpoint = clientsEndpoint;
     }
 
-    /** Returns whether each role could do what it should, and no more. */
+    /** Runs the demonstration, and returns whether each role could do exactly what it is allowed to. */
     boolean prove(final String nodeSecret, final String server) throws IOException, InterruptedException
     {
         final String traderLine = Role.APPEND + " trader " + traderSecret;
         screen.step("roles", "each server " + writeSecrets(nodeSecret, traderLine, Role.READ + " risk " + readerSecret));
-        // The clients' files omit their roles. It is the servers that enforce them.
+        // The clients' secret files name no role, because the servers enforce roles.
         try (BelayDriver traders = DemoLinks.clientDriver("trader", directories, traderSecret);
             BelayDriver readers = DemoLinks.clientDriver("risk", directories, readerSecret);
             BelayClient trader = connect(traders, PATIENCE_NS);
@@ -184,7 +184,7 @@ final class DemoRoles
         return failure.isEmpty();
     }
 
-    /** Returns when the owner's media driver has read the file. */
+    /** Replaces the servers' secret file, and waits until the owner's media driver has loaded it. */
     private Keyring writeSecrets(final String... lines) throws IOException, InterruptedException
     {
         final Keyring keyring = ofServers.write(lines);

@@ -28,7 +28,7 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * The demo of two nodes and their order flow, step by step.
+ * The main demo: sends order events through two nodes, optionally kills one of them, and audits both journals.
  */
 final class DemoRun extends Demo
 {
@@ -37,7 +37,10 @@ final class DemoRun extends Demo
     private static final String HISTORY = "history";
     private static final long LOOK_INTERVAL_MS = 100;
     private static final long SHORT_INTERVAL_MS = 10;
-    /** Longer than the trading process leaves it to its client to send an event again. */
+    /**
+     * How long to wait without a new acknowledgement. It exceeds the time for which the trading process's client retries an
+     * append.
+     */
     private static final long PATIENCE_NS = 100_000_000_000L;
 
     private volatile long acked;
@@ -53,7 +56,7 @@ final class DemoRun extends Demo
     int run() throws RunException, IOException, InterruptedException
     {
         links = config.sealed() ? new DemoLinks(config, screen, cluster) : null;
-        // Without a fault there is nothing to decide, and a group would hold up the start for seconds.
+        // Coordinators are needed only for a fault, and would delay the start by several seconds.
         final CoordinatorWatch group =
             Fault.NONE == config.fault() ? null : new CoordinatorWatch(cluster.useCoordinators(), config.markets(), directories);
         startDrivers();
@@ -85,7 +88,7 @@ final class DemoRun extends Demo
         }
     }
 
-    /** Compares both journals with what was acknowledged, and with each other, when no node writes to them any more. */
+    /** Stops the nodes, and compares both journals with the acknowledgements and, after a fault, with each other. */
     private Verdict check(final History history, final DemoReaders readers) throws RunException, IOException, InterruptedException
     {
         final TraderResult result = TraderResult.of(history, config.markets().size(), accident.killNs());
@@ -94,7 +97,7 @@ final class DemoRun extends Demo
 
         final String owner = accident.ownerName();
         final String standby = accident.standbyName();
-        // The owner first: while it runs without its standby it goes on to write entries of its own.
+        // Stop the owner first. An owner that outlived its standby would write control entries that the standby lacks.
         cluster.stop(owner, standby);
         keepEvidence(true);
         final long faultNs = result.pause().pauseStartNs();
@@ -129,8 +132,8 @@ final class DemoRun extends Demo
     }
 
     /**
-     * As {@code belay diff} finds. What the owner wrote of itself while it was stopped, its standby need not have; that
-     * every event is in both is counted elsewhere.
+     * Returns whether {@code belay diff --common} finds two journals equal. Only their common part is compared, because the
+     * standby may lack control entries that the owner wrote during its shutdown. The audit checks that both have every event.
      */
     static boolean isSame(final Path one, final Path other)
     {

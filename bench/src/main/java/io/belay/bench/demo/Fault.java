@@ -1,14 +1,14 @@
 package io.belay.bench.demo;
 
 /**
- * What goes wrong on purpose in the middle of a demo.
+ * The fault that a demo injects in the middle of its run.
  */
 enum Fault
 {
-    /** Nothing. */
+    /** No fault. */
     NONE,
-    /** The node that owns the markets is killed, and the other one goes on by itself. */
+    /** The owner is killed, and the standby takes over automatically. */
     KILL_OWNER,
-    /** The node that stands by is killed, and the owner goes on alone. */
+    /** The standby is killed, and the owner continues at W=1. */
     KILL_STANDBY
 }

@@ -11,7 +11,7 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * A demo with {@code belay files} beside each node.
+ * The base class of the demos that run {@code belay files run} alongside each node.
  */
 abstract class FilesDemo extends Demo
 {
@@ -20,7 +20,7 @@ abstract class FilesDemo extends Demo
         super(config, screen);
     }
 
-    /** The settings of {@code belay files} on a machine, each as {@code KEY=VALUE}. */
+    /** Returns the settings of {@code belay files} for a machine, each as {@code KEY=VALUE}. */
     abstract List<String> filesSettings(String machine);
 
     final Path folderOf(final String machine)
@@ -28,7 +28,10 @@ abstract class FilesDemo extends Demo
         return directories.node(machine).resolve("files");
     }
 
-    /** On the command line, where they win over variables BELAY_FILES_*: those may name a cold tier that is in use. */
+    /**
+     * Builds a command with the settings as arguments. Arguments override the BELAY_FILES_* environment variables, which might
+     * name a cold tier that is in real use.
+     */
     final List<String> filesCommand(final String machine, final String... words)
     {
         final List<String> command = new ArrayList<>(List.of(words));
@@ -43,7 +46,7 @@ abstract class FilesDemo extends Demo
         return cluster.launch("files-" + machine, filesCommand(machine, "files", "run"));
     }
 
-    /** Beside each node, the owner first. */
+    /** Starts {@code belay files run} for both nodes, and waits until both processes are ready. */
     final void startFilesBesideNodes(final String more) throws RunException, InterruptedException
     {
         final ChildProcess first = launchFiles(OWNER);

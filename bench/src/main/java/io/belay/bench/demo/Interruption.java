@@ -6,20 +6,20 @@ import java.util.stream.LongStream;
 import io.belay.bench.audit.Append;
 
 /**
- * What the sample trading process saw of a fault.
+ * The effect of a fault, as observed by the sample trading process.
  *
- * @param ackedBefore  events acknowledged before the pause.
- * @param pauseStartNs the last acknowledgement before the pause, by {@link System#nanoTime()}.
- * @param pauseEndNs   the first acknowledgement behind it.
- * @param sentAgain    events whose outcome was unknown, sent again under their first sequence.
- * @param repeated     of these the ones that the market held already, and did not append a second time.
- * @param alone        acknowledgements given with one disk only, W=1.
+ * @param ackedBefore  the number of events acknowledged before the pause.
+ * @param pauseStartNs the {@link System#nanoTime()} of the last acknowledgement before the pause.
+ * @param pauseEndNs   the time of the first acknowledgement after the pause.
+ * @param sentAgain    the number of retries, each with its original sequence number.
+ * @param repeated     the number of retried events that the market had already stored, and deduplicated.
+ * @param alone        the number of acknowledgements at W=1.
  */
 record Interruption(int ackedBefore, long pauseStartNs, long pauseEndNs, int sentAgain, int repeated, int alone)
 {
     static final Interruption NONE = new Interruption(0, 0, 0, 0, 0, 0);
 
-    /** The longest pause between two acknowledgements, one behind the other, that ended after the kill. */
+    /** Takes as the pause the longest gap between consecutive acknowledgements that ended after the kill. */
     static Interruption of(final List<Append> appends, final int sentAgain, final long killNs)
     {
         final long faultNs = 0 == killNs ? Long.MAX_VALUE : killNs;

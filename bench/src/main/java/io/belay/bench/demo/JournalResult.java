@@ -14,22 +14,24 @@ import io.belay.bench.book.Books;
 import io.belay.bench.flow.OrderEvent;
 
 /**
- * What one journal holds of the events of a demo.
+ * The result of auditing one journal of a demo.
  *
- * @param entries        frames that are there and were not taken back.
- * @param unacknowledged of them that were not acknowledged so.
- * @param presentBefore  of the events acknowledged before the fault, the ones that are there, byte for byte.
- * @param stateHash      of the books rebuilt.
- * @param violations     of what the trading process was told.
+ * @param entries        the number of frames, excluding superseded ones.
+ * @param unacknowledged the number of those frames that match no acknowledgement.
+ * @param presentBefore  the number of events acknowledged before the fault that the journal contains unaltered.
+ * @param stateHash      the state hash of the order books rebuilt from the journal.
+ * @param violations     the contradictions between the journal and the outcomes that the trading process received.
  */
 record JournalResult(long entries, long unacknowledged, long presentBefore, long stateHash, Violations violations)
 {
     /**
-     * @param directory of the journal, which no node writes to any more.
-     * @param node      whose journal it is.
-     * @param markets   names of them.
-     * @param history   of the trading process.
-     * @param faultNs   the last acknowledgement before the fault.
+     * Audits a journal.
+     *
+     * @param directory the journal's directory. No node may be writing to it.
+     * @param node      the name of the journal's node.
+     * @param markets   the names of the markets.
+     * @param history   the history of the trading process.
+     * @param faultNs   the time of the last acknowledgement before the fault.
      */
     static JournalResult read(
         final Path directory, final String node, final List<String> markets, final History history, final long faultNs)

@@ -20,7 +20,7 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * Clients count in a key-value store while its owner's node is killed, and then one of its processes.
+ * The key-value store demo: clients increment counters while first the owner node and then a store replica is killed.
  */
 final class KvDemo extends Demo
 {
@@ -28,7 +28,7 @@ final class KvDemo extends Demo
     private static final String MARKET = "demo-kv";
     private static final String SHOWN_KEY = Counters.KEYS.get(0);
     private static final int PAST_S = 5;
-    /** Before each kill, and behind it. */
+    /** The number of increments to wait for before and after each kill. */
     private static final int COUNTS_OF_A_STEP = 50;
 
     private final CoordinatorWatch group;
@@ -65,7 +65,10 @@ final class KvDemo extends Demo
         }
     }
 
-    /** The folder is on the command line, where it wins over BELAY_KV_DIR: that may name one which is in use. */
+    /**
+     * Passes the directory as an argument, which overrides BELAY_KV_DIR. That variable might name a directory that is in real
+     * use.
+     */
     private ChildProcess launchStore(final String node) throws RunException
     {
         return cluster.launchStore(node, "-Dbelay.kv.dir=" + directories.node(node).resolve("kv"));
@@ -97,7 +100,8 @@ final class KvDemo extends Demo
         await("the copies are not ready", () -> areReady(store));
         loseStore(store);
 
-        // Asked while they still count: on a busy machine the command may take longer to start than it looks back.
+        // Read the past while the clients are still running. On a busy machine the command's start-up may take longer than the
+        // period that it looks back.
         awaitClients("the clock stands still", () -> System.nanoTime() - pastNs > 0);
         final long valueBefore = get("get-past", "--at", "-" + PAST_S + "s");
         counters.stop();

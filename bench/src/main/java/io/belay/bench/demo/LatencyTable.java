@@ -12,7 +12,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.support.text.TextTable;
 
 /**
- * Shows the latencies of a run, to people in microseconds and to programs in nanoseconds.
+ * Formats the latencies of a run: as a table in microseconds, and as JSON in nanoseconds.
  */
 final class LatencyTable
 {
@@ -23,7 +23,7 @@ final class LatencyTable
     {
     }
 
-    /** All columns of figures are as wide as the longest figure. */
+    /** Prints the table. All numeric columns have the width of the longest value. */
     static void print(final Screen screen, final StageTimes report, final boolean asap, final String title)
     {
         screen.line(title);

@@ -23,11 +23,11 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * Files are announced at two nodes, and a third machine without a node gets each.
+ * The file distribution demo: files are published at two nodes, and a third machine without a node downloads all of them.
  */
 final class PullDemo extends FilesDemo
 {
-    /** The machine without a node. */
+    /** The name of the machine that has no node. */
     private static final String THIRD = "gamma";
 
     private static final String MARKET = "files";
@@ -46,7 +46,7 @@ final class PullDemo extends FilesDemo
     private final Map<String, String> addresses =
         Map.of(OWNER, ClusterConfig.freeEndpoint(), STANDBY, ClusterConfig.freeEndpoint());
 
-    /** The first part of its name is the folder that it is announced with. */
+    /** A sample file. The first component of its name is the directory with which it is published. */
     private record Sample(String name, int length)
     {
         boolean isOf(final String batch)
@@ -83,7 +83,8 @@ final class PullDemo extends FilesDemo
         announce(OWNER, BEFORE);
         announce(STANDBY, ORPHANED);
 
-        // Its node stays: without coordinators the owner would take no announcement on one disk.
+        // Only the standby's files process is killed. Its node stays up, because without coordinators the owner could not
+        // continue at W=1, and no further file could be published.
         await(OWNER + " has not pulled the file of " + STANDBY, () -> has(OWNER, ORPHANED));
         cluster.kill("files-" + STANDBY);
         IoUtil.delete(folderOf(STANDBY).toFile(), true);
@@ -92,7 +93,7 @@ final class PullDemo extends FilesDemo
 
         processes.awaitReady(serve);
         startThird();
-        // Nobody asks it to pull. That it has caught up first makes the later ones news to it.
+        // The third machine downloads on its own. Waiting until it has caught up ensures that it learns of the last batch live.
         if (comes(() -> has(THIRD, BEFORE) && has(THIRD, ORPHANED)))
         {
             announce(OWNER, AFTER);
@@ -135,14 +136,14 @@ final class PullDemo extends FilesDemo
             "from 'belay serve' at %s", THIRD, puller.pid(), driver.pid(), server));
     }
 
-    /** A file is visible only when it is whole. */
+    /** Returns whether a machine has all files of a batch. A file becomes visible only when it is complete. */
     private boolean has(final String machine, final String batch)
     {
         return SAMPLES.stream().filter((sample) -> sample.isOf(batch))
             .allMatch((sample) -> Files.exists(folderOf(machine).resolve(sample.name())));
     }
 
-    /** With the sources, not with the announcements: those are part of what is checked. */
+    /** Compares the downloaded files with the originals. The published digests are not used, because they are under test too. */
     private int compare() throws IOException
     {
         final List<Map<String, Object>> files = new ArrayList<>();

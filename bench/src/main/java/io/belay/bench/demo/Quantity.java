@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A number as people write it on a command line: 20000, 100K, 1M, 10x, or max.
+ * Parses a positive number on the command line, such as 20000, 100K, 1M, 10x or max.
  */
 final class Quantity implements ITypeConverter<Double>
 {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What people see: one line a step on standard output, and a progress bar on standard error where that is a terminal.
+ * The demo's console output: one line per step on standard output, and a progress bar on standard error if that is a terminal.
  */
 final class Screen
 {
@@ -24,12 +24,14 @@ final class Screen
     private boolean isBarShown;
 
     /**
-     * @param out             for lines.
-     * @param err             for the bar.
-     * @param environment     of the process.
-     * @param isQuiet         whether lines are left out: standard output is for a program.
-     * @param isOutATerminal  whether colours are of use.
-     * @param isErrATerminal  whether a bar is of use.
+     * Creates the console.
+     *
+     * @param out            the writer for the step lines.
+     * @param err            the writer for the progress bar and notices.
+     * @param environment    the environment variables, which determine the use of colour and Unicode.
+     * @param isQuiet        whether to suppress the step lines because a program reads standard output.
+     * @param isOutATerminal whether standard output is a terminal, which enables colours.
+     * @param isErrATerminal whether standard error is a terminal, which enables the progress bar.
      */
     Screen(
         final PrintWriter out,
@@ -48,7 +50,7 @@ final class Screen
         hasBar = isErrATerminal && !isDumb && !environment.containsKey("CI");
     }
 
-    /** Whether a standard stream of this process is a terminal: 1 is the output, 2 the error output. */
+    /** Returns whether a file descriptor of this process is a terminal: 1 for standard output, 2 for standard error. */
     static boolean isTerminal(final int descriptor)
     {
         try
@@ -79,13 +81,13 @@ final class Screen
         return false;
     }
 
-    /** A step that went well, or a plain line. */
+    /** Prints a step without a pass or fail mark. */
     void step(final String subject, final String text)
     {
         line(String.format("%-10s %s", subject, text));
     }
 
-    /** A step with its verdict. */
+    /** Prints a step with a pass or fail mark. */
     void verdict(final String subject, final boolean isGood, final String text)
     {
         final String mark = isUnicode ? isGood ? "\u2713" : "\u2717" : isGood ? "ok" : "FAILED";
@@ -107,7 +109,7 @@ final class Screen
         }
     }
 
-    /** On standard error, whether lines are left out or not. */
+    /** Prints a line on standard error, even in quiet mode. */
     synchronized void notice(final String text)
     {
         clearBar();
@@ -115,7 +117,7 @@ final class Screen
         err.flush();
     }
 
-    /** Micro, as far as the terminal can show it. */
+    /** Returns the symbol for microseconds, in ASCII if the locale is not UTF-8. */
     String micros()
     {
         return isUnicode ? "\u00b5s" : "us";

@@ -13,7 +13,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 
 /**
- * The whole result of a demo as JSON.
+ * Builds the main demo's {@code summary.json}.
  */
 final class Summary
 {
@@ -112,7 +112,7 @@ final class Summary
         }
         catch (final IOException ex)
         {
-            return "unknown"; // As in a root whose mount table does not list it.
+            return "unknown"; // For example, in a chroot whose mount table does not list the path.
         }
     }
 }

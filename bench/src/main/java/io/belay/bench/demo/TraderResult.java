@@ -10,17 +10,17 @@ import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
 
 /**
- * What the sample trading process found.
+ * The results of the sample trading process.
  *
- * @param acked      events acknowledged.
- * @param unknown    events whose outcome is not known.
- * @param refused    attempts refused, each repeated until it was taken.
- * @param disordered outcomes of a market that were not in the order of its txids.
- * @param elapsedNs  from the first event due to the last outcome, without those that each market came to life with.
- * @param sentRate   events a second that were sent, on average.
- * @param stateHash  of its books.
- * @param resting    orders in its books.
- * @param pause      what it saw of a fault.
+ * @param acked      the number of acknowledged events.
+ * @param unknown    the number of events that were not acknowledged.
+ * @param refused    the number of attempts that the client resent automatically.
+ * @param disordered the number of outcomes that were not in their market's txid order.
+ * @param elapsedNs  the time from the first scheduled event to the last outcome, excluding the events that probed the markets.
+ * @param sentRate   the average number of events sent per second.
+ * @param stateHash  the state hash of the process's order books.
+ * @param resting    the number of resting orders in those books.
+ * @param pause      the effect of the fault, if any.
  */
 record TraderResult(
     int acked,
@@ -34,9 +34,11 @@ record TraderResult(
     Interruption pause)
 {
     /**
-     * @param history of the process, which has ended.
-     * @param markets how many there are: the process has a first event acknowledged by each before it trades.
-     * @param killNs  when a node was killed, or 0.
+     * Computes the results from a history.
+     *
+     * @param history the history of the process, which has exited.
+     * @param markets the number of markets. The process waits for one acknowledgement from each before it starts its schedule.
+     * @param killNs  the time at which a node was killed, or 0.
      */
     static TraderResult of(final History history, final int markets, final long killNs)
     {

@@ -7,14 +7,14 @@ import io.belay.bench.audit.Violations.Kind;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * What the checks found: the acknowledged events against both journals.
+ * The results of checking the acknowledged events against both journals.
  *
- * @param trader  what was acknowledged.
- * @param owner   what the owner's journal holds.
- * @param standby what the standby's journal holds.
- * @param count   events of the run.
- * @param areJournalsEqual whether the journals were found equal to each other, or were not asked to be compared.
- * @param areReadersWhole  whether each reader has got each event once and in order, and none with a wrong secret any.
+ * @param trader           the results of the trading process.
+ * @param owner            the audit of the owner's journal.
+ * @param standby          the audit of the standby's journal.
+ * @param count            the number of events in the run.
+ * @param areJournalsEqual whether the journals are equal; also true if they were not compared.
+ * @param areReadersWhole  whether each reader received every event exactly once and in order, and the encryption checks passed.
  */
 record Verdict(
     TraderResult trader,
@@ -24,7 +24,7 @@ record Verdict(
     boolean areJournalsEqual,
     boolean areReadersWhole)
 {
-    /** In both journals together. */
+    /** Returns the number of violations of a kind, summed over both journals. */
     long found(final Kind kind)
     {
         return (long)owner.violations().count(kind) + standby.violations().count(kind);
@@ -40,13 +40,13 @@ record Verdict(
         return found(Kind.DOUBLED);
     }
 
-    /** Events acknowledged before the fault that are in both journals. */
+    /** Returns the number of events acknowledged before the fault that are in both journals. */
     long presentBefore()
     {
         return Math.min(owner.presentBefore(), standby.presentBefore());
     }
 
-    /** Whether all that was acknowledged is there still. */
+    /** Returns whether no acknowledged event was lost. */
     boolean isKept()
     {
         return 0 == lost() && presentBefore() == trader.pause().ackedBefore();
@@ -73,7 +73,7 @@ record Verdict(
             0 == found(Kind.REORDERED) && 0 == found(Kind.TIME);
     }
 
-    /** Whether each acknowledged event is in both journals, byte for byte. */
+    /** Returns whether each acknowledged event is in both journals, byte for byte. */
     boolean arePayloadsEqual()
     {
         return 0 == found(Kind.ALTERED) && 0 == lost();
@@ -84,7 +84,7 @@ record Verdict(
         return trader.stateHash() == owner.stateHash() && trader.stateHash() == standby.stateHash();
     }
 
-    /** For shells: that a kill has lost or doubled something is told apart from all else. */
+    /** Returns the exit status, which distinguishes loss or duplication after a kill from all other failed checks. */
     int exitCode(final Fault fault)
     {
         return isPassed() ? ExitCodes.OK : Fault.NONE != fault && !(isKept() && 0 == duplicated()) ?
@@ -97,7 +97,7 @@ record Verdict(
             areJournalsEqual && areReadersWhole;
     }
 
-    /** Tells it to people. */
+    /** Prints the results of the checks. */
     void show(final Screen screen)
     {
         screen.verdict("check", isCountEqual(), String.format(Locale.ROOT, "acknowledged %,d, owner's journal %,d, " +

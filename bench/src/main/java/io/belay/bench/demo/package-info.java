@@ -1,2 +1,5 @@
-/** The demo: real processes, order flow through them, and a check of both journals against what was acknowledged. */
+/**
+ * The {@code belay demo} command. It starts real processes, sends order events through them, and checks both journals against the
+ * acknowledgements. Begin with {@link io.belay.bench.demo.DemoCommand}.
+ */
 package io.belay.bench.demo;

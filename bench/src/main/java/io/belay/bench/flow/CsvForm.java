@@ -11,10 +11,10 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 
 /**
- * In which form a table was saved: a byte-order mark tells the character set, and the first full row the rest.
+ * The dialect of a CSV file. A byte-order mark determines the character set, and the first complete row the separator.
  *
- * @param separator of columns: a comma, a semicolon or a tab.
- * @param charset   of a file without a byte-order mark.
+ * @param separator the column separator: a comma, a semicolon or a tab.
+ * @param charset   the character set to use if the file has no byte-order mark.
  */
 record CsvForm(char separator, Charset charset)
 {
@@ -23,7 +23,7 @@ record CsvForm(char separator, Charset charset)
     private static final char NO_QUOTE = '\u001E';
     private static final int FIELD_LENGTH_MAX = 1 << 16;
 
-    /** Looks for the first line with so many columns. */
+    /** Detects the dialect from the first line that has the given number of columns. */
     static CsvForm of(final Path file, final int columns) throws IOException
     {
         final CsvForm lines = new CsvForm(NO_SEPARATOR, charset(file));
@@ -45,7 +45,7 @@ record CsvForm(char separator, Charset charset)
         return new CsvForm(SEPARATORS[0], lines.charset);
     }
 
-    /** The first character is a digit or a letter, so one of its bytes is zero in UTF-16. */
+    /** Detects UTF-16 without a byte-order mark: the first character is a digit or a letter, so one of its two bytes is zero. */
     private static Charset charset(final Path file) throws IOException
     {
         try (InputStream in = Files.newInputStream(file))
@@ -57,7 +57,7 @@ record CsvForm(char separator, Charset charset)
         }
     }
 
-    /** Its rows, with as many columns as each has. */
+    /** Opens a reader that accepts rows with any number of columns. */
     CsvReader<CsvRecord> open(final Path file) throws IOException
     {
         return open(file, '"');

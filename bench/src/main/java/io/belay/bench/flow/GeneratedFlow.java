@@ -1,7 +1,8 @@
 package io.belay.bench.flow;
 
 /**
- * Makes up order events from a seed: bursts of a few microseconds between quiet gaps, around a price that wanders.
+ * Generates synthetic order events from a seed. The events come in bursts, a few microseconds apart, with idle gaps between the
+ * bursts. The price follows a random walk.
  */
 public final class GeneratedFlow implements OrderFlow
 {
@@ -24,8 +25,10 @@ public final class GeneratedFlow implements OrderFlow
     private double gapNs;
 
     /**
-     * @param seed          that all depends on.
-     * @param ratePerSecond average number of events, above 0.
+     * Creates a generator.
+     *
+     * @param seed          the seed, which determines all events.
+     * @param ratePerSecond the average number of events per second; must be positive.
      */
     public GeneratedFlow(final long seed, final double ratePerSecond)
     {
@@ -66,7 +69,9 @@ public final class GeneratedFlow implements OrderFlow
         }
     }
 
-    /** The gap before a burst makes up for the haste in it, so that the average rate holds. */
+    /**
+     * Advances the event time. The gap after a burst compensates for the burst's short spacing, which maintains the average rate.
+     */
     private void advanceTime()
     {
         if (0 == burstLeft)

@@ -3,14 +3,14 @@ package io.belay.bench.flow;
 import java.util.stream.Stream;
 
 /**
- * The orders that a generator has placed and not yet taken back, in no particular order.
+ * The orders that a generator has placed and that are still open, in no particular order.
  */
 final class LiveOrders
 {
     private final Order[] orders;
     private int count;
 
-    /** Reused, so that a flow allocates nothing. */
+    /** An open order. Instances are reused, so that a flow allocates nothing. */
     static final class Order
     {
         long id;
@@ -18,7 +18,7 @@ final class LiveOrders
         int size;
         int direction;
 
-        /** Whether it is nearer to the market than another one; false when they are on different sides. */
+        /** Returns whether this order has a better price than another; false if they are on different sides. */
         boolean isBetter(final Order other)
         {
             return direction == other.direction && direction * (price - other.price) > 0;
@@ -49,7 +49,7 @@ final class LiveOrders
         order.direction = direction;
     }
 
-    /** Takes shares off an order; one without shares is gone, and the last order takes its place. */
+    /** Removes shares from an order. An order with no shares left is removed, and the last order moves to its index. */
     void reduce(final int index, final int shares)
     {
         final Order order = orders[index];

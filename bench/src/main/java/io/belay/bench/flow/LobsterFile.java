@@ -14,8 +14,8 @@ import de.siegmar.fastcsv.reader.CsvRecord;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The events of one message file in LOBSTER's format, {@value OrderEvent#LENGTH} bytes each. They lie in a mapped file
- * without a name, so that the heap does not grow with a day of trading.
+ * The events of one LOBSTER message file, {@value OrderEvent#LENGTH} bytes each. They are stored in a memory-mapped, unlinked
+ * temporary file, so that a full trading day needs no heap.
  */
 public final class LobsterFile
 {
@@ -31,19 +31,19 @@ public final class LobsterFile
     {
     }
 
-    /** Takes an event, which is valid until the next one. */
+    /** Receives each event. The event is valid only during the call. */
     private interface Handler
     {
         void onEvent(OrderEvent event) throws IOException;
     }
 
     /**
-     * Reads and checks a whole file.
+     * Reads and validates a whole file.
      *
-     * @param path of the file: six columns, in any form that a spreadsheet saves.
-     * @return its events.
-     * @throws LobsterFormatException naming the first line and column that is not as it must be.
-     * @throws IOException            when it cannot be read, or the folder for temporary files has no room.
+     * @param path a file with six columns, in any CSV dialect that spreadsheets export.
+     * @return the file's events.
+     * @throws LobsterFormatException if the file is malformed; the message names the first invalid line and column.
+     * @throws IOException if the file cannot be read, or the temporary directory is full.
      */
     public static LobsterFile read(final Path path) throws IOException
     {
@@ -76,12 +76,12 @@ public final class LobsterFile
     }
 
     /**
-     * Reads and checks a whole file, and keeps nothing.
+     * Validates a whole file without storing its events.
      *
-     * @param path of the file.
-     * @return how many events it holds.
-     * @throws LobsterFormatException as {@link #read}.
-     * @throws IOException            when it cannot be read.
+     * @param path the file.
+     * @return the number of events.
+     * @throws LobsterFormatException as for {@link #read}.
+     * @throws IOException if the file cannot be read.
      */
     public static int count(final Path path) throws IOException
     {
@@ -92,8 +92,8 @@ public final class LobsterFile
     }
 
     /**
-     * Also as spreadsheets save it: in UTF-16, with semicolons or tabs, behind the last column too, with quotes, blanks, empty
-     * rows, and titles or a header above the first event.
+     * Parses a file. Accepts what spreadsheets export: UTF-16, semicolons or tabs, trailing separators, quotes, padding, empty
+     * rows, and titles or a header before the first event.
      */
     private void parse(final Path path, final Handler handler) throws IOException
     {
@@ -144,7 +144,7 @@ public final class LobsterFile
     }
 
     /**
-     * @return how many events there are, at least 1.
+     * Returns the number of events, which is at least 1.
      */
     public int count()
     {
@@ -152,9 +152,11 @@ public final class LobsterFile
     }
 
     /**
-     * @param index from 0.
-     * @param event to look at it with.
-     * @return the event.
+     * Wraps a flyweight around an event.
+     *
+     * @param index the index of the event, from 0.
+     * @param event the flyweight to use.
+     * @return the flyweight.
      */
     public OrderEvent event(final int index, final OrderEvent event)
     {
@@ -162,7 +164,7 @@ public final class LobsterFile
     }
 
     /**
-     * @return the highest order id in it.
+     * Returns the highest order id in the file.
      */
     public long orderIdMax()
     {
@@ -170,7 +172,7 @@ public final class LobsterFile
     }
 
     /**
-     * @return nanoseconds from the first event to the last.
+     * Returns the time from the first event to the last in nanoseconds.
      */
     public long durationNs()
     {

@@ -1,10 +1,10 @@
 package io.belay.bench.flow;
 
 /**
- * Repeats the events of a file without end.
+ * Repeats the events of a file endlessly.
  * <p>
- * Each lap's order ids are shifted beyond those of the lap before, and its times follow on, so no lap touches the orders
- * of another. What a lap leaves in the book stays there. Events without an order id keep none.
+ * In each lap the order ids and timestamps are shifted beyond those of the previous lap, so that no lap touches the orders of
+ * another. Orders that a lap leaves in the book stay there. Events without an order id are not given one.
  */
 public final class LobsterFlow implements OrderFlow
 {
@@ -17,12 +17,12 @@ public final class LobsterFlow implements OrderFlow
     private long orderIdShift;
 
     /**
-     * @param file to repeat; it may be shared.
+     * Creates a flow over a file, which other flows may share.
      */
     public LobsterFlow(final LobsterFile file)
     {
         this.file = file;
-        // The pause between two laps is the file's average pause.
+        // The gap between two laps is the average gap between the file's events.
         lapDurationNs = file.durationNs() + Math.max(1, file.durationNs() / file.count());
         lapOrderIds = file.orderIdMax() + 1;
     }

@@ -3,7 +3,7 @@ package io.belay.bench.flow;
 import java.io.IOException;
 
 /**
- * A message file that is not in LOBSTER's format. The message names file, line and column.
+ * Thrown if a file is not a valid LOBSTER message file. The message names the file and, if applicable, the line and column.
  */
 public final class LobsterFormatException extends IOException
 {

@@ -9,7 +9,7 @@ import io.belay.support.text.TerminalText;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Parses the lines of one LOBSTER message file, strictly: whatever is not certain to be meant is refused.
+ * Parses the lines of one LOBSTER message file. Parsing is strict: ambiguous values are rejected.
  */
 final class LobsterLine
 {
@@ -39,7 +39,7 @@ final class LobsterLine
         this.file = file;
     }
 
-    /** Looks at the next line. Blanks around its columns, and separators behind the last one, mean nothing. */
+    /** Moves to the next line. White space around fields and trailing separators are ignored. */
     void wrap(final long lineNumber, final List<String> columns)
     {
         number = lineNumber;
@@ -56,16 +56,16 @@ final class LobsterLine
         }
     }
 
-    /** Whether nothing stands there. */
+    /** Returns whether the line has no content. */
     boolean isEmpty()
     {
         return fields.isEmpty();
     }
 
     /**
-     * Whether this is a title or a header: words, and no number.
+     * Returns whether the line is a title or a header, which is a line without any numeric field.
      *
-     * @throws LobsterFormatException when it names the columns in another order, or is no text.
+     * @throws LobsterFormatException if the line names the columns in another order, or contains control characters.
      */
     boolean isHeader() throws LobsterFormatException
     {
@@ -92,7 +92,7 @@ final class LobsterLine
         return true;
     }
 
-    /** The event in this line, valid until the next one. */
+    /** Returns the event in this line. The event is valid until the next call. */
     OrderEvent parse() throws LobsterFormatException
     {
         if (fields.size() != COLUMN_COUNT)
@@ -105,7 +105,7 @@ final class LobsterLine
         final int type = (int)whole(TYPE, OrderEvent.NEW, OrderEvent.HALT);
         final boolean isOfOrder = type <= OrderEvent.EXECUTION;
         final boolean isHalt = OrderEvent.HALT == type;
-        // Auctions and halts belong to no order; data sets write 0 or -1 there.
+        // Hidden executions, auctions and halts refer to no visible order. Data sets use the order id 0 or -1 for them.
         final long orderId = whole(ORDER_ID, isOfOrder ? 1 : -1, Long.MAX_VALUE / 2);
         final int size = (int)whole(SIZE, isHalt ? 0 : 1, Integer.MAX_VALUE);
         final long price = whole(PRICE, isHalt ? -1 : 1, isHalt ? 1 : PRICE_MAX);
@@ -170,7 +170,7 @@ final class LobsterLine
             "' " + why);
     }
 
-    /** Names file and line before what is wrong. */
+    /** Returns an exception whose message begins with the file name and the line number. */
     LobsterFormatException wrong(final String what)
     {
         return new LobsterFormatException(file + ": line " + number + what);
@@ -181,7 +181,7 @@ final class LobsterLine
         return TerminalText.of(field.length() <= SHOWN_MAX ? field : field.substring(0, SHOWN_MAX) + "...");
     }
 
-    /** A spreadsheet may write blanks that are none to Java. */
+    /** Strips white space, including the no-break spaces that spreadsheets may write and {@link String#strip} keeps. */
     private static String strip(final String field)
     {
         return field.replace('\u00A0', ' ').strip();

@@ -5,7 +5,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The flows of all markets as one, in the order of their times; of two at one time the market first in the list is first.
+ * Merges the flows of all markets in timestamp order. On a tie, the market that comes first in the list wins.
  */
 public final class MarketFlows
 {
@@ -16,8 +16,10 @@ public final class MarketFlows
     private long number;
 
     /**
-     * @param flows       one a market, at least one.
-     * @param firstNumber of their events.
+     * Creates the merged flow.
+     *
+     * @param flows       one flow per market; at least one.
+     * @param firstNumber the number to give to the first event.
      */
     public MarketFlows(final List<? extends OrderFlow> flows, final long firstNumber)
     {
@@ -35,7 +37,7 @@ public final class MarketFlows
         firstTimeNs = earliestNs;
     }
 
-    /** Goes on to the next event. */
+    /** Advances to the next event. */
     public void advance()
     {
         if (market >= 0)
@@ -57,7 +59,7 @@ public final class MarketFlows
     }
 
     /**
-     * @return the event, with its number; valid until {@link #advance()}.
+     * Returns the current event, with its number set. The event is valid until {@link #advance()}.
      */
     public OrderEvent event()
     {
@@ -65,7 +67,7 @@ public final class MarketFlows
     }
 
     /**
-     * @return index of the event's market.
+     * Returns the index of the current event's market.
      */
     public int market()
     {
@@ -73,7 +75,7 @@ public final class MarketFlows
     }
 
     /**
-     * @return nanoseconds from the first event of all to this one.
+     * Returns the time from the first event to the current one in nanoseconds.
      */
     public long timeNs()
     {

@@ -7,7 +7,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Flyweight over one order event as it is appended: what the demo's frames hold. To Belay these are opaque bytes.
+ * A flyweight over one order event, which is the payload of the demo's frames. Belay treats these bytes as opaque.
  * <pre>
  *   0         8         16       24      28     29          30        32           40
  *  +---------+---------+--------+-------+------+-----------+---------+------------+-------------+
@@ -15,9 +15,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |         | id      |        |       |      |           |         |            |             |
  *  +---------+---------+--------+-------+------+-----------+---------+------------+-------------+ 48
  * </pre>
- * All fields are little-endian. The time counts from midnight, the price is in dollars times 10,000. The number counts
- * the events of one run from 0, over all its markets: so an event that was stored twice or not at all is seen by itself,
- * whatever txid it was given.
+ * All fields are little-endian. The time is measured from midnight, and the price is in dollars times 10,000. The number counts
+ * the events of one run from 0, across all markets, so that a duplicated or missing event can be detected independently of its
+ * txid.
  */
 public final class OrderEvent
 {
@@ -32,18 +32,18 @@ public final class OrderEvent
     public static final int PARTIAL_CANCEL = 2;
     /** An order is deleted. */
     public static final int DELETE = 3;
-    /** A visible order is executed, in part or whole. */
+    /** A visible order is executed, partially or fully. */
     public static final int EXECUTION = 4;
-    /** An order that is in no public book is executed. */
+    /** A hidden order is executed. */
     public static final int HIDDEN_EXECUTION = 5;
-    /** An auction's trade. */
+    /** A trade in an auction. */
     public static final int CROSS_TRADE = 6;
-    /** Trading halts or resumes; the price says which. */
+    /** Trading halts or resumes, as indicated by the price field. */
     public static final int HALT = 7;
 
-    /** Direction of an order that buys. */
+    /** The direction of a buy order. */
     public static final int BUY = 1;
-    /** Direction of an order that sells. */
+    /** The direction of a sell order. */
     public static final int SELL = -1;
 
     private static final int TIME_OFFSET = 0;
@@ -59,11 +59,11 @@ public final class OrderEvent
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
     /**
-     * Looks at bytes that stay where they are.
+     * Wraps an event without copying it.
      *
-     * @param source that holds the event.
-     * @param offset where it begins.
-     * @return this.
+     * @param source the buffer that contains the event.
+     * @param offset the offset of the event in the buffer.
+     * @return this flyweight.
      */
     public OrderEvent wrap(final DirectBuffer source, final int offset)
     {
@@ -73,15 +73,15 @@ public final class OrderEvent
     }
 
     /**
-     * Writes a whole event.
+     * Writes all fields of the event, with the number 0.
      *
-     * @param timeNs    nanoseconds after midnight.
-     * @param type      1 to 7.
-     * @param orderId   of the order, 0 where none is known.
-     * @param size      in shares.
-     * @param price     in dollars times 10,000; of a halt -1, 0 or 1.
+     * @param timeNs    the time in nanoseconds after midnight.
+     * @param type      the event type, from {@link #NEW} to {@link #HALT}.
+     * @param orderId   the order id, or 0 if there is none.
+     * @param size      the number of shares.
+     * @param price     the price in dollars times 10,000; for a halt, -1, 0 or 1.
      * @param direction {@link #BUY} or {@link #SELL}.
-     * @return this.
+     * @return this flyweight.
      */
     public OrderEvent set(
         final long timeNs, final int type, final long orderId, final int size, final long price, final int direction)
@@ -100,8 +100,7 @@ public final class OrderEvent
     }
 
     /**
-     * @param value number of the event in its run, from 0.
-     * @return this.
+     * Sets the number of the event within its run, and returns this flyweight.
      */
     public OrderEvent number(final long value)
     {
@@ -111,7 +110,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return whether the layout is one that this class knows.
+     * Returns whether the event has the layout version that this class reads.
      */
     public boolean isReadable()
     {
@@ -119,7 +118,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return nanoseconds after midnight.
+     * Returns the time in nanoseconds after midnight.
      */
     public long timeNs()
     {
@@ -127,7 +126,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return 1 to 7.
+     * Returns the event type, from {@link #NEW} to {@link #HALT}.
      */
     public int type()
     {
@@ -135,7 +134,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return id of the order, 0 where none is known.
+     * Returns the order id, or 0 if there is none.
      */
     public long orderId()
     {
@@ -143,7 +142,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return shares.
+     * Returns the number of shares.
      */
     public int size()
     {
@@ -151,7 +150,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return dollars times 10,000; of a halt -1, 0 or 1.
+     * Returns the price in dollars times 10,000; for a halt, -1, 0 or 1.
      */
     public long price()
     {
@@ -159,7 +158,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return {@link #BUY} or {@link #SELL}.
+     * Returns {@link #BUY} or {@link #SELL}.
      */
     public int direction()
     {
@@ -167,7 +166,7 @@ public final class OrderEvent
     }
 
     /**
-     * @return number of the event in its run, from 0.
+     * Returns the number of the event within its run, from 0.
      */
     public long number()
     {
@@ -175,10 +174,7 @@ public final class OrderEvent
     }
 
     /**
-     * Copies the event.
-     *
-     * @param target to copy to.
-     * @param offset where to begin.
+     * Copies the event into a buffer at an offset.
      */
     public void copyTo(final MutableDirectBuffer target, final int offset)
     {

@@ -1,14 +1,14 @@
 package io.belay.bench.flow;
 
 /**
- * An endless flow of order events of one market, in the order of their times. Of one thread.
+ * An endless sequence of order events for one market, in timestamp order. Not thread-safe.
  */
 public interface OrderFlow
 {
     /**
      * Writes the next event.
      *
-     * @param event to write to; its number is left 0.
+     * @param event the flyweight to write to. Its number is set to 0.
      */
     void next(OrderEvent event);
 }

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * The times of arrival in a file of orders.
+ * Reads the arrival times from a file of order events.
  */
 public final class OrderTimes
 {
@@ -14,9 +14,11 @@ public final class OrderTimes
     }
 
     /**
-     * @param orders file in LOBSTER's format.
-     * @return nanoseconds of each event, rising.
-     * @throws UncheckedIOException when the file cannot be read, is malformed, or holds fewer than two events.
+     * Returns the timestamps of all events in a file.
+     *
+     * @param orders a LOBSTER message file.
+     * @return the timestamps in nanoseconds, in ascending order.
+     * @throws UncheckedIOException if the file cannot be read, is malformed, or has no two events with different times.
      */
     public static long[] of(final Path orders)
     {

@@ -1,7 +1,7 @@
 package io.belay.bench.flow;
 
 /**
- * When the events of a flow are due.
+ * Determines the scheduled send time of each event in a flow.
  */
 public final class Pace
 {
@@ -15,10 +15,9 @@ public final class Pace
     }
 
     /**
-     * Evenly spaced, whatever the flow's own times are.
+     * Returns a schedule with a fixed rate, which ignores the events' own timestamps.
      *
-     * @param ratePerSecond above 0.
-     * @return the pace.
+     * @param ratePerSecond the number of events per second; must be positive.
      */
     public static Pace even(final double ratePerSecond)
     {
@@ -26,10 +25,9 @@ public final class Pace
     }
 
     /**
-     * At the flow's own times, bursts and pauses kept, but faster.
+     * Returns a schedule that follows the events' own timestamps, preserving bursts and pauses.
      *
-     * @param speed how many times faster, above 0.
-     * @return the pace.
+     * @param speed the speed-up factor; must be positive.
      */
     public static Pace ownTimes(final double speed)
     {
@@ -37,9 +35,7 @@ public final class Pace
     }
 
     /**
-     * As soon as there is room: a closed loop.
-     *
-     * @return the pace.
+     * Returns a closed-loop schedule, in which each event is sent as soon as the client accepts it.
      */
     public static Pace asap()
     {
@@ -47,7 +43,7 @@ public final class Pace
     }
 
     /**
-     * @return whether events are due at times of their own; if not, each is due when it can be sent.
+     * Returns whether events have scheduled times. Otherwise each event is due as soon as it can be sent.
      */
     public boolean isOpenLoop()
     {
@@ -55,9 +51,10 @@ public final class Pace
     }
 
     /**
-     * @param index  of the event, from 0.
-     * @param timeNs of the event since the first.
-     * @return nanoseconds from the start of the run to when it is due.
+     * Returns the scheduled time of an event, in nanoseconds from the start of the run.
+     *
+     * @param index  the index of the event, from 0.
+     * @param timeNs the event's timestamp, relative to that of the first event.
      */
     public long dueNs(final long index, final long timeNs)
     {

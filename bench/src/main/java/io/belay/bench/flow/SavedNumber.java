@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.agrona.AsciiEncoding;
 
 /**
- * Numbers as spreadsheets save them: with a decimal comma, an exponent, or zeros behind the point. One that may have lost
- * digits, or may mean two values, is refused.
+ * Parses numbers as spreadsheets export them: with a decimal comma, an exponent or trailing zeros. A number that is ambiguous or
+ * may have lost digits is rejected.
  */
 final class SavedNumber
 {
@@ -16,23 +16,24 @@ final class SavedNumber
     private static final Pattern GROUPED =
         Pattern.compile("[-+\u2212]?\\d{1,3}(?:[., '\u00A0\u2019\u202F]\\d{3})+(?:[.,]\\d*)?");
 
-    private static final char MINUS = '\u2212'; // As typesetters, and spreadsheets of some countries, write it.
-    private static final int DIGITS_MAX = 18; // Fit into a long.
+    private static final char MINUS = '\u2212'; // The Unicode minus sign, which spreadsheets use in some locales.
+    private static final int DIGITS_MAX = 18; // The number of digits that always fits in a long.
 
     private SavedNumber()
     {
     }
 
     /**
-     * Reads a number.
+     * Parses a number as a scaled integer.
      *
-     * @param text        of it.
-     * @param decimals    by which the point is moved to the right.
-     * @param decimalsMin that must be written out where there is an exponent, so that it has hidden none.
-     * @return the number, its point moved.
-     * @throws NumberFormatException    when it is none.
-     * @throws ArithmeticException      when it has more decimals, or is too large.
-     * @throws IllegalArgumentException saying what is not certain.
+     * @param text        the text to parse.
+     * @param decimals    the number of digits by which the decimal point is moved to the right.
+     * @param decimalsMin the number of decimals that a number with an exponent must still spell out; with fewer, it may have been
+     *                    rounded.
+     * @return the scaled number.
+     * @throws NumberFormatException if the text is not a number.
+     * @throws ArithmeticException if the number has too many decimals or is too large.
+     * @throws IllegalArgumentException if the number is ambiguous; the message gives the reason.
      */
     static long parse(final String text, final int decimals, final int decimalsMin)
     {
@@ -41,7 +42,7 @@ final class SavedNumber
         return plain >= 0 ? plain : form(text, decimalsMin).movePointRight(decimals).longValueExact();
     }
 
-    /** Digits with or without a point, as nearly all numbers are, read without making objects; -1 for any other form. */
+    /** The allocation-free fast path for digits with an optional decimal point. Returns -1 for any other format. */
     private static long plain(final String text, final int decimals)
     {
         long value = 0;

@@ -1,7 +1,8 @@
 package io.belay.bench.flow;
 
 /**
- * A small random generator whose numbers depend on the seed only, not on the Java release: runs are repeatable anywhere.
+ * The SplitMix64 random number generator. Its output depends only on the seed and not on the Java release, so runs are
+ * reproducible everywhere.
  */
 final class SplitMix
 {
@@ -25,13 +26,13 @@ final class SplitMix
         return z ^ (z >>> 31);
     }
 
-    /** From 0 to below the bound; the bias of the remainder is far below anything a flow of orders shows. */
+    /** Returns a number from 0 (inclusive) to the bound (exclusive). The modulo bias is negligible for order flows. */
     int below(final int bound)
     {
         return (int)Long.remainderUnsigned(next() >>> 16, bound);
     }
 
-    /** Exponentially distributed. StrictMath, so that the last bit is the same everywhere. */
+    /** Returns an exponentially distributed number. Uses StrictMath, so that the result is identical on all platforms. */
     double exponential(final double mean)
     {
         return -mean * StrictMath.log(1.0 - (next() >>> 11) * TWO_TO_MINUS_53);

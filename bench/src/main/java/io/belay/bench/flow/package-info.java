@@ -1,2 +1,5 @@
-/** Where order events come from: a recorded file or a seeded generator, at their own times or at a rate. */
+/**
+ * Sources of order events (a recorded file or a seeded generator), and schedules that send them at their own timestamps or at a
+ * fixed rate.
+ */
 package io.belay.bench.flow;

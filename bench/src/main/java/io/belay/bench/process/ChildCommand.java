@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs another command for as long as its parent lives. When that has died, it deletes what nobody else would, and ends.
+ * Runs another command for as long as the parent process is alive. If the parent dies, deletes the given directories and exits.
  */
 @Command(
     name = "child",

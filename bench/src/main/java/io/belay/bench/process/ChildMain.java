@@ -9,17 +9,16 @@ import io.belay.driver.TimerSlack;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * What the processes of a measurement have in common: they end with their parent, and say in one line why they could not do
- * what they were asked for.
+ * The common main method of a benchmark's child processes. A child exits with its parent, and reports a failure in a single line.
  */
 public final class ChildMain
 {
-    /** Begins the line that says that a process is there. */
+    /** The prefix of the line with which a process reports that it is ready. */
     public static final String READY = "READY ";
-    /** Begins the last line, with what a process has found. */
+    /** The prefix of the last line, which carries the results of the process. */
     public static final String DONE = "DONE ";
 
-    /** The work of a process. It throws a {@link LoadException} when its system breaks. */
+    /** The body of a child process. Throws a {@link LoadException} if the system under test fails. */
     @FunctionalInterface
     public interface Work
     {
@@ -30,7 +29,7 @@ public final class ChildMain
     {
     }
 
-    /** Runs to the end of this process. The directories are deleted if the parent dies before. */
+    /** Runs the work and exits the JVM. The directories are deleted if the parent dies first. */
     public static void run(final Work work, final String... directories) throws InterruptedException
     {
         TimerSlack.setNs(1);
@@ -45,7 +44,7 @@ public final class ChildMain
             System.exit(ExitCodes.PRECONDITION);
         }
 
-        // Threads of the system's own that are no daemons must not keep the process.
+        // Exit explicitly, because the system under test may have left non-daemon threads.
         System.exit(ExitCodes.OK);
     }
 }

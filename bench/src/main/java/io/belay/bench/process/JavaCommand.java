@@ -16,11 +16,14 @@ import io.belay.cli.Belay;
 import io.belay.support.child.Jvm;
 
 /**
- * How to start {@code belay} once more: the same Java, the same flags, the same classes.
+ * Builds command lines that start another {@code belay} process with the same Java executable, JVM flags and class path.
  */
 public final class JavaCommand
 {
-    /** Flags that bind a port or a file, and so cannot be shared; and one that only benchmarks know, which a node refuses. */
+    /**
+     * Flags that child processes must not inherit: those that bind a port or a file, and a benchmark property that a node would
+     * reject.
+     */
     private static final List<String> PRIVATE_FLAGS = List.of(
         "-agentlib:", "-agentpath:", "-javaagent:", "-Xlog:", "-Xloggc:", "-Xrunjdwp", "-XX:StartFlightRecording",
         "-XX:FlightRecorderOptions", "-Dcom.sun.management.", "-Djava.class.path",
@@ -38,7 +41,7 @@ public final class JavaCommand
     }
 
     /**
-     * @return the command that this process was started with.
+     * Returns the command with which this process was started.
      */
     public static JavaCommand ofThisProcess()
     {
@@ -51,7 +54,10 @@ public final class JavaCommand
         return null == archive ? java : java.from(Path.of(archive));
     }
 
-    /** The directory {@code bench} of the sources that this was built in, or the working directory if it was installed. */
+    /**
+     * Returns the {@code bench} directory of the source tree in which this class was built, or the working directory for an
+     * installed copy.
+     */
     public static Path benchDirectory()
     {
         try
@@ -71,10 +77,11 @@ public final class JavaCommand
     }
 
     /**
-     * Archives are of one build, and hold the classes of jars that come first.
+     * Uses a class data sharing archive for a faster start. An archive is valid for one build only, and its jars must come first
+     * on the class path.
      *
-     * @param archive which may not be there, with the names of its jars in a file {@code .path} beside it.
-     * @return a command that starts sooner, or this one.
+     * @param archive the archive, which need not exist. A file with the added suffix {@code .path} lists its jars.
+     * @return a command that uses the archive, or this command if the archive is missing or stale.
      */
     JavaCommand from(final Path archive)
     {
@@ -101,7 +108,7 @@ public final class JavaCommand
     }
 
     /**
-     * @return where it finds classes.
+     * Returns the class path.
      */
     public String classPath()
     {
@@ -109,9 +116,10 @@ public final class JavaCommand
     }
 
     /**
-     * @param more        flags, which win over those of this process.
-     * @param otherwhere the same classes in another place.
-     * @return a command that is otherwise the same.
+     * Returns this command with further flags and another class path.
+     *
+     * @param more       the flags to add, which override those of this process.
+     * @param otherwhere the class path to use.
      */
     public JavaCommand with(final List<String> more, final String otherwhere)
     {
@@ -121,7 +129,7 @@ public final class JavaCommand
         return new JavaCommand(java, all, otherwhere);
     }
 
-    /** Returns this command with further flags, which win over the earlier ones. */
+    /** Returns this command with further flags, which override the earlier ones. */
     public JavaCommand withFlags(final List<String> more)
     {
         return with(more, classPath);
@@ -134,14 +142,13 @@ public final class JavaCommand
     }
 
     /**
-     * @param arguments of {@code belay}.
-     * @return the whole command.
+     * Returns the full command line that runs {@code belay} with the given arguments.
      */
     public List<String> with(final List<String> arguments)
     {
         final List<String> command = javaAndFlags();
 
-        // Opens and exports stand in the manifest of the assembled jar, and count only with -jar.
+        // The assembled jar's manifest has Add-Opens and Add-Exports entries, which take effect only with -jar.
         if (classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator))
         {
             command.add("-jar");
@@ -160,10 +167,10 @@ public final class JavaCommand
     }
 
     /**
-     * Returns the whole command of a {@code belay} that exits when this process does.
+     * Returns the full command line for a {@code belay} process that exits when this process does.
      *
-     * @param arguments of {@code belay}.
-     * @param leftovers directories that it deletes then.
+     * @param arguments the arguments of {@code belay}.
+     * @param leftovers the directories that the child deletes if this process dies.
      */
     public List<String> asChild(final List<String> arguments, final Path... leftovers)
     {
@@ -176,9 +183,7 @@ public final class JavaCommand
     }
 
     /**
-     * @param main      class to run in place of {@code belay}.
-     * @param arguments of it.
-     * @return the whole command.
+     * Returns the full command line that runs another main class instead of {@code belay}.
      */
     public List<String> running(final Class<?> main, final List<String> arguments)
     {

@@ -13,14 +13,14 @@ import io.belay.support.child.ChildProcess;
  */
 public final class LineProtocol
 {
-    /** Begins the line of a process that says why it could not do what it was asked for. */
+    /** The prefix of the line in which a child process reports why it failed. */
     public static final String FAILED = "FAILED ";
 
     private LineProtocol()
     {
     }
 
-    /** Starts a process whose lines are kept for {@link #await}. The caller closes it. */
+    /** Starts a process whose output lines are queued for {@link #await}. The caller closes the process. */
     public static ChildProcess start(final String name, final List<String> command)
     {
         try

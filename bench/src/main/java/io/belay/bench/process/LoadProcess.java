@@ -15,18 +15,18 @@ import io.belay.bench.result.BenchJson;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * The life of a process that loads one system. It connects and says READY. Then it runs each plan that its {@link Loader} tells
- * it, and answers what it has measured.
+ * The main loop of a load generator process for one system under test. The process connects and prints READY. It then runs each
+ * plan that its {@link Loader} sends, and replies with the measurement.
  */
 public final class LoadProcess
 {
     static final String END = "END";
     static final String MEASURED = "MEASURED ";
 
-    /** Between two loads a client has to keep its session. */
+    /** The poll interval between loads. The client must be polled to keep its session alive. */
     private static final long REST_MS = 100;
 
-    /** Makes the target of a system, or throws a {@link LoadException} with words. */
+    /** Connects to a system under test, or throws a {@link LoadException} that gives the reason. */
     @FunctionalInterface
     public interface Connector
     {
@@ -37,7 +37,7 @@ public final class LoadProcess
     {
     }
 
-    /** Runs to the end of this process, whose argument is a {@link ChildSpec}. */
+    /** Runs the load generator and exits the JVM. The only argument is a {@link ChildSpec} in JSON. */
     public static void run(final String[] args, final Connector connector) throws InterruptedException
     {
         final ChildSpec spec = BenchJson.ofLine(args[0], ChildSpec.class);

@@ -9,11 +9,12 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.result.Measurement;
 
 /**
- * A system that is up, and rests until it is given a load. Both calls throw a {@link RunException} with words when it breaks.
+ * A running system under test, which is idle until it is given a load. The methods throw a {@link RunException} if the system
+ * fails.
  */
 public interface LoadedSystem
 {
-    /** Runs a load to its end, and answers what was seen; null when the plan only warms up. */
+    /** Runs a load to completion. Returns the measurement, or null if the plan is only a warm-up. */
     Measurement run(LoadPlan plan) throws RunException, IOException, InterruptedException;
 
     /** Runs this system's turn in a round of a comparison, and returns its measurements. Round 0 is the warm-up. */
@@ -22,11 +23,11 @@ public interface LoadedSystem
         return Stream.ofNullable(run(plan)).toList();
     }
 
-    /** Runs, after a comparison, the untimed loads in which resource use is counted. {@link #end} returns the figures. */
+    /** Runs, after a comparison, the untimed loads in which resource use is counted. {@link #end} returns the results. */
     default void countResources(final int rounds) throws RunException, IOException, InterruptedException
     {
     }
 
-    /** Ends the process that loads it. */
+    /** Stops the load generator, and returns its final results. */
     ChildResult end() throws RunException, InterruptedException;
 }

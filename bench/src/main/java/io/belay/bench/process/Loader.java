@@ -11,23 +11,23 @@ import io.belay.bench.result.Measurement;
 import io.belay.support.child.ChildProcess;
 
 /**
- * A {@link LoadProcess}, as its parent sees it.
+ * The parent's handle for a {@link LoadProcess}.
  */
 public final class Loader implements LoadedSystem
 {
-    /** For a start or an end, and beyond the time of a plan. */
+    /** The timeout for start-up and shutdown, and the allowance beyond the duration of a plan. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(150);
 
     private final RunProcesses processes;
     private final ChildProcess child;
 
     /**
-     * Starts it, and waits until its system is up.
+     * Starts the load generator, and waits until it has connected to its system.
      *
-     * @param processes that it ends with.
-     * @param name      of the process, for people.
-     * @param command   without its argument.
-     * @param spec      its argument.
+     * @param processes the group of processes that the load generator joins.
+     * @param name      the process name, for messages and the log file.
+     * @param command   the command line, without the final argument.
+     * @param spec      the final argument.
      */
     public Loader(final RunProcesses processes, final String name, final List<String> command, final ChildSpec spec)
         throws RunException
@@ -45,13 +45,13 @@ public final class Loader implements LoadedSystem
         return await(plan);
     }
 
-    /** The first half of {@link #run}, for who has something to do meanwhile. */
+    /** Starts a load without waiting for it, for callers that have other work to do while it runs. */
     public void begin(final LoadPlan plan)
     {
         child.writeLine(BenchJson.line(plan));
     }
 
-    /** The second half. */
+    /** Waits for the load started by {@link #begin}, and returns its measurement. */
     public Measurement await(final LoadPlan plan) throws RunException
     {
         return BenchJson.ofLine(processes.hear(child, LoadProcess.MEASURED, plan.lengthNs() + TIMEOUT_NS), Measurement.class);

@@ -30,27 +30,27 @@ import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
 
 /**
- * Belay's processes on this machine, for one demo or measurement: media drivers, nodes, coordinators and the services beside
- * them. Closing the cluster stops all processes and deletes their files, and so does the exit of this JVM.
+ * Belay's processes on this machine for one demo or benchmark: media drivers, nodes, coordinators and auxiliary services. Closing
+ * the cluster stops all processes and deletes their files, and so does the exit of this JVM.
  * <p>
- * Call {@link #prepare} first, then {@link #start} the nodes. Methods named {@code start} wait until the process is ready;
- * those named {@code launch} do not. Such a process is known by its name, and must run until it is {@linkplain #kill killed} or
- * {@linkplain #stop stopped}: every wait fails as soon as one has exited. Start commands that exit by themselves with
- * {@link #processes}.
+ * Call {@link #prepare} first, then {@link #start} the nodes. Methods named {@code start} wait until the process is ready; those
+ * named {@code launch} do not. Such a process is identified by its name, and must run until it is {@linkplain #kill killed} or
+ * {@linkplain #stop stopped}: every wait fails as soon as one has exited. Use {@link #processes} to start commands that exit on
+ * their own.
  * <p>
  * Only {@link #close} may be called from another thread.
  */
 public final class LocalCluster implements AutoCloseable
 {
-    /** The node that owns all markets at first. */
+    /** The initial owner of all markets. */
     public static final String OWNER = ClusterConfig.ALPHA;
-    /** The node that is their standby at first. */
+    /** The initial standby of all markets. */
     public static final String STANDBY = ClusterConfig.BETA;
     /** Both nodes, the owner first. */
     public static final List<String> NODES = List.of(OWNER, STANDBY);
-    /** The coordinator that is a process of its own. */
+    /** The coordinator that runs as a separate process. */
     public static final String COORDINATOR = "c3";
-    /** The line of nodes that have their drivers inside them. Clients find the owner's where they would the common one. */
+    /** The setting that gives each node an embedded media driver. The owner's driver then uses the shared driver's directory. */
     public static final String EMBEDDED = "belay.driver.embedded=true";
 
     private static final Map<String, String> COORDINATORS_BY_NODE = Map.of(OWNER, "c1", STANDBY, "c2");
@@ -65,7 +65,7 @@ public final class LocalCluster implements AutoCloseable
     private final Map<String, ChildProcess> running = new LinkedHashMap<>();
     private final Set<String> launched = new HashSet<>();
     private final Set<String> nodes = new HashSet<>();
-    /** The names of the directories that are deleted unless they are kept. */
+    /** The machines whose directories are deleted on close, unless the journals are kept. */
     private final Set<String> machines = ConcurrentHashMap.newKeySet();
     private String profile;
     private List<String> lines;
@@ -74,8 +74,10 @@ public final class LocalCluster implements AutoCloseable
     private volatile boolean isKept;
 
     /**
-     * @param directory for journals and logs; empty or not there yet.
-     * @param isKept    whether the journals stay.
+     * Creates a cluster without starting any process.
+     *
+     * @param directory the directory for journals and logs, which must be empty or not exist.
+     * @param isKept    whether to keep the journals after the cluster is closed.
      */
     public LocalCluster(final Path directory, final boolean isKept) throws RunException
     {
@@ -106,11 +108,12 @@ public final class LocalCluster implements AutoCloseable
     }
 
     /**
-     * Configures the nodes, and starts the common driver unless each node has its own inside.
+     * Configures the nodes, and starts the shared media driver unless the nodes have embedded ones.
      *
-     * @param driverProfile of the drivers. It is used even where a driver advises against it in its log.
-     * @param markets       that the nodes have.
-     * @param nodeLines     further lines of the nodes' files; those that configure a driver are passed on.
+     * @param driverProfile the media drivers' profile. It is forced even if a driver considers the machine unsuitable for it.
+     * @param markets       the names of the markets.
+     * @param nodeLines     further lines for the nodes' configuration files. Driver settings among them are also passed to the
+     *                      drivers.
      */
     public void prepare(final String driverProfile, final List<String> markets, final List<String> nodeLines)
         throws RunException, InterruptedException
@@ -203,21 +206,24 @@ public final class LocalCluster implements AutoCloseable
         return launch(COORDINATOR, config.coordinatorCommand(COORDINATOR, directories.node(COORDINATOR)));
     }
 
-    /** Launches {@code belay kv serve} beside a node, under the name {@code kv-NODE}. */
+    /** Launches {@code belay kv serve} for a node, under the name {@code kv-NODE}. */
     public ChildProcess launchStore(final String node, final String... options) throws RunException
     {
         return launch("kv-" + node,
             Stream.concat(Stream.of("kv", "serve", "--config", file(node).toString()), Stream.of(options)).toList());
     }
 
-    /** Launches {@code belay serve} beside the first owner, under the name {@code serve}. */
+    /** Launches {@code belay serve} for the initial owner, under the name {@code serve}. */
     public ChildProcess launchReadServer(final String endpoint) throws RunException
     {
         return launch(
             "serve", List.of("serve", "--listen", endpoint, "--aeron-dir", directories.aeron().toString(), "--node", OWNER));
     }
 
-    /** Launches any service of {@code belay}. After a restart it logs to {@code NAME-again.log}, so the first log stays. */
+    /**
+     * Launches any {@code belay} service. After a restart the service logs to {@code NAME-again.log}, which preserves the first
+     * log.
+     */
     public ChildProcess launch(final String name, final List<String> command) throws RunException
     {
         return launch(name, command, false);
@@ -232,9 +238,10 @@ public final class LocalCluster implements AutoCloseable
     }
 
     /**
-     * Kills processes with SIGKILL. All get their signal before any is waited for, or the later ones could save something.
+     * Kills processes with SIGKILL. All signals are sent before waiting for any process, so that none has time to react to the
+     * death of another.
      *
-     * @return when the signals were sent, by {@link System#nanoTime()}.
+     * @return the {@link System#nanoTime()} at which the signals were sent.
      */
     public long kill(final String... names) throws RunException, InterruptedException
     {
@@ -301,19 +308,19 @@ public final class LocalCluster implements AutoCloseable
         await("the markets are not live at " + node + " with W=" + w, intervalMs, timeoutNs, () -> isLive(node, w));
     }
 
-    /** Returns whether a node owns all markets, and each is live on so many disks. */
+    /** Returns whether a node owns all markets, and each is live with the given W. */
     public boolean isLive(final String node, final int w)
     {
         return marketCount == liveCount(node, w);
     }
 
-    /** Returns how many markets a node owns that are live on so many disks. */
+    /** Returns the number of markets that a node owns and that are live with the given W. */
     public long liveCount(final String node, final int w)
     {
         return markets(node).stream().filter((market) -> market.isOwner() && market.isWell() && w == market.w()).count();
     }
 
-    /** Returns what a node says of its markets now. */
+    /** Returns the current status of a node's markets. */
     public List<NodeStatus.Market> markets(final String node)
     {
         return NodeStatus.read(directories.node(node)).markets();
@@ -348,7 +355,7 @@ public final class LocalCluster implements AutoCloseable
         return directories.out().resolve(machine + ".properties");
     }
 
-    /** Returns the address at which the first owner receives from its standby. */
+    /** Returns the address at which the initial owner receives messages from its standby. */
     public InetSocketAddress ownerAddress()
     {
         final URI uri = URI.create("udp://" + config.properties().getProperty("belay.node." + OWNER + ".endpoint"));
@@ -356,13 +363,13 @@ public final class LocalCluster implements AutoCloseable
         return new InetSocketAddress(uri.getHost(), uri.getPort());
     }
 
-    /** Whatever is started by these ends with the cluster. */
+    /** Returns the process group. Every process started through it is stopped when the cluster is closed. */
     public RunProcesses processes()
     {
         return processes;
     }
 
-    /** Stops the processes, and fsyncs a peer's files, so that their writeback does not slow the next system. */
+    /** Pauses the processes, and fsyncs the files of a compared system, so that their writeback does not slow the next system. */
     public void pause() throws IOException
     {
         processes.pause();
@@ -386,7 +393,7 @@ public final class LocalCluster implements AutoCloseable
         }
     }
 
-    /** Changes whether the journals stay. */
+    /** Sets whether the journals are kept after the cluster is closed. */
     public void keep(final boolean isWanted)
     {
         isKept = isWanted;
@@ -412,7 +419,7 @@ public final class LocalCluster implements AutoCloseable
 
         if (isKept)
         {
-            directories.data().toFile().delete(); // Only if it is empty.
+            directories.data().toFile().delete(); // Succeeds only if the directory is empty.
         }
         else
         {

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 
 /**
- * Ends this process when the one that started it has ended, {@code kill -9} included: standard input is a pipe from
- * there, and the kernel closes it. The end is in order, as after a signal, unless that takes too long.
+ * Exits this process when its parent exits, even by {@code kill -9}: standard input is a pipe from the parent, which the kernel
+ * then closes. The shutdown hooks run as after a signal, and the JVM is halted if they take too long.
  */
 public final class ParentGuard
 {
@@ -27,9 +27,9 @@ public final class ParentGuard
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
     /**
-     * Watches from now on, on a thread of its own.
+     * Starts watching standard input on a separate thread.
      *
-     * @param directories that nobody else would delete when the parent has died.
+     * @param directories the directories to delete if the parent dies, since no other process would.
      */
     public ParentGuard(final List<Path> directories)
     {
@@ -38,7 +38,7 @@ public final class ParentGuard
         thread.start();
     }
 
-    /** The next line that the parent says; null when none has come in time. */
+    /** Returns the next line from the parent, or null on timeout. */
     public String line(final long timeoutMs) throws InterruptedException
     {
         return lines.poll(timeoutMs, TimeUnit.MILLISECONDS);
@@ -52,12 +52,13 @@ public final class ParentGuard
         }
         catch (final UncheckedIOException ignore)
         {
-            // No parent any more, in other words.
+            // A read error also means that the parent is gone.
         }
 
         for (final Path directory : directories)
         {
-            for (int i = 0; i < DELETE_ATTEMPTS && Files.exists(directory); i++) // This process may still make files there.
+            // Retry, because this process may still be creating files there.
+            for (int i = 0; i < DELETE_ATTEMPTS && Files.exists(directory); i++)
             {
                 IoUtil.delete(directory.toFile(), true);
             }

@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import io.belay.support.child.ChildProcess;
 
 /**
- * Stops and continues processes with SIGSTOP and SIGCONT.
+ * Pauses and resumes processes with SIGSTOP and SIGCONT.
  * <p>
- * A stopped process can neither handle SIGTERM nor notice that its parent died. So a shell sends the signals, and continues
- * the processes when its standard input closes, which also happens if this process is killed.
+ * A stopped process can neither handle SIGTERM nor notice that its parent has died. The signals are therefore sent by a shell,
+ * which resumes the processes when its standard input closes. That also happens if this process is killed.
  */
 public final class Pauser implements AutoCloseable
 {
@@ -39,14 +39,14 @@ public final class Pauser implements AutoCloseable
 
     private final ChildProcess shell = LineProtocol.start("the shell that pauses idle systems", List.of("sh", "-c", SCRIPT));
 
-    /** Continues the processes of the previous call, and stops these. */
+    /** Resumes the processes of the previous call, and pauses these. */
     void pauseOnly(final List<Long> pids)
     {
         shell.writeLine(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
         LineProtocol.await(shell, "sent", REPLY_TIMEOUT_NS);
     }
 
-    /** Continues all stopped processes. */
+    /** Resumes all paused processes. */
     @Override
     public void close()
     {

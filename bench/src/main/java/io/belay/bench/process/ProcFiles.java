@@ -29,7 +29,7 @@ public final class ProcFiles
         }
     }
 
-    /** Returns the memory of a process, with the pages that it shares; -1 where the kernel does not tell. */
+    /** Returns the resident set size of a process in bytes, including shared pages, or -1 if it is not available. */
     public static long residentBytes(final long pid)
     {
         return values(Path.of("/proc/" + pid + "/status"), "VmRSS:").map((kibibytes) -> kibibytes * 1024).findFirst().orElse(-1);

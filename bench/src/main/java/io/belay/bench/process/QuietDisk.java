@@ -10,9 +10,9 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Waits until a disk has done what the run before left to it. To delete files is quick, but where a file system is
- * mounted with {@code discard} it tells the device so some seconds later, and a gigabyte of it holds up everybody's
- * syncs for a tenth of a second.
+ * Waits until a disk has finished the background work left by the previous run. Deleting files is quick, but a file system that
+ * is mounted with {@code discard} trims the blocks some seconds later, and each gigabyte of that delays all fsyncs by about 100
+ * ms.
  */
 public final class QuietDisk
 {
@@ -22,7 +22,7 @@ public final class QuietDisk
 
     private final NanoClock clock;
 
-    /** With the clock of this machine. */
+    /** Uses the system clock. */
     public QuietDisk()
     {
         this(SystemNanoClock.INSTANCE);
@@ -34,17 +34,17 @@ public final class QuietDisk
     }
 
     /**
-     * Waits until small writes with a sync are quick, a hundred times in a row; five seconds at most.
+     * Waits until 100 consecutive small synchronous writes are fast, for at most five seconds.
      *
-     * @param directory on the disk.
-     * @return whether it was quiet in the end.
-     * @throws IOException when nothing can be written there.
+     * @param directory a directory on the disk.
+     * @return whether the disk became idle in time.
+     * @throws IOException if the directory is not writable.
      */
     public boolean await(final Path directory) throws IOException
     {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ))
         {
-            channel.force(true); // The names that were deleted; then the file system discards.
+            channel.force(true); // Commit the deletions, so that the file system starts to discard.
         }
 
         final Path path = directory.resolve("quiet-disk");
@@ -73,7 +73,7 @@ public final class QuietDisk
         return QUIET_WRITES == quiet;
     }
 
-    /** A write that is on the disk when it returns. */
+    /** A write that is durable when it returns. */
     @FunctionalInterface
     interface SyncedWrite
     {

@@ -10,8 +10,8 @@ import io.belay.node.config.ClusterConfig;
 import org.agrona.IoUtil;
 
 /**
- * Where one run keeps its files: results and journals in the output directory, on a real disk, and what is shared
- * between its processes in a directory of its own in memory.
+ * The directories of one run. Results and journals are in the output directory, on a real disk. Files shared between the
+ * processes are in a temporary directory in shared memory.
  */
 public final class RunDirectories
 {
@@ -27,11 +27,11 @@ public final class RunDirectories
     }
 
     /**
-     * Makes the directories.
+     * Creates the directories.
      *
-     * @param out on the disk that the journals are to be on; empty or not there yet.
+     * @param out the output directory, on the disk that the journals are to use. It must be empty or not exist.
      * @return the directories.
-     * @throws RunException when they cannot be made, or hold something.
+     * @throws RunException if the directories cannot be created, or the output directory is not empty.
      */
     public static RunDirectories create(final Path out) throws RunException
     {
@@ -53,9 +53,11 @@ public final class RunDirectories
     }
 
     /**
-     * @param out for the results of a run.
-     * @throws RunException when it holds something.
-     * @throws IOException  when it cannot be read.
+     * Checks that an output directory is empty or does not exist.
+     *
+     * @param out the output directory.
+     * @throws RunException if the directory is not empty.
+     * @throws IOException if the directory cannot be read.
      */
     public static void requireEmpty(final Path out) throws RunException, IOException
     {
@@ -75,7 +77,7 @@ public final class RunDirectories
     }
 
     /**
-     * @return directory of results and journals.
+     * Returns the directory for results and journals.
      */
     public Path out()
     {
@@ -83,7 +85,7 @@ public final class RunDirectories
     }
 
     /**
-     * @return directory in memory, which goes when the run does.
+     * Returns the directory in shared memory, which is deleted at the end of the run.
      */
     public Path shared()
     {
@@ -91,28 +93,27 @@ public final class RunDirectories
     }
 
     /**
-     * @return directory of the media driver.
+     * Returns the directory of the shared media driver.
      */
     public Path aeron()
     {
         return shared.resolve("aeron");
     }
 
-    /** Returns the directory of a machine's own media driver. The first owner's is the common one. */
+    /** Returns the directory of a machine's own media driver. The initial owner uses the shared driver's directory. */
     public Path aeron(final String machine)
     {
         return ClusterConfig.ALPHA.equals(machine) ? aeron() : shared.resolve("aeron-" + machine);
     }
 
-    /** Where a system that Belay is compared with keeps its files. */
+    /** Returns the directory for other data, such as the files of a system that Belay is compared with. */
     public Path data()
     {
         return out.resolve("data");
     }
 
     /**
-     * @param name of a node.
-     * @return its directory.
+     * Returns the directory of a node.
      */
     public Path node(final String name)
     {
@@ -120,8 +121,7 @@ public final class RunDirectories
     }
 
     /**
-     * @param node name of a node.
-     * @return directory of its journal.
+     * Returns the journal directory of a node.
      */
     public Path journal(final String node)
     {
@@ -129,8 +129,7 @@ public final class RunDirectories
     }
 
     /**
-     * @param process name of a process.
-     * @return file for what it prints.
+     * Returns the log file for the output of a process.
      */
     public Path log(final String process)
     {
@@ -143,7 +142,7 @@ public final class RunDirectories
         return out.resolve("log");
     }
 
-    /** Deletes what is in memory. */
+    /** Deletes the directory in shared memory. */
     public void deleteShared()
     {
         IoUtil.delete(shared.toFile(), true);
@@ -151,8 +150,6 @@ public final class RunDirectories
 
     /**
      * Deletes the directory of a node.
-     *
-     * @param name of the node.
      */
     public void deleteNode(final String name)
     {

@@ -1,7 +1,7 @@
 package io.belay.bench.process;
 
 /**
- * Ends a run with a message for people and an exit code for shells.
+ * Aborts a run with a message for the user and an exit status.
  */
 public final class RunException extends Exception
 {
@@ -9,21 +9,12 @@ public final class RunException extends Exception
 
     private final int exitCode;
 
-    /**
-     * @param exitCode for shells.
-     * @param message  for people.
-     */
     public RunException(final int exitCode, final String message)
     {
         super(message);
         this.exitCode = exitCode;
     }
 
-    /**
-     * @param exitCode for shells.
-     * @param message  for people.
-     * @param cause    of it.
-     */
     public RunException(final int exitCode, final String message, final Throwable cause)
     {
         super(message, cause);
@@ -31,7 +22,7 @@ public final class RunException extends Exception
     }
 
     /**
-     * @return exit code for shells.
+     * Returns the status with which the command should exit.
      */
     public int exitCode()
     {

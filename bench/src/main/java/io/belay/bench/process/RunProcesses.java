@@ -16,19 +16,19 @@ import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
- * The processes of one run. They end when this is closed, and also when this process dies of anything.
+ * The child processes of one run. They exit when this object is closed, and also if this process dies for any reason.
  */
 public final class RunProcesses implements AutoCloseable
 {
-    /** Listener that does not listen. */
+    /** A listener that discards all output lines. */
     public static final Consumer<String> IGNORE = (line) ->
     {
     };
 
-    /** What {@code launch.sh} gives commands that only look, beyond what it gives all; {@code ScriptsTest} compares them. */
+    /** The JVM flags that {@code launch.sh} adds for monitoring commands. {@code ScriptsTest} checks that the two agree. */
     public static final List<String> ONLOOKER_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
 
-    /** The same for {@code files add}. */
+    /** The JVM flags that {@code launch.sh} adds for {@code files add}. */
     public static final List<String> FILES_ADD_FLAGS = List.of(
         "-XX:Tier4InvocationThreshold=500000", "-XX:Tier4MinInvocationThreshold=500000", "-XX:Tier4BackEdgeThreshold=5000000");
 
@@ -43,8 +43,10 @@ public final class RunProcesses implements AutoCloseable
     private boolean isClosed;
 
     /**
-     * @param java        that runs them.
-     * @param directories of the run.
+     * Creates an empty process group.
+     *
+     * @param java        the command with which the processes are started.
+     * @param directories the directories of the run.
      */
     public RunProcesses(final JavaCommand java, final RunDirectories directories)
     {
@@ -52,27 +54,27 @@ public final class RunProcesses implements AutoCloseable
         this.directories = directories;
     }
 
-    /** Starts a command of {@code belay}. A service among them is ready when it prints its READY line. */
+    /** Starts a {@code belay} command. A service is ready when it prints its READY line. */
     public ChildProcess start(final String name, final List<String> command) throws RunException
     {
         return start(name, command, ChildMain.READY, IGNORE);
     }
 
-    /** The same for a process with a media driver, which deletes what the run shares in memory if this process dies. */
+    /** Starts a process that has a media driver. If this process dies, that one deletes the run's shared memory directory. */
     ChildProcess startWithCleanup(final String name, final List<String> command) throws RunException
     {
         return startOther(name, java.asChild(command, directories.shared()), ChildMain.READY, IGNORE);
     }
 
     /**
-     * Starts {@code belay} once more.
+     * Starts a {@code belay} command.
      *
-     * @param name        of the process, for people.
-     * @param command     arguments of {@code belay}.
-     * @param readyPrefix what the line begins with that says that it runs.
-     * @param listener    of each line that it prints, on a thread of its own.
+     * @param name        the process name, for messages and the log file.
+     * @param command     the arguments of {@code belay}.
+     * @param readyPrefix the prefix of the line with which the process reports that it is ready.
+     * @param listener    receives each output line, on a separate thread.
      * @return the process.
-     * @throws RunException when it cannot be started.
+     * @throws RunException if the process cannot be started.
      */
     public ChildProcess start(
         final String name, final List<String> command, final String readyPrefix, final Consumer<String> listener)
@@ -81,7 +83,7 @@ public final class RunProcesses implements AutoCloseable
         return startOther(name, java.asChild(command), readyPrefix, listener);
     }
 
-    /** The same for a command that only looks, such as {@code metrics}: as the launcher starts those. */
+    /** Starts a monitoring command such as {@code metrics}, with the priority and JVM flags that the launcher gives it. */
     public ChildProcess startOnlooker(final String name, final List<String> command) throws RunException
     {
         final List<String> whole = new ArrayList<>(ONLOOKER_PREFIX);
@@ -90,14 +92,14 @@ public final class RunProcesses implements AutoCloseable
         return startOther(name, whole, ChildMain.READY, null);
     }
 
-    /** The same with further JVM flags. */
+    /** Starts a {@code belay} command with further JVM flags. */
     public ChildProcess startWithFlags(final String name, final List<String> flags, final List<String> command)
         throws RunException
     {
         return startOther(name, java.withFlags(flags).asChild(command), ChildMain.READY, IGNORE);
     }
 
-    /** The same for {@code files run}, at the priority that the launcher gives it. */
+    /** Starts a background service such as {@code files run}, at the priority that the launcher gives it. */
     public ChildProcess startInBackground(final String name, final List<String> command) throws RunException
     {
         final List<String> whole = new ArrayList<>(BACKGROUND_PREFIX);
@@ -129,7 +131,7 @@ public final class RunProcesses implements AutoCloseable
         }
     }
 
-    /** What a process is told that loads a system of this run. */
+    /** Returns the parameters for a load generator process of this run. */
     public ChildSpec spec(
         final String system, final int round, final String idle, final int bytes, final Map<String, String> options)
     {
@@ -139,7 +141,7 @@ public final class RunProcesses implements AutoCloseable
             options, pids());
     }
 
-    /** Of those that run now. */
+    /** Returns the ids of the running processes. */
     public synchronized List<Long> pids()
     {
         return children.stream().filter(ChildProcess::isAlive).map(ChildProcess::pid).toList();
@@ -152,7 +154,7 @@ public final class RunProcesses implements AutoCloseable
             .flatMap((child) -> Stream.concat(Stream.of(child), child.descendants())).map(ProcessHandle::pid).toList();
     }
 
-    /** Stops all processes until {@link #resume} or {@link #close}. They need {@link Pauser#TIMEOUT_FLAGS}. */
+    /** Pauses all processes until {@link #resume} or {@link #close}. They need {@link Pauser#TIMEOUT_FLAGS}. */
     public synchronized void pause()
     {
         if (!isClosed)
@@ -162,7 +164,7 @@ public final class RunProcesses implements AutoCloseable
         }
     }
 
-    /** Continues the processes if they are paused. */
+    /** Resumes the processes if they are paused. */
     public synchronized void resume()
     {
         if (!isClosed && null != pauser)
@@ -171,7 +173,7 @@ public final class RunProcesses implements AutoCloseable
         }
     }
 
-    /** Starts a {@link ChildMain}, with an object as its argument. */
+    /** Starts a {@link ChildMain} process, and passes it an object as a JSON argument. */
     public ChildProcess talk(final String name, final List<String> command, final Object argument) throws RunException
     {
         final List<String> whole = new ArrayList<>(command);
@@ -180,7 +182,7 @@ public final class RunProcesses implements AutoCloseable
         return startOther(name, whole, ChildProcess.END, null);
     }
 
-    /** As {@link LineProtocol#await}, for a process whose failure ends the run. */
+    /** Like {@link LineProtocol#await}, but a failure aborts the run with a {@link RunException}. */
     public String hear(final ChildProcess child, final String prefix, final long timeoutNs) throws RunException
     {
         try
@@ -194,7 +196,7 @@ public final class RunProcesses implements AutoCloseable
         }
     }
 
-    /** Waits until a {@link ChildMain} has ended, and answers what it has found. */
+    /** Waits until a {@link ChildMain} process has exited, and returns its result. */
     public <T> T result(final ChildProcess child, final Class<T> type, final long timeoutNs)
         throws RunException, InterruptedException
     {
@@ -205,11 +207,11 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /**
-     * Waits until a process says that it runs.
+     * Waits until a process reports that it is ready.
      *
-     * @param child to wait for.
-     * @throws RunException         when it does not, with its last words.
-     * @throws InterruptedException when this thread is told to stop.
+     * @param child the process.
+     * @throws RunException if the process exits or is not ready in time.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public void awaitReady(final ChildProcess child) throws RunException, InterruptedException
     {
@@ -226,11 +228,11 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /**
-     * Waits until a process has done its work.
+     * Waits until a process has exited successfully.
      *
-     * @param child     to wait for.
-     * @param timeoutMs from now on.
-     * @throws RunException when it does not end in time, or has failed.
+     * @param child     the process.
+     * @param timeoutMs the maximum time to wait.
+     * @throws RunException if the process fails or does not exit in time.
      */
     public void awaitDone(final ChildProcess child, final long timeoutMs) throws RunException, InterruptedException
     {
@@ -246,11 +248,11 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /**
-     * Looks whether all run that must.
+     * Checks that processes are still running.
      *
-     * @param required processes.
-     * @throws RunException         when one has ended.
-     * @throws InterruptedException when this thread is told to stop.
+     * @param required the processes.
+     * @throws RunException if one of them has exited.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public void requireAlive(final ChildProcess... required) throws RunException, InterruptedException
     {
@@ -265,8 +267,7 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /**
-     * @param child that has ended and should not have.
-     * @return what to say of it.
+     * Returns the exception for a process that has exited unexpectedly, with its exit status and last output.
      */
     public RunException ended(final ChildProcess child)
     {
@@ -284,7 +285,7 @@ public final class RunProcesses implements AutoCloseable
     {
         isClosed = true;
         CloseHelper.close(pauser);
-        // All but the driver at once; the driver, the first that was started, when nobody uses it any more.
+        // Signal all processes at once, except the media driver. The driver was started first, and is stopped after its clients.
         for (int i = 1; i < children.size(); i++)
         {
             children.get(i).terminate();

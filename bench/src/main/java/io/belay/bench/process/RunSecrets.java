@@ -10,12 +10,12 @@ import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
 import io.belay.driver.seal.Keyring;
 
-/** A secret file of a run. It lies in memory, and goes with the run. */
+/** A secret file for one run. The file is in shared memory, and is deleted at the end of the run. */
 public final class RunSecrets
 {
     private final Path file;
 
-    /** Writes it, with these lines. */
+    /** Creates the file with the given lines, readable only by its owner. */
     public RunSecrets(final RunDirectories directories, final String name, final String... lines) throws IOException
     {
         file = Files.createFile(directories.shared().resolve(name),
@@ -23,7 +23,7 @@ public final class RunSecrets
         write(lines);
     }
 
-    /** Answers what drivers will make of the lines. */
+    /** Replaces the file's content, and returns the keyring that media drivers will load from it. */
     public Keyring write(final String... lines) throws IOException
     {
         Files.write(file, List.of(lines));
@@ -41,7 +41,7 @@ public final class RunSecrets
         return LinkConfig.of(file);
     }
 
-    /** Of a node's file. */
+    /** Returns the node settings that enable encryption with this file. */
     public List<String> nodeLines()
     {
         return List.of(LinkConfig.MODE_KEY + "=sealed", LinkConfig.FILE_KEY + "=" + file);

@@ -1,6 +1,6 @@
 package io.belay.bench.process;
 
-/** Work that the JVM does if it is told to exit before {@link #remove} is called. */
+/** A task that runs if the JVM exits before {@link #remove} is called. */
 public final class ShutdownHook
 {
     private final Thread thread;

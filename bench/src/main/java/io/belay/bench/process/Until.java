@@ -3,7 +3,7 @@ package io.belay.bench.process;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for what nobody announces, by looking again and again. Not for loops that measure: a condition is an allocation.
+ * Waits for a condition by polling it. Do not use this in measured loops, because creating the condition allocates.
  */
 public final class Until
 {
@@ -12,13 +12,13 @@ public final class Until
     }
 
     /**
-     * Waits without a limit.
+     * Waits without a timeout.
      *
-     * @param intervalMs between two looks.
-     * @param condition  to wait for; it ends the wait early by throwing.
-     * @param <X>        what it throws.
-     * @throws X                    when the condition does.
-     * @throws InterruptedException when this thread is told to stop.
+     * @param intervalMs the poll interval.
+     * @param condition  the condition, which may abort the wait by throwing.
+     * @param <X>        the exception that the condition throws.
+     * @throws X if the condition throws.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public static <X extends Exception> void holds(final long intervalMs, final Condition<X> condition)
         throws X, InterruptedException
@@ -27,13 +27,15 @@ public final class Until
     }
 
     /**
-     * @param intervalMs between two looks.
-     * @param timeoutNs  from now on; there is one look in any case.
-     * @param condition  to wait for; it ends the wait early by throwing.
-     * @param <X>        what it throws.
-     * @return false when the time was up.
-     * @throws X                    when the condition does.
-     * @throws InterruptedException when this thread is told to stop.
+     * Waits with a timeout.
+     *
+     * @param intervalMs the poll interval.
+     * @param timeoutNs  the maximum time to wait. The condition is polled at least once.
+     * @param condition  the condition, which may abort the wait by throwing.
+     * @param <X>        the exception that the condition throws.
+     * @return true if the condition holds, false on timeout.
+     * @throws X if the condition throws.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public static <X extends Exception> boolean holds(final long intervalMs, final long timeoutNs, final Condition<X> condition)
         throws X, InterruptedException
@@ -53,17 +55,18 @@ public final class Until
     }
 
     /**
-     * What is waited for.
+     * A condition to wait for.
      *
-     * @param <X> what it throws when it will never hold.
+     * @param <X> the exception that is thrown if the condition can never hold.
      */
     @FunctionalInterface
     public interface Condition<X extends Exception>
     {
         /**
-         * @return whether it holds now.
-         * @throws X                    when it never will.
-         * @throws InterruptedException when this thread is told to stop.
+         * Returns whether the condition holds now.
+         *
+         * @throws X if the condition can never hold.
+         * @throws InterruptedException if this thread is interrupted.
          */
         boolean holds() throws X, InterruptedException;
     }

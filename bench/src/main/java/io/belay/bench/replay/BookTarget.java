@@ -17,7 +17,7 @@ import io.belay.wire.MarketNames;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Applies frames to a book a market, as the sample trading process did when it appended them.
+ * Applies frames to one order book per market, as the sample trading process did when they were acknowledged.
  */
 final class BookTarget implements ReplayTarget
 {
@@ -99,6 +99,6 @@ final class BookTarget implements ReplayTarget
     @Override
     public void close()
     {
-        // Nothing is held.
+        // There are no resources to release.
     }
 }

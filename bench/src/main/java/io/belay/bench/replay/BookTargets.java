@@ -5,7 +5,7 @@ import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.ReplayTargetProvider;
 
 /**
- * Makes the sample order books a target of replays.
+ * Provides the replay target {@code book}, which applies frames to the sample order books.
  */
 public final class BookTargets implements ReplayTargetProvider
 {

@@ -4,8 +4,8 @@ import io.belay.bench.audit.Fate;
 import io.belay.bench.audit.History;
 
 /**
- * The appends of a history whose end is not known yet: those that await it, and those that must be sent again to learn
- * it. They are among the last ones, whose bytes are kept. Of one thread.
+ * Tracks the appends in a history whose outcome is undecided: those in flight, and those that must be retried to resolve an
+ * UNKNOWN outcome. All of them are recent enough for the history to retain their payloads. Not thread-safe.
  */
 final class OpenAppends
 {
@@ -13,7 +13,7 @@ final class OpenAppends
     private int first;
     private int doubted;
 
-    /** Takes over what an earlier connection or process has left. */
+    /** Marks as UNKNOWN the appends that an earlier connection or process left undecided. */
     OpenAppends(final History history)
     {
         this.history = history;
@@ -35,19 +35,19 @@ final class OpenAppends
         return history.count() == first;
     }
 
-    /** Whether any is to be sent again, or was and has not ended: nothing new may be sent then. */
+    /** Returns whether an append needs a retry, or a retry is in flight. No new append may be sent in that case. */
     boolean isAnyUnknown()
     {
         return doubted > 0;
     }
 
-    /** Whether one more could take the place of the bytes of one that may have to be sent again. */
+    /** Returns whether another append would overwrite the retained payload of one that may still need a retry. */
     boolean isFull()
     {
         return history.count() - first >= history.kept();
     }
 
-    /** The first that is to be sent again, or -1. */
+    /** Returns the index of the first append that needs a retry, or -1 if there is none. */
     int nextUnknown()
     {
         for (int index = first; index < history.count(); index++)
@@ -61,7 +61,7 @@ final class OpenAppends
         return -1;
     }
 
-    /** Where one is; mostly the first one ends first. */
+    /** Returns the index of an undecided append. The search is linear, because outcomes usually arrive in order. */
     int index(final long clientSequence)
     {
         int index = first;
@@ -73,7 +73,7 @@ final class OpenAppends
         return index;
     }
 
-    /** When the history has it. */
+    /** Updates the tracking after the outcome of an append has been recorded in the history. */
     void ended(final int index)
     {
         final boolean isFirstTry = 1 == history.tries(index);

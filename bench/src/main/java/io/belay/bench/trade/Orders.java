@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a trading process appends, one after the other, and when each is due. Of one thread.
+ * Supplies the payloads that a trading process appends, and the scheduled time of each. Not thread-safe.
  */
 final class Orders
 {
@@ -25,11 +25,15 @@ final class Orders
     private long dueNs;
 
     /**
-     * @param flows     of the markets.
-     * @param pace      of them.
-     * @param lateNsMax by which they may come late; what would be later moves all that follow. 0 when none may move.
-     * @param lengthMax of an append. Where there is room behind an event some have an attachment: most none, a few a long one.
-     * @param seed      of the attachments.
+     * Creates the supplier.
+     *
+     * @param flows     the order flows of the markets.
+     * @param pace      the schedule of the events.
+     * @param lateNsMax the maximum lag. If an event is later than this, the rest of the schedule is shifted. With 0, the schedule
+     *                  is never shifted.
+     * @param lengthMax the maximum payload length. If this exceeds the length of an event, one payload in eight is padded to a
+     *                  random length.
+     * @param seed      the seed for the padding lengths.
      */
     Orders(final MarketFlows flows, final Pace pace, final long lateNsMax, final int lengthMax, final long seed)
     {
@@ -41,12 +45,11 @@ final class Orders
     }
 
     /**
-     * Has the next one ready.
+     * Prepares the next payload if necessary, and returns whether it is due.
      *
-     * @param nowNs  the present time.
-     * @param isNow  whether it is due now in any case; those behind it keep their distance.
-     * @param isLong whether it shall be as long as one may be.
-     * @return whether it is due.
+     * @param nowNs  the current time.
+     * @param isNow  whether to make it due immediately. The rest of the schedule is shifted by the same amount.
+     * @param isLong whether to pad a newly prepared payload to the maximum length.
      */
     boolean isDue(final long nowNs, final boolean isNow, final boolean isLong)
     {
@@ -79,13 +82,16 @@ final class Orders
         isReady = true;
     }
 
-    /** The one that is ready was sent. */
+    /** Marks the prepared payload as sent. */
     void sent()
     {
         isReady = false;
     }
 
-    /** From when its time counts: where none may move, that is when it was due, however late it was sent. */
+    /**
+     * Returns the time from which latency is measured. On a fixed schedule this is the scheduled time, however late the event is
+     * sent, which avoids coordinated omission.
+     */
     long sinceNs(final long nowNs)
     {
         return 0 == lateNsMax && pace.isOpenLoop() ? dueNs : nowNs;

@@ -9,7 +9,7 @@ import io.belay.client.OutcomeHandler;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /**
- * Where a trading process appends: the nodes that may own its markets, and the one that it tries now. Of one thread.
+ * Connects a trading process to the nodes that may own its markets, one node at a time. Not thread-safe.
  */
 final class Places
 {
@@ -22,11 +22,13 @@ final class Places
     private int present;
 
     /**
-     * @param nodes       with the directories of their drivers, the one to begin with first.
-     * @param isResending whether the client sends again by itself, for longer than it takes to restart or to promote a node on a
-     *                    loaded machine; else the process hears of each attempt, and soon.
+     * Creates the connector.
+     *
+     * @param nodes       the node names with the directories of their media drivers, in the order in which they are tried.
+     * @param isResending whether the client retries automatically, for longer than a restart or promotion takes on a loaded
+     *                    machine. Otherwise timeouts are short, and the process receives the outcome of each attempt.
      * @param isBatching  whether the client sends appends in batches.
-     * @param isPrompt    whether latency matters; otherwise the client leaves the CPUs to nodes that are restarting.
+     * @param isPrompt    whether latency matters. Otherwise the client sleeps when idle, leaving the CPUs to restarting nodes.
      */
     Places(final Map<String, String> nodes, final boolean isResending, final boolean isBatching, final boolean isPrompt)
     {
@@ -63,7 +65,7 @@ final class Places
         return BelayClient.connect(isPrompt ? context : context.idleStrategy(new SleepingMillisIdleStrategy(1)));
     }
 
-    /** The markets are not owned at the present place, or the node there is gone. */
+    /** Selects the next node, because the current one is down or does not own the markets. */
     void goOn()
     {
         present = (present + 1) % nodes.size();

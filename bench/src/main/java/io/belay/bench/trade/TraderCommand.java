@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs a trading process of the demo or of the crash harness.
+ * Runs the sample trading process for the demo or the crash harness.
  */
 @Command(
     name = "trader",
@@ -91,10 +91,10 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
     private CommandSpec spec;
 
     /**
-     * Returns the arguments of {@code belay} that start a trader. The caller may add options to the list.
+     * Returns the arguments of {@code belay} that start a trading process. The caller may add options to the list.
      *
-     * @param places as for {@code --place}.
-     * @param orders a LOBSTER message file, or null for generated events.
+     * @param places the value of {@code --place}.
+     * @param orders a LOBSTER message file, or null for synthetic events.
      */
     public static List<String> arguments(
         final String places, final List<String> markets, final Path history, final long seed, final double rate,
@@ -125,7 +125,8 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
             if (null != latencies)
             {
                 latencies.writeInterval(); // Writes nothing yet, but allocates the second set of histograms.
-                System.gc(); // As a node does, so that no collection under load copies what the start has allocated.
+                // Collect now, as a node does, so that no collection under load has to copy the objects allocated at start-up.
+                System.gc();
             }
 
             compilerPriority.apply((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
@@ -149,7 +150,7 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         }
     }
 
-    /** The interval log has a thread of its own, so that no write holds up an append. */
+    /** Runs the trading process while a separate thread writes the interval log, so that no write delays an append. */
     private static Outcome run(final TradingProcess trader, final LatencyLog latencies) throws IOException, InterruptedException
     {
         final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
@@ -177,7 +178,7 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         return isAsap ? Pace.asap() : speed > 0 ? Pace.ownTimes(speed) : Pace.even(rate);
     }
 
-    /** Each market has a flow of its own: the same file, or a seed of its own. */
+    /** Creates one flow per market: either from the same file, or generated from a separate seed. */
     private MarketFlows flows() throws IOException
     {
         final LobsterFile lobster = null == orders ? null : LobsterFile.read(orders);

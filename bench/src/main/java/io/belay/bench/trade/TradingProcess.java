@@ -19,17 +19,18 @@ import io.belay.wire.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Appends order events for as long as its history wishes, and writes down each before it is sent and each outcome before
- * anything else. It follows an event in its books when it is acknowledged, not before.
+ * Appends order events until the harness instructs it, through the history, to stop. Each append is recorded in the history
+ * before it is sent, and each outcome before it is acted on. An event is applied to the order books only once it has been
+ * acknowledged.
  * <p>
- * When its node is lost, or does not own a market any more, it connects to the next one with the same client id. Whatever ended
- * UNKNOWN, in an earlier process too, it sends again under its sequence until it is known, before it appends anything new. Of
- * one thread.
+ * If the node fails or stops owning a market, the process connects to the next node with the same client id. Before it sends new
+ * appends, it retries every append with an UNKNOWN outcome, including those of an earlier process, with the original sequence
+ * number until the outcome is known. Not thread-safe.
  */
 final class TradingProcess implements OutcomeHandler
 {
     private static final int BATCH_MAX = 64;
-    /** A node that refuses for so long may be cut off from the one that owns the market now. */
+    /** How long to accept refusals before trying another node. The refusing node may be partitioned from the current owner. */
     private static final long REFUSED_NS_MAX = 500_000_000L;
     private static final long PAUSE_NS = 5_000_000L;
     private static final long BLOCKED_WAIT_NS = 1_000_000L;
@@ -58,12 +59,14 @@ final class TradingProcess implements OutcomeHandler
     private Outcome refused;
 
     /**
-     * @param places   where it appends.
-     * @param names    of the markets.
-     * @param orders   that it appends.
-     * @param history  where it writes, and an earlier process has written.
-     * @param listener of each acknowledgement, and since when its append was due.
-     * @param burstNs  how long it sleeps when it has nothing to do; 0 to wake for the next outcome or event.
+     * Creates the process.
+     *
+     * @param places   connects to the nodes.
+     * @param names    the names of the markets.
+     * @param orders   supplies the payloads.
+     * @param history  the history to write to, which may contain the appends of an earlier process.
+     * @param listener receives each acknowledgement, with the time from which its latency is measured.
+     * @param burstNs  how long to sleep when idle; 0 to wake for the next outcome or event.
      */
     TradingProcess(
         final Places places, final List<String> names, final Orders orders, final History history,
@@ -80,7 +83,10 @@ final class TradingProcess implements OutcomeHandler
         dormant.set(0, 0 == history.count() ? names.size() : 0);
     }
 
-    /** Ends when that is wished; or with an outcome that no patience helps against, else null. */
+    /**
+     * Runs until instructed to exit, and returns null. Returns early with the outcome of an append that was refused in spite of
+     * automatic retries.
+     */
     Outcome run()
     {
         while (!isOver())
@@ -127,7 +133,7 @@ final class TradingProcess implements OutcomeHandler
     {
         if (null != client)
         {
-            client.close(); // What is in flight ends UNKNOWN here, and is heard.
+            client.close(); // Closing delivers UNKNOWN outcomes for the appends in flight.
             resentCount += client.resentCount();
             client = null;
         }
@@ -161,7 +167,9 @@ final class TradingProcess implements OutcomeHandler
         }
     }
 
-    /** On few CPUs the client sleeps here. A yield would give the CPU to a JIT compiler for a whole time slice. */
+    /**
+     * Waits for work. With few CPUs the client blocks here, because a yield would give a JIT compiler thread a whole time slice.
+     */
     private void idle()
     {
         if (0 != burstNs)
@@ -174,7 +182,7 @@ final class TradingProcess implements OutcomeHandler
         }
     }
 
-    /** Sends again what ended UNKNOWN, in its order, and goes on behind it only when all is known. */
+    /** Retries the appends with an UNKNOWN outcome in their original order, and returns the number sent. */
     private int settle()
     {
         int sent = 0;
@@ -194,7 +202,10 @@ final class TradingProcess implements OutcomeHandler
         return sent;
     }
 
-    /** The sequences of new appends begin behind those that the markets hold, and they hold more of them now. */
+    /**
+     * Reopens the markets after retries. New sequence numbers must start after the highest one that the markets have stored,
+     * which the retries may have raised.
+     */
     private void openAgain()
     {
         if (0 == client.inFlight())
@@ -205,8 +216,8 @@ final class TradingProcess implements OutcomeHandler
     }
 
     /**
-     * One after the other until each market has acknowledged one, for it is live a moment after its nodes are; the pace begins
-     * with the next one.
+     * Sends the events that are due, and returns their number. Until every market has acknowledged an event, only one is in
+     * flight at a time, because a market becomes live slightly after its nodes are ready. The schedule starts after that.
      */
     private int send(final long nowNs, final boolean isHurried)
     {
@@ -229,7 +240,8 @@ final class TradingProcess implements OutcomeHandler
     {
         final Market market = markets.get(orders.market());
         final int length = orders.length();
-        // The history must have an append before it is sent. A claim waits for its commit, a batched append for the next call.
+        // An append must be recorded in the history before it leaves. A claim is not sent until its commit, and a batched append
+        // not until the next call to the client.
         final boolean isBatched = places.isBatching() && client.inFlight() > 0;
         final long sequence = isBatched ? market.append(orders.bytes(), 0, length) : market.claim(length);
         if (Market.TRY_LATER == sequence)
@@ -269,13 +281,16 @@ final class TradingProcess implements OutcomeHandler
             return;
         }
 
-        pausedUntilNs = nowNs + PAUSE_NS; // Else a node that refuses would be all that it talks to.
+        pausedUntilNs = nowNs + PAUSE_NS; // Back off, so that retries to a refusing node do not spin.
         refusedSinceNs = 0 == refusedSinceNs ? nowNs : refusedSinceNs;
         isElsewhere |= RefusalCode.NOT_OWNER == outcome.code() || nowNs - refusedSinceNs >= REFUSED_NS_MAX;
         refused = places.isResending() && outcome.isRefused() ? outcome.copy() : refused;
     }
 
-    /** A refusal is the end of one attempt: an earlier one may be there. */
+    /**
+     * Classifies an outcome. A refusal applies to one attempt only, so after a retry an earlier attempt may still have been
+     * stored.
+     */
     private static Fate fate(final Outcome outcome, final boolean wasSentAgain)
     {
         if (outcome.isDurable())

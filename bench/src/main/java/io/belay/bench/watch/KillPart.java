@@ -21,7 +21,10 @@ import io.belay.support.child.ChildProcess;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** Kills owner and standby in turn, while one {@code cluster status --watch} runs with its defaults. */
+/**
+ * Kills the owner and the standby alternately, and measures how soon {@code cluster status --watch}, run with its defaults, shows
+ * each failure.
+ */
 final class KillPart implements Part<Pair>
 {
     static final String NAME = "kill";
@@ -31,7 +34,7 @@ final class KillPart implements Part<Pair>
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
     private static final long LOOK_MS = 20;
 
-    /** When each node was first shown as dead, since the cluster was last well. */
+    /** The time at which each node was first displayed as down since the cluster was last healthy. */
     private final Map<String, Long> shownDeadNs = new ConcurrentHashMap<>();
     private volatile boolean isWell;
 
@@ -41,7 +44,7 @@ final class KillPart implements Part<Pair>
         return NAME;
     }
 
-    /** A round is a kill and a restart. */
+    /** Estimates the duration. Each round consists of a kill and a restart. */
     @Override
     public double seconds(final int rounds)
     {
@@ -67,7 +70,8 @@ final class KillPart implements Part<Pair>
         {
             final String node = 1 == round % 2 ? OWNER : STANDBY;
             await(cluster, watch, "the pair as well", () -> isWell);
-            TimeUnit.MILLISECONDS.sleep(1000L * (round - 1) / rounds); // Else each kill would come just after a look.
+            // Spread the kills over the poll interval. Otherwise each would come right after a poll.
+            TimeUnit.MILLISECONDS.sleep(1000L * (round - 1) / rounds);
             await(cluster, watch, "the pair as well", () -> isWell);
 
             final long killNs = System.nanoTime();

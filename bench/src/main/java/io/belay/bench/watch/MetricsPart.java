@@ -22,7 +22,10 @@ import org.agrona.SystemUtil;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 
-/** Appends at one pair, with and without {@code belay metrics} beside its owner. That is started anew for each measurement. */
+/**
+ * Measures append latency on one pair of nodes, with and without {@code belay metrics} running for the owner. That process is
+ * restarted for each measurement.
+ */
 record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pair>
 {
     static final String NAME = "metrics";
@@ -38,7 +41,7 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
         return NAME;
     }
 
-    /** A round has two measurements, and a start of {@code belay metrics}. */
+    /** Estimates the duration. Each round consists of two measurements and a start of {@code belay metrics}. */
     @Override
     public double seconds(final int rounds)
     {
@@ -57,7 +60,7 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
     {
         final Pair pair = machines.withMarkets(markets);
         final LoadPlan plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, windowNs / 8, windowNs).over(markets);
-        // With a window of its own, allocations are looked at here, and not while acks are timed.
+        // This load has a measurement window, so that allocations are sampled here rather than while latencies are measured.
         final LoadPlan closed = LoadPlan.closed(64, BYTES, 0, warmupNs).over(markets);
         final LoadPlan open = LoadPlan.openWarmup(BYTES, warmupNs / 3).over(markets);
         final String warmUp = SystemUtil.formatDuration(warmupNs) + " of " + closed.text() + "; " +

@@ -7,7 +7,7 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 
-/** The nodes that are watched. They end with their cluster. */
+/** The two nodes that are monitored. They are stopped when their cluster is closed. */
 record Pair(LocalCluster cluster, BelaySettings settings)
 {
     Pair withMarkets(final int count)

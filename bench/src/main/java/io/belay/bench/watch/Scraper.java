@@ -19,7 +19,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.result.PerRound;
 import io.belay.bench.run.Notes;
 
-/** Asks for metrics as Prometheus does, and times the answers to their last byte. A failure is a {@link LoadException}. */
+/** Scrapes metrics as Prometheus does, and times each response to its last byte. Failures are thrown as {@link LoadException}. */
 final class Scraper implements AutoCloseable
 {
     private static final int TIMEOUT_MS = 60_000;
@@ -35,7 +35,7 @@ final class Scraper implements AutoCloseable
         uri = URI.create(url);
     }
 
-    /** An answer without the markets would be a quick one. */
+    /** Checks that the response covers all markets. A response without them would be misleadingly fast. */
     void requireMarkets(final int count)
     {
         try (InputStream answer = open())
@@ -53,7 +53,7 @@ final class Scraper implements AutoCloseable
         }
     }
 
-    /** Scrapes so often without a pause. Answers the median in milliseconds. */
+    /** Scrapes the given number of times back to back, and returns the median duration in milliseconds. */
     double scrapeAtOnce(final int count)
     {
         for (int i = 0; i < count; i++)
@@ -64,13 +64,13 @@ final class Scraper implements AutoCloseable
         return takeMedianMs();
     }
 
-    /** Scrapes now, and then each second. */
+    /** Starts scraping once per second. */
     void begin()
     {
         scraping = thread.scheduleAtFixedRate(this::scrape, 0, 1, TimeUnit.SECONDS);
     }
 
-    /** Answers the median in milliseconds. */
+    /** Stops scraping, and returns the median duration in milliseconds. */
     double end() throws InterruptedException
     {
         scraping.cancel(false);

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures metrics, and the view of a cluster.
+ * Measures the overhead of {@code belay metrics}, and how soon {@code belay cluster status} shows a failure.
  */
 @Command(
     name = "watch",

@@ -1,2 +1,5 @@
-/** Measures what it costs to watch a cluster, and how soon a death is seen. Begin with {@code WatchCommand}. */
+/**
+ * Benchmarks for the overhead of monitoring a cluster, and for the time until a node failure is displayed. Begin with
+ * {@link io.belay.bench.watch.WatchCommand}.
+ */
 package io.belay.bench.watch;
