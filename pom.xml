@@ -7,7 +7,7 @@
   <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Belay</name>
-  <description>A replicated write-ahead journal for trading processes</description>
+  <description>A replicated write-ahead log for trading processes</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -40,7 +40,7 @@
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <!-- That of Chronicle, which lmdbjava shares. -->
+    <!-- The version that Chronicle uses, which lmdbjava shares. -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <gson.version>2.13.2</gson.version>
@@ -53,22 +53,24 @@
     <junit.version>6.1.3</junit.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <kubernetes-model.version>7.3.1</kubernetes-model.version>
-    <!-- That of the Kubernetes model. -->
+    <!-- The version that the Kubernetes model uses. -->
     <jackson.version>2.19.0</jackson.version>
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>
-    <!-- -Dbelay.errorprone=-XepDisableAllChecks gives a quicker look; what is committed passes them. -->
+    <!-- -Dbelay.errorprone=-XepDisableAllChecks gives a faster local build. Committed code must pass the checks. -->
     <belay.errorprone>-Xep:MissingSummary:OFF</belay.errorprone>
     <belay.jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</belay.jvm.opens>
     <belay.jvm.extra/>
-    <!-- Turkish with Arabic digits: what others read must not follow the language of the machine. -->
+    <!-- Tests run in Turkish with Arabic digits, to verify that output does not depend on the locale. -->
     <belay.test.language>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab</belay.test.language>
-    <!-- Most tests are over before the optimizing compiler has earned what it costs, and most methods before the simple one. -->
+    <!-- Most tests are too short to repay the cost of the C2 compiler, and most methods run too rarely even for C1. -->
     <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UseSerialGC</belay.test.compiler>
-    <!-- Processes that share the test classes of a module. More pay off where tests wait for a disk or another process. -->
+    <!-- The number of JVM forks that run the tests of a module. More forks help where tests wait for a disk or another
+         process. -->
     <belay.test.processes>1</belay.test.processes>
-    <!-- The tests of the module cli make it, and those of later modules start their processes sooner with it. -->
+    <!-- A class data sharing archive. The tests of cli create it, and those of later modules use it to start processes
+         faster. -->
     <belay.test.archive>${maven.multiModuleProjectDirectory}/engine/cli/target/classes-${java.runtime.version}.jsa</belay.test.archive>
   </properties>
 
@@ -85,7 +87,7 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <!-- A message of each template, and what damages them: for the tests of whoever decodes. -->
+        <!-- A sample message for each template, and helpers that corrupt them, for testing decoders. -->
         <groupId>io.belay</groupId>
         <artifactId>belay-sbe-schemas</artifactId>
         <version>${project.version}</version>
@@ -98,7 +100,7 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <!-- A disk that loses power: for the simulator, which is no part of the product. -->
+        <!-- A simulated disk with power loss, for the simulator, which is not part of the product. -->
         <groupId>io.belay</groupId>
         <artifactId>belay-journal</artifactId>
         <version>${project.version}</version>
@@ -120,7 +122,7 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <!-- The test kit: streams in memory, and waiting for other threads. -->
+        <!-- The test kit: in-memory streams, and helpers that wait for other threads. -->
         <groupId>io.belay</groupId>
         <artifactId>belay-transport</artifactId>
         <version>${project.version}</version>
@@ -132,7 +134,7 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <!-- Clients without processes: for the simulator. -->
+        <!-- In-process clients, for the simulator. -->
         <groupId>io.belay</groupId>
         <artifactId>belay-client</artifactId>
         <version>${project.version}</version>
@@ -200,7 +202,8 @@
         <groupId>io.belay</groupId>
         <artifactId>belay-node</artifactId>
         <version>${project.version}</version>
-        <!-- The product has these inside aeron-all. The libraries name them, so that Maven can see an application's conflict. -->
+        <!-- The product gets these from aeron-all. The libraries declare them, so that Maven can detect version conflicts in
+             an application. -->
         <exclusions>
           <exclusion>
             <groupId>io.aeron</groupId>
@@ -243,7 +246,7 @@
         <artifactId>chronicle-queue</artifactId>
         <version>${chronicle-queue.version}</version>
         <exclusions>
-          <!-- Phones home at the first queue; a trading firm must never run it. -->
+          <!-- Sends telemetry when the first queue is opened, which is unacceptable in a trading system. -->
           <exclusion>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-analytics</artifactId>
@@ -317,7 +320,7 @@
         <version>${gson.version}</version>
         <exclusions>
           <exclusion>
-            <!-- Read by compilers only. -->
+            <!-- Needed only at compile time. -->
             <groupId>com.google.errorprone</groupId>
             <artifactId>error_prone_annotations</artifactId>
           </exclusion>
@@ -387,7 +390,8 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
           <configuration>
-            <!-- With maven.test.skip the jars of tests are empty but there, so whoever names one as a dependency is built. -->
+            <!-- With maven.test.skip, test jars are still created, although empty, so that modules that depend on them can be
+                 built. -->
             <skip>false</skip>
           </configuration>
         </plugin>
@@ -403,7 +407,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
-        <!-- As a part of this plugin Error Prone is loaded once. As a plugin of javac it would be for each folder of sources. -->
+        <!-- As a dependency of this plugin, Error Prone is loaded once. As a javac plugin it would be loaded for each source
+             directory. -->
         <dependencies>
           <dependency>
             <groupId>org.codehaus.plexus</groupId>
@@ -421,7 +426,7 @@
           <release>17</release>
           <encoding>UTF-8</encoding>
           <compilerArgs>
-            <!-- Text that is put together when an owner changes must not be linked at that moment. -->
+            <!-- Avoid invokedynamic string concatenation, whose first use would add linking time to an owner change. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -437,13 +442,13 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What is assembled again must not keep jars of the version before, which would be packaged too. -->
+        <!-- Deletes the jars of earlier builds from an assembly, which would otherwise be packaged too. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <version>3.5.0</version>
         <executions>
           <execution>
-            <!-- Maven keeps deleted resources, and a stale list of services names classes that are gone. -->
+            <!-- Maven keeps deleted resources in target, and a stale service file would name classes that do not exist. -->
             <id>forget-services</id>
             <phase>initialize</phase>
             <goals>
@@ -484,9 +489,11 @@
         <version>3.5.4</version>
         <configuration>
           <forkCount>${belay.test.processes}</forkCount>
-          <!-- The same everywhere. The classes that take longest are not the last ones so, where one process would wait. -->
+          <!-- A deterministic order. The slowest test classes do not come last in it, where they would leave the other forks
+               idle. -->
           <runOrder>reversealphabetical</runOrder>
-          <!-- A media driver touches every page of its counters when it starts: of 48 MB by default, and of 11 MB so. -->
+          <!-- A media driver touches every page of its counters file at start-up: 48 MB by default, and 11 MB with this
+               setting. -->
           <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m</argLine>
           <systemPropertyVariables>
             <test.class.archive>${belay.test.archive}</test.class.archive>
@@ -495,7 +502,7 @@
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Saved defaults of whoever builds: they win over a test's own files, and name a real journal. -->
+          <!-- These variables of the developer's shell would override a test's configuration, and could name a real journal. -->
           <excludedEnvironmentVariables>
             <excludedEnvironmentVariable>BELAY_AERON_DIR</excludedEnvironmentVariable>
             <excludedEnvironmentVariable>BELAY_DIR</excludedEnvironmentVariable>
@@ -552,7 +559,7 @@
           </dependency>
         </dependencies>
         <configuration>
-          <!-- The module engine does it for all. -->
+          <!-- The engine module runs Checkstyle for all modules. -->
           <skip>true</skip>
         </configuration>
       </plugin>
@@ -561,7 +568,7 @@
 
   <profiles>
     <profile>
-      <!-- For those who program against the client and the reader: scripts/belay client. -->
+      <!-- Adds source and Javadoc jars to the libraries that 'scripts/belay client' installs. -->
       <id>client</id>
       <build>
         <plugins>
@@ -590,7 +597,7 @@
             </executions>
             <configuration>
               <show>public</show>
-              <!-- What a signature says is not said again. -->
+              <!-- Javadoc need not repeat what a signature already says. -->
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
@@ -601,7 +608,7 @@
       </build>
     </profile>
     <profile>
-      <!-- These are made of what other modules test with. -->
+      <!-- These modules depend on the test jars of other modules. -->
       <id>with-test-kit</id>
       <activation>
         <property>

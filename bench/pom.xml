@@ -34,13 +34,13 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <!-- Only to compare it with the copy inside aeron-all, which is the one that the product runs with. -->
+      <!-- Used only for a comparison with the copy inside aeron-all, which is the one that the product runs with. -->
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Made from the schema of Kubernetes, to check the package's manifests with. -->
+      <!-- Generated from the Kubernetes API schema; used to validate the package's manifests. -->
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-apps</artifactId>
       <version>${kubernetes-model.version}</version>
@@ -117,7 +117,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Peers are tested with the same load. -->
+            <!-- bench/peers reuses the test load generator. -->
             <goals>
               <goal>test-jar</goal>
             </goals>
@@ -155,7 +155,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Some tests start the product, which exists only after the phase package. -->
+            <!-- Some tests start the product, which exists only after the package phase. -->
             <id>default-test</id>
             <phase>integration-test</phase>
           </execution>

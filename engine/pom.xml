@@ -33,8 +33,8 @@
         <artifactId>maven-checkstyle-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Once, for the sources of all modules, and here: all would wait for their common parent. By this id
-                 mvn checkstyle:check does the same. -->
+            <!-- Checks the sources of all modules once. It runs here and not in the root POM, for which every module would
+                 have to wait. With this execution id, mvn checkstyle:check uses the same configuration. -->
             <id>default-cli</id>
             <phase>verify</phase>
             <inherited>false</inherited>

@@ -63,7 +63,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- A disk that loses power and the entries on it; the tests themselves are nobody else's. -->
+              <!-- Only the simulated disks and their test entries; the tests themselves are not shared. -->
               <includes>
                 <include>io/belay/journal/CutDisk*</include>
                 <include>io/belay/journal/StableDisk*</include>

@@ -9,7 +9,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>belay-sbe-schemas</artifactId>
-  <name>Belay :: layouts</name>
+  <name>Belay :: SBE schemas</name>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -33,7 +33,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- The intermediate representation, so that a reader decodes what it was not built for. -->
+        <!-- The SBE intermediate representation, with which a reader can decode messages of other schema versions. -->
         <directory>${project.build.directory}/generated-sources/sbe</directory>
         <targetPath>belay</targetPath>
         <includes>
@@ -45,10 +45,10 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <!-- Writes its sources anew at every build, so Maven compiles all modules anew. Keep it so: Error Prone then sees also
-             what an editor or a build that was broken off has compiled without it. -->
+        <!-- Regenerates its sources in every build, so Maven recompiles all modules. This is intended: Error Prone then also
+             checks code that an IDE or an interrupted build has compiled without it. -->
         <dependencies>
-          <!-- The generator is a tool of the build and never on a class path of ours. -->
+          <!-- The generator is a build tool, and is never on a class path of the product. -->
           <dependency>
             <groupId>uk.co.real-logic</groupId>
             <artifactId>sbe-tool</artifactId>

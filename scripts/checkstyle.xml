@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- What mvn verify holds the sources of all modules to. -->
+<!-- The style rules that mvn verify enforces for the sources of all modules. -->
 <module name="Checker">
   <module name="FileTabCharacter"/>
   <module name="LineLength">
@@ -8,7 +8,7 @@
   </module>
   <module name="RegexpSingleline">
     <property name="format" value="\s$"/>
-    <property name="message" value="Blank at the end of the line."/>
+    <property name="message" value="Trailing whitespace."/>
   </module>
   <module name="TreeWalker">
     <module name="AvoidStarImport"/>

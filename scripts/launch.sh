@@ -1,5 +1,5 @@
-# Sourced by other scripts, never run: finds Java and starts a program with it. An installed Belay has this file too, and no
-# other one of this folder. Speaks on stderr only, since stdout belongs to the command.
+# Functions that find Java and launch a jar. This file is sourced, not executed, and is also part of an installed Belay, so it
+# must not depend on other files in this directory. Messages go to stderr, because stdout belongs to the command.
 
 JAVA_RELEASE_MIN=17
 EXIT_PRECONDITION=6
@@ -16,13 +16,13 @@ fail()
     exit "$EXIT_PRECONDITION"
 }
 
-# Names, sources and the output are UTF-8. Java 17 believes the locale, and in a bare root that is C.
+# File names, sources and output are UTF-8. Java 17 takes its encoding from the locale, which is C on a minimal system.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
     *[Uu][Tt][Ff]-8 | *[Uu][Tt][Ff]8) ;;
     *) export LC_ALL=C.UTF-8 ;;
 esac
 
-# The release of a java binary as one number: 17, 25. Nothing when it cannot be told.
+# Prints the major version of a java binary, such as 17 or 25, or nothing if it cannot be determined.
 java_release()
 {
     RELEASE_FILE=$(dirname "$(dirname "$(readlink -f "$1")")")/release
@@ -39,13 +39,13 @@ is_recent()
     [ -n "$1" ] && [ -x "$1" ] && [ "$(java_release "$1")" -ge "$JAVA_RELEASE_MIN" ] 2>/dev/null
 }
 
-# Sets JAVA to a java that is recent enough: the one of JAVA_HOME, else the first on the path, else one that is installed beside
-# an older default. With "$1", such as javac, that program lies beside it.
+# Sets JAVA to a sufficiently recent java. Tries JAVA_HOME, then PATH, then the other installed JVMs. If "$1" names a program such
+# as javac, that program must be in the same directory.
 find_java()
 {
     for JAVA in "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java || :)" "${JVM_FOLDER:-/usr/lib/jvm}"/*/bin/java
     do
-        # A version manager's java is a link to a program of its own, beside which there is none.
+        # A version manager's java is a link to a shim, which has no javac next to it.
         if is_recent "$JAVA" && { [ $# -eq 0 ] || [ -x "$(dirname "$(readlink -f "$JAVA")")/$1" ]; }
         then
             return 0
@@ -56,8 +56,9 @@ find_java()
     return 1
 }
 
-# Sets CRASH_REPORT to where the JVM of the command "$1" reports a crash, if systemd provides a directory for logs; the default would
-# be a private /tmp, which is deleted with the process. Old reports are deleted, so that a crash loop does not fill the disk.
+# Sets CRASH_REPORT to the path of the JVM crash report for the command "$1", if systemd provides a log directory. The default
+# would be a private /tmp, which is deleted when the service stops. Old reports are deleted, so that a crash loop does not fill
+# the disk.
 choose_crash_report()
 {
     CRASH_REPORT=
@@ -72,25 +73,26 @@ choose_crash_report()
     done
 }
 
-# Becomes the program in the jar "$1", with the arguments behind it. What the JVM is told, and why:
-#   SerialGC        The paths that matter allocate nothing, so it hardly ever runs; it has the cheapest barriers, and no
-#                   threads of its own that take a core from an agent.
-#   Xmx, Xmn        Small heap, short pauses. Frames live in shared memory and mapped files, not in the heap. What is kept there
-#                   of thousands of markets stays for good: while that grows, a pause is as long as what is young is large.
-#   Xms             Room that is not used costs nothing, and each time a heap grows it is collected as a whole first.
-#   CrashOnOutOf... A process that lost an allocation is in no known state. Replicas are made for a crash, not for that.
-#                   (Exiting would answer 3, which here means a damaged journal.)
-#   TieredStop...   A coordinator does little for as long as it runs, and never earns back what the second compiler costs.
-#   Tier4...        With many small files, C2 took 40 % of the CPU time of 'files add'. It still compiles SHA-256 for large ones.
-#   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority reaches those of C2 and no other.
-#   GuaranteedS...  No periodic safepoints, as in later JDKs: each could wait for a compiler thread at idle priority.
+# Replaces this shell with a JVM that runs the jar "$1" with the remaining arguments. The reasons for the JVM flags:
+#   UseSerialGC     The hot paths allocate nothing, so collections are rare. This collector has the cheapest barriers, and no
+#                   background threads that compete with the agents for cores.
+#   Xmx, Xmn        A small heap gives short pauses. Frames are in shared memory and mapped files, not on the heap. The state of
+#                   markets is long-lived, and while it grows, pause times are proportional to the size of the young generation.
+#   Xms             Unused heap costs nothing, whereas every heap expansion is preceded by a full collection.
+#   CrashOnOutOf... After a failed allocation the state of a process is unknown, and replicas are designed to recover from a
+#                   crash. ExitOnOutOfMemoryError would exit with status 3, which in Belay means a corrupt journal.
+#   TieredStop...   Coordinators and monitoring commands do too little work to repay the cost of the C2 compiler.
+#   Tier4...        With many small files, C2 would use 40 % of the CPU time of 'files add'. It still compiles SHA-256 for large
+#                   files.
+#   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority applies to exactly the C2 threads.
+#   GuaranteedS...  No periodic safepoints, as in later JDKs: each one could wait for a compiler thread at idle priority.
 #   Per...TrapLimit C2 also compiles branches that have not run yet. Otherwise each rare event, such as a new file or a failover,
-#                   discards the compiled duty cycle, which then runs slowly for seconds.
+#                   deoptimises the duty cycle, which then runs slowly for seconds.
 #   OmitStackTr...  Off: with those limits, even the first exception in compiled code would have no stack trace.
-#   UsePerfData     Off: the JVM writes it to a mapped file in the middle of whatever it does.
+#   UsePerfData     Off: the JVM writes these statistics to a mapped file, which can stall it at any time.
 #   ...disabledSch. Empty: Java otherwise refuses to send the password in HTTPS_PROXY to the proxy.
-# Agrona's bounds checks stay on: lengths in frames come from other machines, and the checks cost less than the noise.
-# Opens and exports are in the jar. The flag for unsafe memory has no place there, and a Java before 23 does not know it.
+# Agrona's bounds checks stay on: lengths in frames come from other machines, and the cost of the checks is not measurable.
+# Opens and exports are in the jar's manifest. The unsafe memory access flag cannot go there, and Java before 23 rejects it.
 launch()
 {
     LAUNCHED=$1
@@ -104,26 +106,26 @@ launch()
     NICE=
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
-        metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # They only look.
+        metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # Monitoring only.
     esac
     case "${1:-} ${2:-}" in
-        "files run") NICE="nice -n 10" ;; # The node comes first.
+        "files run") NICE="nice -n 10" ;; # The node has priority.
         "files add") COMPILERS="$COMPILERS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=500000 \
             -XX:Tier4BackEdgeThreshold=5000000" ;;
     esac
 
-    # The JIT compiler allocates blocks of just under 32 KiB and more. Only mapped blocks go back to the system when they are freed.
+    # The JIT compiler allocates blocks of almost 32 KiB and more. Only blocks from mmap return to the system when they are freed.
     export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-32000}"
 
-    # Asks for transparent huge pages for buffers of 2 MiB and more, such as the journal's. The user's own tunables win.
+    # Use transparent huge pages for buffers of 2 MiB and more, such as the journal's. The user's own tunables take precedence.
     export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
 
-    # Threads inherit it: a park takes 4 microseconds in place of 55.
+    # Minimise the timer slack, which all threads inherit. A short park then takes 4 microseconds instead of 55.
     { echo 1 >/proc/$$/timerslack_ns; } 2>/dev/null || :
 
     choose_crash_report "${1:-}"
 
-    # The flags of the user are meant to be split, and come last, so they win.
+    # The user's flags are unquoted so that they are split into words, and come last so that they override the defaults.
     # shellcheck disable=SC2086
     exec $NICE "$JAVA" $UNSAFE_MEMORY ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
         -XX:+UseSerialGC $HEAP -Xmx1g -Xmn8m -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \

@@ -1,9 +1,9 @@
-# Sourced by the other scripts, never run: installs Java and Maven where they are missing, and builds
-# when that is due. Speaks on stderr only, since stdout belongs to the command. ROOT must be set.
+# Functions that install Java and Maven if they are missing, and rebuild if the sources have changed. This file is sourced, not
+# executed, and needs ROOT to be set. Messages go to stderr, because stdout belongs to the command.
 
 . "$ROOT/scripts/launch.sh"
 
-# A Java runtime is enough to run, but not to build.
+# A JRE is enough to run Belay, but building needs javac.
 find_jdk()
 {
     find_java javac
@@ -12,7 +12,7 @@ find_jdk()
 require_java()
 {
     find_java || install_packages
-    find_java || fail "no Java $JAVA_RELEASE_MIN or later, although it was installed; set JAVA_HOME"
+    find_java || fail "Java $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
 }
 
 require_jdk_and_maven()
@@ -23,34 +23,35 @@ require_jdk_and_maven()
     fi
 
     install_packages
-    find_jdk || fail "no JDK $JAVA_RELEASE_MIN or later, although it was installed; set JAVA_HOME"
-    command -v mvn >/dev/null || fail "no mvn on the path, although it was installed"
+    find_jdk || fail "JDK $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
+    command -v mvn >/dev/null || fail "mvn was not found on PATH after its installation"
 }
 
-# Installs what is missing through apt. Later releases of Debian and Ubuntu dropped 17 for a newer one, which does too.
+# Installs the missing packages with apt. Newer releases of Debian and Ubuntu have replaced JDK 17 with a later one, which also
+# works.
 install_packages()
 {
-    command -v apt-get >/dev/null || fail "needs JDK $JAVA_RELEASE_MIN or later and Maven: install them and try again"
+    command -v apt-get >/dev/null || fail "JDK $JAVA_RELEASE_MIN or later and Maven are required: install them and try again"
 
     AS_ROOT=
     if [ "$(id -u)" -ne 0 ]
     then
         AS_ROOT=sudo
         command -v sudo >/dev/null ||
-            fail "needs a JDK and Maven. As root: apt-get update && apt-get install -y openjdk-17-jdk-headless maven"
+            fail "a JDK and Maven are required. Run as root: apt-get update && apt-get install -y openjdk-17-jdk-headless maven"
     fi
 
-    say "installing what is missing through apt (JDK, Maven)"
+    say "installing the missing build tools (JDK, Maven) with apt"
     run_apt update || fail "apt-get update failed: see above"
     PACKAGES=
     find_jdk || PACKAGES=$(first_available openjdk-17-jdk-headless openjdk-21-jdk-headless default-jdk-headless)
     command -v mvn >/dev/null || PACKAGES="$PACKAGES maven"
 
-    # Slim images leave out the folder of the manual pages, and the JDK's package then fails to install.
+    # Slim images omit the man page directory, without which the JDK package fails to install.
     $AS_ROOT mkdir -p /usr/share/man/man1
-    # The list is meant to be split into words.
+    # PACKAGES is unquoted on purpose, so that it is split into words.
     # shellcheck disable=SC2086
-    run_apt install -y --no-install-recommends $PACKAGES || fail "could not install; as root try: apt-get install -y $PACKAGES"
+    run_apt install -y --no-install-recommends $PACKAGES || fail "installation failed; try as root: apt-get install -y $PACKAGES"
 }
 
 run_apt()
@@ -71,9 +72,9 @@ first_available()
     done
 }
 
-# Maven with the Java that was found: never a prompt, never a colour code, never a progress bar. A build is over before the
-# JVM's optimizing compiler has earned what it costs: without that one javac takes half of the processor's time. With
-# a small heap a tenth of that goes into collecting it.
+# Runs Maven with the selected Java, without prompts, colours or progress bars. The C2 compiler is disabled because a build is too
+# short to repay its cost, which halves the CPU time of javac. The initial heap is enlarged because a small one spends a tenth of
+# that time on garbage collection.
 run_maven()
 {
     (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
@@ -81,7 +82,7 @@ run_maven()
         JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") mvn -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 
-# Maven for people who wait: says how far it is, and else only what is no routine.
+# Runs Maven, and prints only a progress line per module and any errors.
 run_build()
 {
     { run_maven "$@" 2>&1 || echo "$MAVEN_FAILED"; } | show_progress >&2 || fail "the build failed: see above"
@@ -100,28 +101,28 @@ show_progress()
             "[WARNING]"*) WARNINGS="$WARNINGS$LINE
 " ;;
             "$MAVEN_FAILED")
-                printf '%s' "$WARNINGS" # The compiler takes them for errors.
+                printf '%s' "$WARNINGS" # The compiler treats warnings as errors.
                 return 1 ;;
             *) printf '%s\n' "$LINE" ;;
         esac
     done
 }
 
-# Builds a module, "$1", and what it needs.
+# Builds the module "$1" and its dependencies.
 build_module()
 {
     case $1 in
-        bench/jmh | bench/simulator) TESTS=-DskipTests ;; # They are made of what other modules test with.
+        bench/jmh | bench/simulator) TESTS=-DskipTests ;; # These depend on the test jars of other modules.
         *) TESTS=-Dmaven.test.skip=true ;;
     esac
     run_build "$TESTS" package -pl "$1" -am
 }
 
-# What the build makes is as new as this file says, which carries the time at which the build began.
+# The modification time of this file is the start time of the last successful build.
 STAMP=bench/target/belay/.built
 
-# Whether a source of the product, or one of the further paths, is newer than the file "$1". Directories count too, because
-# deleting a source changes the time of its directory. Patterns that match nothing are no error.
+# Succeeds if a source of the product, or one of the further paths, is newer than the file "$1". Directories count too, because
+# deleting a source updates the modification time of its directory. Patterns that match nothing are ignored.
 has_newer_source()
 {
     BUILT=$1
@@ -136,7 +137,7 @@ is_built()
     [ -f "$ROOT/$STAMP" ] && [ -f "$ROOT/bench/target/belay/belay.jar" ] && ! has_newer_source "$STAMP"
 }
 
-# One at a time: two Mavens in one tree spoil each other's output. "$@" is the build.
+# Runs the command "$@" under a lock, because concurrent Maven builds in one tree corrupt each other's output.
 build_exclusively()
 {
     mkdir -p "$ROOT/target"
@@ -148,12 +149,12 @@ build_exclusively()
 
 build_if_stale()
 {
-    if is_built # By another launcher, while this one waited.
+    if is_built # Another launcher may have built while this one waited for the lock.
     then
         return
     fi
 
-    say "building, which takes some minutes, the first time and when sources have changed"
+    say "building Belay; this takes a few minutes, and happens only on first use or after the sources change"
     begin_build
     build_module bench
     end_build
@@ -178,8 +179,8 @@ require_built()
     fi
 }
 
-# Some benchmarks are modules of their own, with libraries that are no part of the product. Such a module is built when a
-# command asks for it, so that nobody else waits for it or downloads what it needs. "$1" is its folder.
+# Some benchmarks are separate modules, with libraries that are not part of the product. Such a module is built on demand, so that
+# other commands neither wait for it nor download its dependencies. "$1" is the module's directory.
 is_module_built()
 {
     [ -f "$ROOT/$1/target/.built" ] && ! has_newer_source "$1/target/.built" "$1/pom.xml" "$1/src/main"
@@ -192,13 +193,13 @@ build_module_if_stale()
         return
     fi
 
-    say "building $1, which takes some minutes, the first time and when sources have changed"
+    say "building $1; this takes a few minutes, and happens only on first use or after the sources change"
     touch "$ROOT/target/module.begun"
     build_module "$1"
     mv "$ROOT/target/module.begun" "$ROOT/$1/target/.built"
 }
 
-# As new as the product, which was built in the same go.
+# Marks the module "$1" as built at the same time as the product.
 end_module_build()
 {
     touch -r "$ROOT/$STAMP" "$ROOT/$1/target/.built"

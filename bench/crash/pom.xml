@@ -10,7 +10,7 @@
   </parent>
   <artifactId>belay-crash</artifactId>
   <name>Belay :: bench :: crash</name>
-  <description>Real processes, real faults, and a check of what is left. No part of the product.</description>
+  <description>Injects faults into real processes and verifies the surviving data. Not part of the product.</description>
 
   <properties>
     <!-- Most of these tests wait for other processes. -->
@@ -28,7 +28,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- target/crash is run from where it is: belay-crash.jar, and lib beside it. -->
+        <!-- target/crash contains belay-crash.jar and its lib directory, and is run in place. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>belay-parts</artifactId>
   <name>Belay :: bench :: parts</name>
-  <description>Benchmarks of the parts, with JMH. No part of the product: nothing depends on this module.</description>
+  <description>JMH microbenchmarks of individual components. Not part of the product; no module depends on it.</description>
 
   <properties>
     <jmh.version>1.37</jmh.version>
@@ -53,7 +53,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- target/parts is run from where it is: belay-parts.jar, and lib beside it. -->
+        <!-- target/parts contains belay-parts.jar and its lib directory, and is run in place. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -10,10 +10,10 @@
   </parent>
   <artifactId>belay-peers</artifactId>
   <name>Belay :: bench :: peers</name>
-  <description>Systems that Belay is compared with. No part of the product: nothing depends on this module.</description>
+  <description>Systems that Belay is compared with. Not part of the product; no module depends on it.</description>
 
   <properties>
-    <!-- That holds the libraries of the product. -->
+    <!-- Disable the class data sharing archive, which contains the libraries of the product. -->
     <belay.test.archive/>
     <bookkeeper.version>4.17.2</bookkeeper.version>
     <jetcd.version>0.8.5</jetcd.version>
@@ -25,7 +25,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- BookKeeper's. The client of etcd would bring parts of two others. -->
+        <!-- Pin Netty to BookKeeper's version. The etcd client would otherwise pull in parts of two other versions. -->
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
@@ -37,7 +37,7 @@
 
   <dependencies>
     <dependency>
-      <!-- The load, and nothing of what the product needs. -->
+      <!-- Only the load generator, without the product's dependencies. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-bench</artifactId>
       <version>${project.version}</version>
@@ -62,7 +62,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- For the idle strategy and the timer slack that the load's thread has beside Belay. -->
+      <!-- Gives the load thread the same idle strategy and timer slack as it has with Belay. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-media-driver</artifactId>
       <exclusions>
@@ -73,7 +73,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- For the ports of their members. -->
+      <!-- Allocates ports for the members of the compared clusters. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>
       <exclusions>
@@ -84,12 +84,12 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- For the processes of their members. -->
+      <!-- Starts the member processes of the compared clusters. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-support</artifactId>
     </dependency>
     <dependency>
-      <!-- For the files that results are written to. -->
+      <!-- Writes the result files. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-journal</artifactId>
       <exclusions>
@@ -112,7 +112,7 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <!-- So that a peer that ends by itself has said why: errors are let through, and nothing else. -->
+      <!-- Logs errors only, so that a compared system that exits reports the reason. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
       <version>${slf4j.version}</version>
@@ -122,7 +122,7 @@
       <artifactId>bookkeeper-server</artifactId>
       <version>${bookkeeper.version}</version>
       <exclusions>
-        <!-- What only other set-ups load: another store, TLS, an admin server, a logger of its own. -->
+        <!-- Needed only by other configurations: another storage engine, TLS, an admin server and a logging backend. -->
         <exclusion>
           <groupId>org.rocksdb</groupId>
           <artifactId>rocksdbjni</artifactId>
@@ -145,7 +145,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- ZooKeeper, which BookKeeper keeps its metadata in, needs these two and does not say so. -->
+    <!-- ZooKeeper, which stores BookKeeper's metadata, needs these two dependencies but does not declare them. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -166,7 +166,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- target/peers is run from where it is: belay-peers.jar, and lib beside it. -->
+        <!-- target/peers contains belay-peers.jar and its lib directory, and is run in place. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -207,7 +207,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- java.io for BookKeeper, which keeps its journal out of the page cache by way of the file's descriptor. -->
+          <!-- BookKeeper needs java.io opened: it uses the raw file descriptor to keep its journal out of the page cache. -->
           <argLine>${belay.jvm.opens} --add-opens=java.base/java.io=ALL-UNNAMED ${belay.jvm.extra} ${belay.test.compiler}</argLine>
         </configuration>
         <executions>
@@ -220,7 +220,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The assembly exists only after the phase package. -->
+            <!-- The assembly exists only after the package phase. -->
             <id>assembled</id>
             <phase>integration-test</phase>
             <goals>

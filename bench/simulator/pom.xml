@@ -10,7 +10,7 @@
   </parent>
   <artifactId>belay-simulator</artifactId>
   <name>Belay :: bench :: simulator</name>
-  <description>Whole clusters in one thread, by seed, and what tries to break them. No part of the product.</description>
+  <description>Deterministic simulation of whole clusters with fault injection. Not part of the product.</description>
 
   <dependencies>
     <dependency>
@@ -84,7 +84,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- target/simulator is run from where it is: belay-sim.jar, and lib beside it. -->
+        <!-- target/simulator contains belay-sim.jar and its lib directory, and is run in place. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

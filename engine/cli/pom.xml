@@ -12,7 +12,7 @@
   <name>Belay :: engine :: cli</name>
 
   <properties>
-    <!-- Most of these tests wait for other processes. With six the nodes starve each other, and all takes longer. -->
+    <!-- Most of these tests wait for other processes. With six forks, the nodes starve each other and the run is slower. -->
     <belay.test.processes>4</belay.test.processes>
   </properties>
 
@@ -60,7 +60,7 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <!-- What earlier versions have left is kept small by it. -->
+      <!-- Decompresses the test data written by released versions. -->
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
       <scope>test</scope>
@@ -118,7 +118,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- target/belay is the product: belay.jar to start, and lib beside it. -->
+        <!-- target/belay is the product: the executable belay.jar and its lib directory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -13,7 +13,7 @@
 
   <dependencies>
     <dependency>
-      <!-- Direct, because Maven prefers the version nearest to the application. -->
+      <!-- Declared directly, because Maven prefers the version nearest to the application. -->
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>
@@ -46,15 +46,15 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar on a class path is enough, wherever those that it needs lie beside it. -->
+        <!-- The manifest lists the dependencies, so this jar alone suffices on a class path if they are next to it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <!-- Otherwise a jar from before a change of its manifest stays, since no class has changed. -->
+          <!-- Otherwise the jar is not rebuilt when only its manifest changes. -->
           <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
-              <!-- Not generated: an installation has aeron-all, and javac warns of entries that are missing. -->
+              <!-- Written by hand, because an installation has aeron-all, and javac warns about missing entries. -->
               <Class-Path>belay-support-${project.version}.jar belay-sbe-schemas-${project.version}.jar belay-transport-${project.version}.jar belay-wake-${project.version}.jar belay-media-driver-${project.version}.jar commons-codec-${commons-codec.version}.jar aeron-all-${aeron.version}.jar</Class-Path>
             </manifestEntries>
           </archive>
@@ -65,7 +65,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- For the simulator; the tests themselves are nobody else's. -->
+              <!-- Only the classes that the simulator needs; the tests themselves are not shared. -->
               <includes>
                 <include>io/belay/client/SimulatedClients*</include>
               </includes>

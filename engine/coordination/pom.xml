@@ -12,7 +12,7 @@
   <name>Belay :: engine :: coordination</name>
 
   <properties>
-    <!-- Most of these tests wait until coordinators have missed or found each other. -->
+    <!-- Most of these tests wait for elections or timeouts of coordinators. -->
     <belay.test.processes>4</belay.test.processes>
   </properties>
 

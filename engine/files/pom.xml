@@ -49,8 +49,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar on a class path is enough, wherever those that it needs lie beside it. In an installation the
-             AWS SDK does not: it is in lib/aws, where S3Loader finds it. -->
+        <!-- The manifest lists the dependencies, so this jar alone suffices on a class path if they are next to it. The AWS
+             SDK is an exception: an installation has it in lib/aws, where S3Loader finds it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -84,7 +84,8 @@
 
   <profiles>
     <profile>
-      <!-- The server of the tests, which S3Proxy starts: on no class path, and not fetched where no tests are run. -->
+      <!-- The S3 server that the class S3Proxy starts for tests. It is on no class path, and is not downloaded if tests are
+           skipped. -->
       <id>with-s3proxy</id>
       <activation>
         <property>

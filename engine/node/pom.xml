@@ -12,7 +12,7 @@
   <name>Belay :: engine :: node</name>
 
   <properties>
-    <!-- Most of these tests wait for nodes to miss or find each other. -->
+    <!-- Most of these tests wait for nodes to connect or time out. -->
     <belay.test.processes>4</belay.test.processes>
   </properties>
 
@@ -30,7 +30,7 @@
       <artifactId>belay-files</artifactId>
       <exclusions>
         <exclusion>
-          <!-- Not on the class path of a node. The module cli puts it into lib/aws. -->
+          <!-- Not on the class path of a node. The cli module copies it into lib/aws. -->
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>*</artifactId>
         </exclusion>
@@ -85,7 +85,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <!-- A program that embeds a node does not get these. -->
+            <!-- Keeps these libraries off the class path of a program that embeds a node. -->
             <id>library</id>
             <goals>
               <goal>enforce</goal>
@@ -109,7 +109,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Clusters in one process, for the tests of the commands. -->
+            <!-- In-process clusters, for the tests of the commands. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- No module of the build: the script beside it lays out the layers, and has Jib pack them. -->
+  <!-- Not a module of the build. The script in this directory lays out the image layers, and uses this POM to have Jib pack
+       them. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.belay</groupId>
   <artifactId>belay-image</artifactId>
@@ -43,7 +44,7 @@
               <path>${image.work}/system</path>
               <path>${image.work}/belay</path>
             </paths>
-            <!-- Jib takes no mode from the disk, and gives all to root. -->
+            <!-- Jib ignores the file modes on disk, and makes root the owner of all files. -->
             <permissions>
               <permission>
                 <file>**/{bin/*,ld-*,jspawnhelper}</file>

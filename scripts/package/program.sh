@@ -1,4 +1,4 @@
-# Sourced by what packs the built product, never run: what the packages and the image share. ROOT and PRODUCT must be set.
+# Definitions shared by the package and image builds. This file is sourced, not executed, and needs ROOT and PRODUCT to be set.
 
 PARTS=$ROOT/scripts/package
 VERSION=$(sed -n 's/^  <version>\(.*\)<\/version>/\1/p' "$ROOT/pom.xml")
@@ -7,7 +7,7 @@ umask 022
 WORK=$(mktemp -d)
 trap 'rm -rf "$WORK"' EXIT
 
-# The program in "$1".
+# Copies the program files into the directory "$1".
 put_program()
 {
     mkdir -p "$1/bin" "$1/lib"

@@ -13,7 +13,7 @@
 
   <dependencies>
     <dependency>
-      <!-- Direct, because Maven prefers the version nearest to the application. -->
+      <!-- Declared directly, because Maven prefers the version nearest to the application. -->
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>
@@ -32,7 +32,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar on a class path is enough, wherever those that it needs lie beside it. -->
+        <!-- The manifest lists the dependencies, so this jar alone suffices on a class path if they are next to it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -49,7 +49,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- For the simulator; the tests themselves are nobody else's. -->
+              <!-- Only the classes that the simulator needs; the tests themselves are not shared. -->
               <includes>
                 <include>io/belay/kv/SimulatedStoreClient*</include>
               </includes>

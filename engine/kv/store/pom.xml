@@ -49,7 +49,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One jar on a class path is enough, wherever those that it needs lie beside it. -->
+        <!-- The manifest lists the dependencies, so this jar alone suffices on a class path if they are next to it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

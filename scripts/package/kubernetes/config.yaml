@@ -1,4 +1,4 @@
-# A pair of nodes and three coordinators, for Kubernetes 1.30 or later on three machines or more. These files are tested with a
+# A pair of nodes and three coordinators, for Kubernetes 1.30 or later on at least three machines. These files are tested with a
 # real control plane, but not with a real kubelet or network plugin. Before you apply them, create the namespace and the secret:
 #   kubectl create namespace belay
 #   belay link new | kubectl -n belay create secret generic link --from-file=secret=/dev/stdin
@@ -8,8 +8,9 @@ metadata:
   name: belay
   namespace: belay
 data:
-  # Nodes and coordinators are called as their pods. Host names are whole ones, since a pod finds its own in /etc/hosts, while
-  # DNS may still have the address of the pod before it. Change them with the namespace, or the cluster's domain.
+  # Nodes and coordinators are named after their pods. Host names are fully qualified, because a pod finds its own name in
+  # /etc/hosts, whereas DNS may still return the address of its predecessor. Adjust the names if you use another namespace or
+  # cluster domain.
   belay.properties: |
     aeron.dir=/dev/shm/belay
     belay.driver.profile=frugal
@@ -23,7 +24,7 @@ data:
     belay.node.node-1.id=2
     belay.node.node-1.endpoint=node-1.node.belay.svc.cluster.local:20123
     belay.node.node-1.clients=node-1.node.belay.svc.cluster.local:20125
-    # The least there is: pods are often linked by tunnels, which split longer datagrams.
+    # The minimum MTU. Pod networks often use tunnels, which would fragment longer datagrams.
     belay.wal.mtu=1408
 
     belay.coordination.members=\
@@ -37,5 +38,5 @@ data:
     belay.market.standby.lost=ARBITER
     belay.market.degrade.after=500ms
 
-    # Nothing is deleted without it. Keep it well below the volume's size, and store snapshots.
+    # Without this setting, no journal file is ever deleted. Keep the limit well below the volume's size, and store snapshots.
     #belay.journal.retention.bytes=80g

@@ -1,4 +1,4 @@
-# The coordinators, which decide which node goes on alone. Each has its media driver inside. See config.yaml first.
+# The coordinators, which decide which node may run a market at W=1. Each has an embedded media driver. Read config.yaml first.
 apiVersion: v1
 kind: Service
 metadata:
@@ -6,7 +6,7 @@ metadata:
   namespace: belay
 spec:
   clusterIP: None
-  # None is ready before it has reached the others, by these names.
+  # A pod becomes ready only after it has reached its peers by DNS name, so the names must resolve before then.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: belay, app.kubernetes.io/component: coordinator}
   ports:
@@ -16,7 +16,7 @@ spec:
     - {name: group-3, port: 9103, protocol: UDP}
     - {name: group-4, port: 9104, protocol: UDP}
 ---
-# They decide while two of the three run.
+# The coordinators need a quorum of two out of three.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -36,7 +36,7 @@ metadata:
 spec:
   serviceName: coordinator
   replicas: 3
-  # One after the other, the first would wait for ever to be ready.
+  # With OrderedReady, the first pod would wait forever for a quorum.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   selector:
@@ -46,7 +46,7 @@ spec:
       labels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: coordinator}
     spec:
       terminationGracePeriodSeconds: 30
-      # Belay takes variables that begin with BELAY_ for settings.
+      # Service links could define variables that begin with BELAY_, which Belay would read as settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:
@@ -70,7 +70,7 @@ spec:
             - name: BELAY_COORDINATION_MEMBER
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: BELAY_COORDINATION_DIRECTORY, value: /var/lib/belay/coordinator}
-          # Ready means that there is a leader and this coordinator takes part. Each probe starts a JVM, so they are rare.
+          # Ready means that there is a leader and this coordinator participates. Each probe starts a JVM, so the period is long.
           readinessProbe:
             exec:
               command: [belay, cluster, members, --self, --config, /etc/belay/belay.properties]
@@ -89,16 +89,16 @@ spec:
       volumes:
         - name: config
           configMap: {name: belay}
-        # A secret that all users may read is refused.
+        # Belay rejects a world-readable secret file.
         - name: link
           secret: {secretName: link, defaultMode: 288} # 0440
-        # A pod has 64 MB without it. It counts as memory of the container that first writes a page.
+        # Without this volume, /dev/shm is limited to 64 MB. Each page is charged to the container that first writes it.
         - name: memory
           emptyDir: {medium: Memory, sizeLimit: 256Mi}
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
-    # Less than 100 MB, of a disk that syncs.
+    # A coordinator needs less than 100 MB, on storage that honours fsync.
     - metadata:
         name: data
       spec:

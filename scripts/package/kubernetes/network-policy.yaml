@@ -1,4 +1,4 @@
-# Limits who can reach Belay's pods. It takes effect only with a network plugin that enforces policies. Outgoing traffic is not
+# Restricts access to Belay's pods. It takes effect only with a network plugin that enforces policies. Outgoing traffic is not
 # restricted. Add a rule for each port that you add, such as those of 'belay serve', 'files run' and 'kv serve'.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -10,7 +10,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: belay}
   policyTypes: [Ingress]
   ingress:
-    # Nodes and coordinators reach each other on all UDP ports, since answers to 'belay cluster' may go to an ephemeral one.
+    # Nodes and coordinators reach each other on all UDP ports, since responses to 'belay cluster' may use ephemeral ports.
     - from:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: belay}

@@ -1,4 +1,4 @@
-# The nodes: each pod has a media driver, a node, and their metrics. See config.yaml first.
+# The nodes. Each pod runs a media driver, a node and a metrics exporter. Read config.yaml first.
 apiVersion: v1
 kind: Service
 metadata:
@@ -6,7 +6,7 @@ metadata:
   namespace: belay
 spec:
   clusterIP: None
-  # None is ready before it has reached the others, by these names.
+  # A pod becomes ready only after it has reached its peers by DNS name, so the names must resolve before then.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: belay, app.kubernetes.io/component: node}
   ports:
@@ -36,9 +36,10 @@ metadata:
 spec:
   serviceName: node
   replicas: 2
-  # With OrderedReady the first pod would wait for its standby for ever. With Parallel an update needs the update policy.
+  # With OrderedReady, the first pod would wait forever for its standby. With Parallel, a rolling update needs
+  # admin/update-policy.yaml.
   podManagementPolicy: Parallel
-  # Lets markets return to a restarted node before the next one stops.
+  # Allows time for markets to fail back to a restarted node before the next one stops.
   minReadySeconds: 10
   selector:
     matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: node}
@@ -48,11 +49,11 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: node
     spec:
-      # A node that is told to stop first leaves its markets to the other one.
+      # On SIGTERM, a node first hands its markets over to the other node.
       terminationGracePeriodSeconds: 30
-      # Driver, node and clients note their pids in shared memory.
+      # The media driver, the node and clients record their pids in shared memory, so they must share a PID namespace.
       shareProcessNamespace: true
-      # Belay takes variables that begin with BELAY_ for settings.
+      # Service links could define variables that begin with BELAY_, which Belay would read as settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:
@@ -69,7 +70,7 @@ spec:
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: node}
       initContainers:
-        # As a sidecar it starts before the node, and is stopped after it: the node needs it to leave its markets.
+        # As a sidecar, the driver starts before the node and stops after it. The node needs it to hand over its markets.
         - name: driver
           restartPolicy: Always
           image: belay:0.2.0
@@ -83,7 +84,8 @@ spec:
             - {name: memory, mountPath: /dev/shm}
             - {name: tmp, mountPath: /tmp}
       containers:
-        # No probe restarts it. It ends by itself where that helps, and reading a long journal takes what it takes.
+        # There is no liveness probe. The node exits when a restart would help, and recovering a large journal can take a long
+        # time.
         - name: node
           image: belay:0.2.0
           args: [node, /etc/belay/belay.properties]
@@ -105,7 +107,7 @@ spec:
           args: [metrics, /var/lib/belay/node, --listen, "0.0.0.0:9464"]
           ports:
             - {name: metrics, containerPort: 9464}
-          # Ready means that the other node may be stopped now. The body of a 503 says why not.
+          # Ready means that the other node may be stopped now. The body of a 503 response gives the reason if not.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2
@@ -122,16 +124,16 @@ spec:
       volumes:
         - name: config
           configMap: {name: belay}
-        # A secret that all users may read is refused.
+        # Belay rejects a world-readable secret file.
         - name: link
           secret: {secretName: link, defaultMode: 288} # 0440
-        # A pod has 64 MB without it. It counts as memory of the container that first writes a page.
+        # Without this volume, /dev/shm is limited to 64 MB. Each page is charged to the container that first writes it.
         - name: memory
           emptyDir: {medium: Memory, sizeLimit: 1Gi}
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
-    # Name a storageClassName of fast local disks: each acknowledgement waits for a sync.
+    # Set storageClassName to a class of fast local disks, because each acknowledgement waits for an fsync.
     - metadata:
         name: data
       spec:

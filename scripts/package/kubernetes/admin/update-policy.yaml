@@ -20,13 +20,13 @@ spec:
       expression: request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller'
     - name: endpoints-of-the-same-set
       expression: params.metadata.labels['kubernetes.io/service-name'] == oldObject.spec.subdomain
-    # A pod whose node or coordinator does not run may always be replaced, so that an update can repair it.
+    # A pod whose node or coordinator is not running may always be replaced, so that an update can repair it.
     - name: running
       expression: >-
         has(oldObject.status.containerStatuses) &&
         oldObject.status.containerStatuses.exists(c, c.name == oldObject.spec.subdomain && has(c.state.running))
   variables:
-    # With publishNotReadyAddresses, the condition 'serving' has a pod's readiness.
+    # With publishNotReadyAddresses, the condition 'serving' reflects a pod's readiness.
     - name: othersReady
       expression: >-
         !has(params.endpoints) || params.endpoints == null ? 0 : params.endpoints.filter(e,

@@ -184,7 +184,7 @@ class PackageTest
             final FakeSystem.Outcome outcome = run(new ProcessBuilder(words));
 
             assertEquals(6, outcome.exitCode());
-            assertTrue(outcome.out().contains("run scripts/belay " + command + " in the sources"), outcome.out());
+            assertTrue(outcome.out().contains("run scripts/belay " + command + " in the source tree"), outcome.out());
         }
     }
 

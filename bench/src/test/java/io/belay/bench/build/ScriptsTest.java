@@ -61,7 +61,7 @@ class ScriptsTest
         final FakeSystem.Outcome outcome = system.run(belay, "demo");
 
         assertEquals(6, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.err().contains("needs JDK 17 or later and Maven"), outcome.err());
+        assertTrue(outcome.err().contains("JDK 17 or later and Maven are required"), outcome.err());
     }
 
     @Test
@@ -154,6 +154,17 @@ class ScriptsTest
         }
 
         assertEquals(List.of(), system.calls());
+    }
+
+    @Test
+    void shouldNameTheLibrariesInTheHelpOfClient() throws IOException, InterruptedException
+    {
+        final String help = system.run(belay, "client", "--help").out();
+
+        for (final String library : List.of("belay-client", "belay-fanout", "belay-kv-client", "belay-files"))
+        {
+            assertTrue(help.contains("  " + library + " "), help);
+        }
     }
 
     @Test
@@ -363,7 +374,7 @@ class ScriptsTest
         final List<String> lines = outcome.out().lines().toList();
         assertEquals("5 passed, 2 failed, 1 skipped", lines.get(lines.size() - 1));
         assertTrue(lastCall().endsWith(" -DexcludedGroups=slow verify -o"), lastCall());
-        assertTrue(outcome.err().contains("the count lacks the tests of"), outcome.err());
+        assertTrue(outcome.err().contains("the summary omits the tests of"), outcome.err());
     }
 
     @Test
