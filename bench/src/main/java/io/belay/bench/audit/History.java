@@ -393,7 +393,7 @@ public final class History implements AutoCloseable
         final int count = count();
 
         return count + " appends, " + durableCount() + " acknowledged, " + connects() + " connects" +
-            (isAtRest() ? ", at rest" : "") + ", wish " + wish() + (0 == count ? "" : ", last: " + append(offset(count - 1)));
+            (isAtRest() ? ", idle" : "") + ", instruction " + wish() + (0 == count ? "" : ", last: " + append(offset(count - 1)));
     }
 
     private int keptOffset(final int index)

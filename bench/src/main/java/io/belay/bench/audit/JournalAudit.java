@@ -53,7 +53,7 @@ public final class JournalAudit
         final int index = indexOf(frame.number());
         if (index < 0)
         {
-            violations.add(Kind.INVENTED, "at " + node + ", sent by nobody: " + frame);
+            violations.add(Kind.INVENTED, "at " + node + ", not sent by any client: " + frame);
             return;
         }
 
@@ -74,12 +74,12 @@ public final class JournalAudit
 
         if (Fate.REFUSED == append.fate())
         {
-            violations.add(Kind.INVENTED, "at " + node + ", though it was refused: " + frame);
+            violations.add(Kind.INVENTED, "at " + node + ", stored although it was refused: " + frame);
         }
         else if (append.marketId() != frame.marketId() || !isOf(append, frame) ||
             (!append.isDurable() && append.crc() != frame.crc())) // The payload of a durable append is checked separately.
         {
-            violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; sent was " + append);
+            violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; the client sent " + append);
         }
     }
 
@@ -89,16 +89,16 @@ public final class JournalAudit
         if (frame.txid() <= txidBefore)
         {
             violations.add(frame.txid() == txidBefore ? Kind.DOUBLED : Kind.REORDERED,
-                "at " + node + " behind txid " + txidBefore + ": " + frame);
+                "at " + node + " after txid " + txidBefore + ": " + frame);
         }
         else if (frame.txid() != txidBefore + 1)
         {
-            violations.add(Kind.GAP, "at " + node + " behind txid " + txidBefore + ": " + frame);
+            violations.add(Kind.GAP, "at " + node + " after txid " + txidBefore + ": " + frame);
         }
 
         if (null != before && frame.hlc() <= before.hlc())
         {
-            violations.add(Kind.TIME, "at " + node + " behind " + before + ": " + frame);
+            violations.add(Kind.TIME, "at " + node + " after " + before + ": " + frame);
         }
     }
 
@@ -106,7 +106,7 @@ public final class JournalAudit
     {
         if (null != last && last > frame.clientSequence())
         {
-            violations.add(Kind.REORDERED, "at " + node + " behind client sequence " + last + ": " + frame);
+            violations.add(Kind.REORDERED, "at " + node + " after client sequence " + last + ": " + frame);
         }
     }
 
@@ -127,7 +127,7 @@ public final class JournalAudit
         held.set(index);
         if (append.crc() != frame.crc() || append.epoch() != frame.epoch() || (0 != append.hlc() && append.hlc() != frame.hlc()))
         {
-            violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; acknowledged was " + append);
+            violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; acknowledged as " + append);
         }
 
         return append;

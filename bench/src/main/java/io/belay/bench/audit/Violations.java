@@ -82,7 +82,7 @@ public final class Violations
         {
             if (count > SHOWN_MAX)
             {
-                all.add(kind.name().toLowerCase(Locale.ROOT) + ": " + count + " in all");
+                all.add(kind.name().toLowerCase(Locale.ROOT) + ": " + count + " in total");
             }
         });
 

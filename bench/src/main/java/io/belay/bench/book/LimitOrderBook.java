@@ -49,7 +49,7 @@ public final class LimitOrderBook
             case OrderEvent.HIDDEN_EXECUTION -> hiddenShares += event.size();
             case OrderEvent.CROSS_TRADE -> crossedShares += event.size();
             case OrderEvent.HALT -> state = Long.signum(event.price());
-            default -> throw new IllegalArgumentException("unknown type of event: " + event);
+            default -> throw new IllegalArgumentException("unknown event type: " + event);
         }
     }
 

@@ -34,17 +34,19 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  */
 @Command(
     name = "changes",
-    description = "Hands one market to and fro between two nodes under load, then kills its owner and promotes the " +
-        "other node, again and again. Shows the time from the last acknowledgement of the old owner to the first one of " +
-        "the new one, and that from the command to the first acknowledgement at each promotion: with W=1, since the " +
-        "owner is dead, and with W=2 when a third node lives. Then two other nodes lose their owner again and again, and " +
-        "nobody commands anything: the standby goes on by itself after 500 ms (belay.market.failover.after).",
-    footerHeading = "%nExit codes:%n",
+    description = "Measures the pause in acknowledgements when a market changes its owner. First hands one market back and " +
+        "forth between two nodes under load, and reports the time from the old owner's last acknowledgement to the new owner's " +
+        "first. Then repeatedly kills the owner and promotes the standby, and reports the time from the command to the first " +
+        "acknowledgement: at W=1 with two nodes, and at W=2 with a third node. Finally kills the owner of another pair " +
+        "repeatedly, and measures automatic failover, which starts after 500 ms (belay.market.failover.after).",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 measured, 1 an append ended otherwise than DURABLE or is not on both disks",
-        "  as it was acknowledged, 2 wrong command line,",
-        "  5 something does not come up, 6 not possible here, 70 a defect."
-    })
+        "  0   the measurement completed",
+        "  1   an append was not DURABLE, or a journal failed the audit",
+        "  2   invalid command line",
+        "  5   a process or market did not become ready, or an owner change failed",
+        "  6   the benchmark cannot run on this machine",
+        "  70  internal error" })
 public final class ChangesCommand extends Benchmark
 {
     /** The third node. Every node's configuration lists it, but it is started only for the promotions at W=2. */
@@ -59,12 +61,13 @@ public final class ChangesCommand extends Benchmark
 
     @QuickDefault("10")
     @Option(names = "--handovers", paramLabel = "N", defaultValue = "100",
-        description = "How many hand-overs, after as many that warm up, up to 100. Default: ${DEFAULT-VALUE}.")
+        description = "Number of measured hand-overs. The same number, at most 100, runs first as warm-up. Default: " +
+            "${DEFAULT-VALUE}.")
     private int handovers;
 
     @QuickDefault("1")
     @Option(names = "--promotions", paramLabel = "N", defaultValue = "5",
-        description = "How many promotions after a kill -9 of the owner. Default: ${DEFAULT-VALUE}.")
+        description = "Number of promotions, each after a kill -9 of the owner. Default: ${DEFAULT-VALUE}.")
     private int promotions;
 
     @Mixin
@@ -72,21 +75,21 @@ public final class ChangesCommand extends Benchmark
 
     @QuickDefault("3s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
-        description = "Appends before the first change, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+        description = "How long to append before the first owner change, to warm up the JVMs. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @Option(names = "--rate", paramLabel = "N", defaultValue = "5000",
-        description = "Appends a second, but for failovers. Default: ${DEFAULT-VALUE}.")
+        description = "Appends per second during hand-overs and promotions. Default: ${DEFAULT-VALUE}.")
     private int rate;
 
     @Option(names = "--bytes", paramLabel = "N", defaultValue = "256",
-        description = "Length of each frame's payload. Default: ${DEFAULT-VALUE}.")
+        description = "Payload length of each frame, in bytes. Default: ${DEFAULT-VALUE}.")
     private int bytes;
 
     @Mixin
     private SystemOptions system;
 
-    @Option(names = "--keep", description = "Keeps the journals.")
+    @Option(names = "--keep", description = "Keeps the journals after the run.")
     private boolean keep;
 
     private long errors;
@@ -144,7 +147,7 @@ public final class ChangesCommand extends Benchmark
         }
 
         figures.line(String.format(Locale.ROOT,
-            "%d appends durable, %d of them answered for an earlier attempt, %d ended otherwise %s",
+            "%d appends durable, %d of them deduplicated retries, %d with another outcome %s",
             durable, repeated, errors, endings.isEmpty() ? "" : endings));
     }
 
@@ -193,9 +196,9 @@ public final class ChangesCommand extends Benchmark
         }
 
         figures.times(ChangeGoals.HAND_OVER,
-            "hand-over: from the old owner's last acknowledgement to the first of the new one", pauses);
-        figures.times("calm", "longest time without an acknowledgement in 50 ms before it", calm);
-        figures.times("hand-over.command", "hand-over: at the owner, from the command to its end", commands);
+            "hand-over: from the old owner's last acknowledgement to the new owner's first", pauses);
+        figures.times("calm", "baseline: longest gap between acknowledgements in the 50 ms before a hand-over", calm);
+        figures.times("hand-over.command", "hand-over: duration of the command, measured at the owner", commands);
     }
 
     private int warmUpHandovers()
@@ -255,8 +258,8 @@ public final class ChangesCommand extends Benchmark
     {
         if (!change.isDone() || null != trader.failure())
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, "the change ended with " + change +
-                (null == trader.failure() ? "" : ", the trader with " + trader.failure()));
+            throw new RunException(ExitCodes.NOT_DURABLE, "the owner change ended with " + change +
+                (null == trader.failure() ? "" : "; the trading client failed with " + trader.failure()));
         }
     }
 

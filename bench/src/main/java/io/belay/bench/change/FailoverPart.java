@@ -51,18 +51,18 @@ final class FailoverPart
 
     @QuickDefault("2")
     @Option(names = "--failovers", paramLabel = "N", defaultValue = "20",
-        description = "How many failovers without anybody's help after a kill -9 of the owner, under 1,000 appends/s; then as " +
-            "many of Aeron Cluster, where bench/peers was built. Default: ${DEFAULT-VALUE}.")
+        description = "Number of automatic failovers, each after a kill -9 of the owner at 1,000 appends/s. If bench/peers is " +
+            "built, the same number is measured for Aeron Cluster. Default: ${DEFAULT-VALUE}.")
     private int count;
 
     @Option(names = "--restarts", paramLabel = "N", defaultValue = "0",
-        description = "Stops each of the two nodes N times in turn, as a supervisor does (SIGTERM), under " +
-            "1,000 appends/s, and starts it again. Default: ${DEFAULT-VALUE}.")
+        description = "Restarts each of the two nodes N times in turn, with SIGTERM as a service manager does, at 1,000 " +
+            "appends/s. Default: ${DEFAULT-VALUE}.")
     private int restarts;
 
     @Option(names = "--pressure", paramLabel = "TIME", converter = Duration.class,
-        description = "Keeps all processors busy for so long, stops the owner again and again for a little less than its " +
-            "standby waits, and counts failovers that nobody caused. Default: not at all.")
+        description = "Saturates all CPUs for this long, repeatedly pauses the owner for slightly less than the failover " +
+            "timeout, and counts spurious failovers. Default: off.")
     private Duration pressure;
 
     /** Rejects invalid options. */
@@ -70,7 +70,7 @@ final class FailoverPart
     {
         if (count < 0)
         {
-            throw new LoadException("--failovers: there cannot be " + count + " of them");
+            throw new LoadException("--failovers must be 0 or more, but is " + count);
         }
     }
 
@@ -108,10 +108,10 @@ final class FailoverPart
             restart(run, figures);
             endure(run, figures);
             final Violations violations = run.audit();
-            figures.count(ChangeGoals.LOST, "acknowledged and then missing on a disk", violations.count(Kind.LOST));
-            figures.count(ChangeGoals.DOUBLED, "on a disk twice", violations.count(Kind.DOUBLED));
-            figures.line(String.format(Locale.ROOT, "%,d appends acknowledged, both journals compared with them: %s",
-                run.durable(), violations.isEmpty() ? "all well" : System.lineSeparator() + violations));
+            figures.count(ChangeGoals.LOST, "acknowledged appends missing from a journal", violations.count(Kind.LOST));
+            figures.count(ChangeGoals.DOUBLED, "appends duplicated in a journal", violations.count(Kind.DOUBLED));
+            figures.line(String.format(Locale.ROOT, "%,d appends acknowledged, audit of both journals: %s",
+                run.durable(), violations.isEmpty() ? "no violations" : System.lineSeparator() + violations));
             cluster.keep(isKept || !violations.isEmpty());
 
             return violations.isEmpty();
@@ -146,7 +146,7 @@ final class FailoverPart
             if (gaps.getTotalCount() > 0) // Report the completed failovers even if a later one failed.
             {
                 figures.times(ChangeGoals.FAILOVER,
-                    "failover: from the old owner's last acknowledgement to the first of the new one", gaps);
+                    "failover: from the old owner's last acknowledgement to the new owner's first", gaps);
             }
         }
     }
@@ -170,9 +170,10 @@ final class FailoverPart
         {
             figures.times(ChangeGoals.RESTART, "planned restart: longest pause between two terms", pauses);
             figures.times(ChangeGoals.RESTART + ".any",
-                "planned restart: longest time without an acknowledgement, while a JVM starts beside", longest);
-            figures.times(ChangeGoals.RESTART + ".end", "planned restart: from SIGTERM to the end of the process", ends);
-            figures.times(ChangeGoals.RESTART + ".pair", "planned restart: from SIGTERM until all is as before", pairs);
+                "planned restart: longest gap between acknowledgements, including the JVM's start", longest);
+            figures.times(ChangeGoals.RESTART + ".end", "planned restart: from SIGTERM until the process has exited", ends);
+            figures.times(ChangeGoals.RESTART + ".pair", "planned restart: from SIGTERM until the original owner is back at W=2",
+                pairs);
         }
     }
 
@@ -184,9 +185,9 @@ final class FailoverPart
         }
 
         final FailoverRun.Endurance found = run.endure(pressure.ns());
-        figures.count(ChangeGoals.FALSE_FAILOVERS, "failovers that nobody caused, under full load", found.failovers());
+        figures.count(ChangeGoals.FALSE_FAILOVERS, "spurious failovers under CPU saturation", found.failovers());
         figures.line(String.format(Locale.ROOT,
-            "  in %s with %d pauses of the owner, the longest of %.0f ms; %d of them were too long, with %d failovers", pressure,
+            "  in %s: %d pauses of the owner, the longest %.0f ms; %d ran too long and caused %d legitimate failovers", pressure,
             found.pauses(), found.longestNs() / NS_PER_MS, found.tooLong(), found.caused()));
     }
 
@@ -204,16 +205,16 @@ final class FailoverPart
             final Histogram gaps = ChangeFigures.newTimes();
             result.figures().forEach((each) -> gaps.recordValue((long)(each.value() * NS_PER_MS)));
             figures.times(ChangeGoals.CLUSTER,
-                "Aeron Cluster: from the old leader's last answer to the first of the new one", gaps);
+                "Aeron Cluster: from the old leader's last response to the new leader's first", gaps);
             found.describe(ChangeGoals.CLUSTER, result.settings());
             if (result.figures().size() < count)
             {
-                figures.line("  it broke then: " + result.settings().get(ENDED_EARLY));
+                figures.line("  Aeron Cluster failed before the last failover: " + result.settings().get(ENDED_EARLY));
             }
         }
         catch (final LoadException | RunException ex)
         {
-            figures.line("Aeron Cluster is left out: " + ex.getMessage());
+            figures.line("Aeron Cluster is skipped: " + ex.getMessage());
         }
     }
 

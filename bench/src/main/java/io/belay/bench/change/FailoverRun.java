@@ -129,7 +129,7 @@ final class FailoverRun implements AutoCloseable
         final int from = Math.max(0, history.count() - WINDOW);
         final long killNs = System.nanoTime();
         ring.killOwner();
-        await("node " + ring.standby() + " has acknowledged nothing since its owner was killed",
+        await("node " + ring.standby() + " has not acknowledged an append since the owner was killed",
             () -> null != OwnerGap.of(history.appends(from), killNs));
         final long gapNs = OwnerGap.of(history.appends(from), killNs).ns();
         ring.restartKilled();
@@ -196,7 +196,7 @@ final class FailoverRun implements AutoCloseable
         }
         catch (final LoadException ex)
         {
-            throw new RunException(ExitCodes.INTERNAL, "the owner cannot be held up: " + ex.getMessage(), ex);
+            throw new RunException(ExitCodes.INTERNAL, "cannot pause the owner: " + ex.getMessage(), ex);
         }
 
         return new Endurance(pauses, longestNs, tooLong, caused, failovers);
@@ -207,7 +207,7 @@ final class FailoverRun implements AutoCloseable
     {
         ring.awaitPair();
         history.wish(History.Wish.REST);
-        await("appends are not answered", history::isAtRest);
+        await("appends still have no outcome", history::isAtRest);
         history.wish(History.Wish.END);
         cluster.processes().awaitDone(trader, TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS));
         ring.stop();
@@ -241,7 +241,7 @@ final class FailoverRun implements AutoCloseable
         cluster.requireAlive();
         if (history.isFull())
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, "this takes so long that there is no room for more appends");
+            throw new RunException(ExitCodes.NOT_DURABLE, "the run took too long: the trading process's history file is full");
         }
     }
 

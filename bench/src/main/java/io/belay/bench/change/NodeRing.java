@@ -62,7 +62,7 @@ final class NodeRing
         cluster.process(name).terminate();
         if (!cluster.process(name).awaitExit(END_MS))
         {
-            throw new RunException(ExitCodes.INTERNAL, "node " + name + " does not end");
+            throw new RunException(ExitCodes.INTERNAL, "node " + name + " did not exit after SIGTERM");
         }
 
         final long endNs = System.nanoTime();

@@ -69,7 +69,7 @@ final class PacedTrader
     {
         if (rate < 1)
         {
-            throw new LoadException("--rate: there cannot be " + rate + " appends a second");
+            throw new LoadException("--rate must be at least 1 append per second, but is " + rate);
         }
     }
 

@@ -11,7 +11,7 @@ import io.belay.support.child.ChildProcess;
  */
 final class Pressure implements AutoCloseable
 {
-    private static final String GOES_ON = "goes on";
+    private static final String GOES_ON = "resumed";
     private static final long PAUSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** Sends the signals. The shell finishes its command line even if this process dies, so no process is left stopped. */

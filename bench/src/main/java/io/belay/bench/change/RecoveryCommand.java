@@ -26,13 +26,16 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "recovery",
-    description = "Kills a standby, appends so many frames without it, and starts it again beside live appends: how " +
-        "fast it is caught up, against a replay of the same files, and what the appends feel of it. Then kills the " +
-        "owner, again and again: how soon its market is live after a start.",
-    footerHeading = "%nExit codes:%n",
+    description = "Measures how fast nodes recover. Kills a standby, appends --frames frames without it, and restarts it under " +
+        "live load. Reports the catch-up rate, compared with a replay of the same files, and the effect on append latency. " +
+        "Then repeatedly kills and restarts the owner, and reports the time until its market is live.",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 measured, 2 wrong command line, 5 something does not come up or an append",
-        "  is not durable, 6 not possible here, 70 a defect."})
+        "  0   the measurement completed",
+        "  2   invalid command line",
+        "  5   a process or market did not become ready, or an append was not durable",
+        "  6   the benchmark cannot run on this machine",
+        "  70  internal error" })
 public final class RecoveryCommand extends Benchmark
 {
     private static final long CALM_MS = 10_000;
@@ -45,25 +48,25 @@ public final class RecoveryCommand extends Benchmark
 
     @QuickDefault("200000")
     @Option(names = "--frames", paramLabel = "N", defaultValue = "10000000",
-        description = "How many frames the standby misses. Default: ${DEFAULT-VALUE}.")
+        description = "Number of frames that the standby misses. Default: ${DEFAULT-VALUE}.")
     private long frames;
 
     @Option(names = "--bytes", paramLabel = "N", defaultValue = "256",
-        description = "Length of each frame's payload. Default: ${DEFAULT-VALUE}.")
+        description = "Payload length of each frame, in bytes. Default: ${DEFAULT-VALUE}.")
     private int bytes;
 
     @Option(names = "--rate", paramLabel = "N", defaultValue = "5000",
-        description = "Live appends a second. Default: ${DEFAULT-VALUE}.")
+        description = "Live appends per second. Default: ${DEFAULT-VALUE}.")
     private int rate;
 
     @Option(names = "--restarts", paramLabel = "N", defaultValue = "3",
-        description = "How often the owner is killed and started again. Default: ${DEFAULT-VALUE}.")
+        description = "Number of times that the owner is killed and restarted. Default: ${DEFAULT-VALUE}.")
     private int restarts;
 
     @Mixin
     private SystemOptions system;
 
-    @Option(names = "--keep", description = "Keeps the journals.")
+    @Option(names = "--keep", description = "Keeps the journals after the run.")
     private boolean keep;
 
     private Findings found;
@@ -98,21 +101,21 @@ public final class RecoveryCommand extends Benchmark
         final RecoveryRun run = new RecoveryRun(cluster, bytes);
         run.start(system.profile(), system.nodeOptions());
         run.loseStandby();
-        figure("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was away");
+        figure("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was down");
         run.awaitSealed();
         traffic(RecoveryGoals.CALM, "no standby", run.trade(rate, () -> Thread.sleep(calmMs())));
         run.trade(rate, () -> replay(new JournalReplay(cluster)));
         final RecoveryRun.Return[] back = new RecoveryRun.Return[1];
         traffic(RecoveryGoals.BUSY, "catch-up", run.trade(rate, () -> back[0] = run.bringBack()));
         figure(RecoveryGoals.CATCH_UP, back[0].entries() * NS_PER_SECOND / back[0].caughtUpNs(), "/s",
-            "caught up, beside live appends");
+            "catch-up rate during live appends");
         figure("catch-up.join", (back[0].countedNs() - back[0].caughtUpNs()) / 1e6, "ms",
-            "from then until the standby counts again");
+            "from the end of the catch-up until W=2");
         run.awaitSealed();
         for (int i = 1; i <= restarts; i++)
         {
             found.figure(RecoveryGoals.RESTART, i, run.restartOwner() / NS_PER_SECOND, "s",
-                "from the owner's start until its market is live on two disks");
+                "from the owner's start until its market is live at W=2");
         }
     }
 
@@ -120,9 +123,9 @@ public final class RecoveryCommand extends Benchmark
     private void replay(final JournalReplay replay) throws RunException, IOException, InterruptedException
     {
         figure(RecoveryGoals.REPLAY, replay.toNowhere(), "/s",
-            "replayed from the same files beside live appends, read and checked only");
+            "replay of the same files during live appends, read and checksummed only");
         figure(RecoveryGoals.REPLAY_AERON, replay.toAeron(), "/s",
-            "replayed from the same files beside live appends, to Aeron's UDP");
+            "replay of the same files during live appends, over Aeron UDP");
     }
 
     private void traffic(final String system, final String beside, final RecoveryRun.Traffic traffic)

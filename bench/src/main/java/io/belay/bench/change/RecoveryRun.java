@@ -107,7 +107,7 @@ final class RecoveryRun
         final long missed = position(OWNER);
         cluster.start(STANDBY);
         final long startNs = System.nanoTime();
-        cluster.await("the standby is not caught up", RARE_LOOK_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed);
+        cluster.await("the standby has not caught up", RARE_LOOK_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed);
         final long caughtUpNs = System.nanoTime() - startNs;
         awaitLive(2);
 
@@ -133,7 +133,8 @@ final class RecoveryRun
     /** Waits until housekeeping has sealed every journal file except the current one, on both nodes. */
     void awaitSealed() throws RunException, IOException, InterruptedException
     {
-        cluster.await("files are not summed up", LOOK_MS, TIMEOUT_NS, () -> unsealed(OWNER) <= 1 && unsealed(STANDBY) <= 1);
+        cluster.await("journal files are still not sealed", LOOK_MS, TIMEOUT_NS, () ->
+            unsealed(OWNER) <= 1 && unsealed(STANDBY) <= 1);
     }
 
     private long unsealed(final String node) throws IOException
@@ -155,7 +156,7 @@ final class RecoveryRun
         trader.stop();
         if (null != trader.failure() || trader.errors() > 0)
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, "appends ended otherwise than DURABLE: " +
+            throw new RunException(ExitCodes.NOT_DURABLE, "some appends had an outcome other than DURABLE: " +
                 trader.endings() + (null == trader.failure() ? "" : ", " + trader.failure()));
         }
     }

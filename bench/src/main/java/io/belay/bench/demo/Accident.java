@@ -82,7 +82,7 @@ final class Accident
     /** Kills the node, waits until the trading process continues with the other node, and launches the killed node again. */
     void strike() throws RunException, InterruptedException
     {
-        kill(Fault.KILL_OWNER == config.fault() ? "it owns every market" : "it keeps the second copy");
+        kill(Fault.KILL_OWNER == config.fault() ? "the owner" : "the standby");
         awaitAlone();
         restart();
     }
@@ -90,22 +90,21 @@ final class Accident
     /** Waits until the surviving node runs at W=1. That node and the trading process detect the failure without an operator. */
     private void awaitAlone() throws RunException, InterruptedException
     {
-        cluster.await("node " + survivorName + " has not gone on alone", LOOK_INTERVAL_MS, TAKE_OVER_TIMEOUT_NS,
+        cluster.await("node " + survivorName + " is not running at W=1", LOOK_INTERVAL_MS, TAKE_OVER_TIMEOUT_NS,
             () -> cluster.isLive(survivorName, 1));
         hasTakenOver = Fault.KILL_OWNER == config.fault();
-        screen.verdict(SUBJECT, true, survivorName + (hasTakenOver ? " owns every market now" : " goes on") + ", by itself: " +
-            killedName + " was silent, the coordinators let it go on alone, and it holds all that was acknowledged. There is " +
-            "one copy now (W=1)");
+        screen.verdict(SUBJECT, true, survivorName + (hasTakenOver ? " took over as the owner" : " continues as the owner") +
+            " at W=1 (one replica), with the coordinators' permission, after " + killedName + " stopped responding");
         final long acked = history.durableCount();
         if (Until.holds(LOOK_INTERVAL_MS, TRADER_WAIT_NS_MAX, () -> history.durableCount() > acked))
         {
-            screen.step("trader", "acknowledged again; what it did not know about it has sent once more, under the old numbers");
+            screen.step("trader", "acknowledgements have resumed; appends with an unknown outcome were retried automatically");
         }
     }
 
     private void kill(final String role) throws RunException, InterruptedException
     {
-        screen.step("kill", String.format(Locale.ROOT, "kill -9 %d: node %s, %s, is killed after about %,d acknowledged events",
+        screen.step("kill", String.format(Locale.ROOT, "kill -9 %d: node %s, %s, after about %,d acknowledged events",
             cluster.process(killedName).pid(), killedName, role, history.durableCount()));
         killNs = cluster.kill(killedName);
         history.wanted(config.count());
@@ -115,7 +114,7 @@ final class Accident
     {
         restartNs = System.nanoTime();
         restarted = cluster.launchNode(killedName);
-        screen.step(SUBJECT, killedName + "      starts again, pid " + restarted.pid() + ", on the disk it left behind");
+        screen.step(SUBJECT, killedName + " is restarting with its existing journal, pid " + restarted.pid());
     }
 
     /** Returns whether the killed node has caught up, and prints a line the first time that it has. */
@@ -124,8 +123,8 @@ final class Accident
         if (null != restarted && 0 == backNs && restarted.isReady() && isBack())
         {
             backNs = System.nanoTime();
-            screen.verdict(SUBJECT, true, String.format(Locale.ROOT, "%-9s is back as the standby, %,d ms after its start: " +
-                "caught up by itself, two copies again (W=2)", killedName, TimeUnit.NANOSECONDS.toMillis(backNs - restartNs)));
+            screen.verdict(SUBJECT, true, String.format(Locale.ROOT, "%s caught up and rejoined as the standby %,d ms after " +
+                "its restart: two replicas again (W=2)", killedName, TimeUnit.NANOSECONDS.toMillis(backNs - restartNs)));
         }
 
         return 0 != backNs;
@@ -136,7 +135,7 @@ final class Accident
     {
         if (null != restarted)
         {
-            cluster.await("node " + killedName + " is not back", LOOK_INTERVAL_MS, BACK_TIMEOUT_NS, this::look);
+            cluster.await("node " + killedName + " has not rejoined", LOOK_INTERVAL_MS, BACK_TIMEOUT_NS, this::look);
         }
     }
 

@@ -27,18 +27,18 @@ record AccidentReport(Fault fault, Interruption seen, long pauseNs, long backNs)
         }
 
         screen.verdict("survived", verdict.isKept(), String.format(Locale.ROOT,
-            "acknowledged before the kill %,d, present in both journals after it %,d, lost %,d",
+            "%,d events were acknowledged before the kill; %,d of them are in both journals; %,d lost",
             seen.ackedBefore(), verdict.presentBefore(), verdict.lost()));
         screen.verdict("survived", 0 == verdict.duplicated(), String.format(Locale.ROOT,
-            "%,d events sent again, since they were refused or nobody knew: %,d were stored already and were not " +
-            "stored twice (duplicates suppressed), doubled %,d", seen.sentAgain(), seen.repeated(), verdict.duplicated()));
-        screen.step("pause", String.format(Locale.ROOT, "%,d ms from the kill to the next acknowledgement; %,d appends were " +
-            "sent again meanwhile, the others waited", ms(pauseNs), verdict.trader().refused()));
-        screen.step("copies", 0 == seen.alone() ? "no event was acknowledged with less than two copies" :
-            String.format(Locale.ROOT, "%,d events were acknowledged with one copy while the other node was away; they have " +
-            "two now", seen.alone()));
+            "%,d retries after a refusal or an unknown outcome; %,d were already stored and were deduplicated; %,d duplicates",
+                seen.sentAgain(), seen.repeated(), verdict.duplicated()));
+        screen.step("pause", String.format(Locale.ROOT, "%,d ms from the kill until acknowledgements resumed; %,d appends were " +
+            "retried, the others waited", ms(pauseNs), verdict.trader().refused()));
+        screen.step("replicas", 0 == seen.alone() ? "no event was acknowledged with fewer than two replicas" :
+            String.format(Locale.ROOT, "%,d events were acknowledged at W=1 while one node was down; both replicas now have them",
+            seen.alone()));
         screen.verdict("journals", verdict.areJournalsEqual(), verdict.areJournalsEqual() ?
-            "belay diff: both are equal, frame by frame" : "belay diff: they differ");
+            "belay diff: the journals are identical, frame by frame" : "belay diff: the journals differ");
     }
 
     Map<String, Object> json(final Verdict verdict)

@@ -42,8 +42,8 @@ final class ColdDemo extends FilesDemo
      */
     private static final int BOUND_S = 5;
     /**
-     * The upload interval. It is well below the objective, because only the last tenth of an interval is reserved for the upload,
-     * and an upload is no faster when the interval is short.
+     * The upload interval. It is far below the objective, because only the last tenth of an interval is reserved for the upload,
+     * and an upload takes just as long when the interval is short.
      */
     private static final int INTERVAL_S = 2;
     /** How long orders are sent before the kill. It exceeds the objective, or no event would have to be restored. */
@@ -73,7 +73,7 @@ final class ColdDemo extends FilesDemo
             if (!(isS3 ? isEmpty(tier) : isEmptyFolder(Path.of(named), out)))
             {
                 throw new RunException(ExitCodes.PRECONDITION,
-                    "--cold: " + named + " is not empty, and is left as it is: name an empty or a new one");
+                    "--cold: " + named + " is not empty; nothing was changed. Specify an empty or new location");
             }
 
             return isS3 ? named : Path.of(named).toRealPath().toString();
@@ -104,12 +104,13 @@ final class ColdDemo extends FilesDemo
         final Path results = out.toAbsolutePath().normalize();
         if (whole.startsWith(results) || results.startsWith(whole))
         {
-            throw new IllegalArgumentException(folder + " must lie apart from --out " + out + ", where the nodes' disks are");
+            throw new IllegalArgumentException(folder + " must not overlap with --out " + out + ", which contains the nodes' " +
+                "data");
         }
 
         if (Files.exists(folder) && !Files.isDirectory(folder))
         {
-            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + folder + " is no folder, and is left as it is");
+            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + folder + " is not a directory; nothing was changed");
         }
 
         try (Stream<Path> entries = Files.list(Files.isDirectory(folder) ? folder : Files.createDirectories(folder)))
@@ -129,7 +130,7 @@ final class ColdDemo extends FilesDemo
     int run() throws RunException, IOException, InterruptedException
     {
         screen.step("flow", text("%s, %d market%s, evenly at %,.0f/s", null == config.orders() ? config.flowText() :
-            "events of " + config.orders(), config.markets().size(), 1 == config.markets().size() ? "" : "s", config.rate()));
+            "events from " + config.orders(), config.markets().size(), 1 == config.markets().size() ? "" : "s", config.rate()));
         final List<Append> before = tradeUntilTheSiteIsLost();
         final long acked = before.stream().filter(Append::isDurable).count();
         final long rebuildMs = rebuild();
@@ -139,17 +140,19 @@ final class ColdDemo extends FilesDemo
         final long old = before.stream().filter(isOld).count();
         final ColdLoss loss = read(OWNER, before, isOld);
         check("check", loss.isSound(), text(
-            "%,d frames came back: each once, in order, without a gap, byte for byte as it was sent", loss.frames()));
-        check("check", old > 0 && !loss.isShort(), text("of %,d orders acknowledged %d s or more before the kill, %,d are there",
+            "%,d frames restored: each exactly once, in order, without gaps, and identical to what was sent", loss.frames()));
+        check("check", old > 0 && !loss.isShort(), text("of %,d orders acknowledged %d s or more before the kill, %,d were " +
+            "restored",
             old, BOUND_S, before.stream().filter(isOld).filter(loss::holds).count()));
         loss.violations().lines().forEach(screen::line);
-        screen.step("loss", 0 == loss.lost() ? "none: the cold tier had just been written" : text("%,d acknowledged orders of " +
-            "the last moments are lost; the oldest was acknowledged %.2f s before the kill", loss.lost(), loss.oldestNs() / 1e9));
+        screen.step("loss", 0 == loss.lost() ? "none: the last upload to the cold tier covered every acknowledged order" :
+            text("%,d acknowledged orders had not been uploaded yet and are lost; the oldest was acknowledged %.2f s before " +
+            "the kill", loss.lost(), loss.oldestNs() / 1e9));
 
         final List<Append> after = tradeAgain(before.size());
         final long onTwoDisks = after.stream().filter((append) -> append.isDurable() && 2 == append.w()).count();
         check("orders", after.size() == onTwoDisks,
-            text("%,d of %,d new ones acknowledged on two disks", onTwoDisks, after.size()));
+            text("%,d of %,d new orders acknowledged at W=2", onTwoDisks, after.size()));
         final boolean isKept = checkJournals(before, after, loss);
 
         final boolean isPassed = report("belay-demo-cold/1", BenchJson.object(
@@ -159,7 +162,7 @@ final class ColdDemo extends FilesDemo
             "rebuiltFrames", loss.frames(), "lost", loss.lost(), "oldestLostMs", TimeUnit.NANOSECONDS.toMillis(loss.oldestNs()),
             "rebuildMs", rebuildMs, "ackedAfter", onTwoDisks, "seed", config.seed()));
         screen.step("try", "belay rebuild " + quoted(directories.out().resolve("rebuilt").toString()) + " --from " +
-            quoted(place) + "  # it stays, as the lost site left it");
+            quoted(place) + "  # the cold tier is kept as the lost site left it");
 
         return isPassed ? ExitCodes.OK : loss.isShort() || !isKept ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
     }
@@ -174,14 +177,14 @@ final class ColdDemo extends FilesDemo
     {
         startNodes(config.markets(), List.of());
         startFilesBesideNodes("cold=" + place);
-        screen.step("interval", text("belay.files.cold.interval is %ds here, not 1m; with time to write, at most the last " +
-            "%d s may be lost", INTERVAL_S, BOUND_S));
+        screen.step("interval", text("belay.files.cold.interval is %ds here (default: 1m); allowing for upload time, at most " +
+            "the last %d s may be lost", INTERVAL_S, BOUND_S));
         try (History history = newHistory("trader", 1, (int)(config.rate() * ROOM_S)))
         {
             processes.awaitReady(cluster.launch("trader", traderCommand("trader", 0)));
-            await("no order is acknowledged", () -> history.durableCount() > 0);
+            await("no order has been acknowledged", () -> history.durableCount() > 0);
             final long firstNs = System.nanoTime();
-            await("the orders do not flow", () ->
+            await("acknowledgements have stalled", () ->
             {
                 screen.progress("orders", history.durableCount(), (long)(config.rate() * FLOW_S));
 
@@ -191,15 +194,15 @@ final class ColdDemo extends FilesDemo
             // Kill right after an acknowledgement. During a pause the cold tier would catch up, and the demo would not show any
             // loss.
             final long seen = history.durableCount();
-            await("the orders do not flow", () -> history.durableCount() > seen);
+            await("acknowledgements have stalled", () -> history.durableCount() > seen);
             killNs = cluster.killAll();
             final List<Append> appends = List.copyOf(history.appends(0));
-            screen.step("orders", text("%,d acknowledged in %.1f s, and they still flow",
+            screen.step("orders", text("%,d acknowledged in %.1f s, and the trader is still sending",
                 appends.stream().filter(Append::isDurable).count(), (killNs - firstNs) / 1e9));
             NODES.forEach(directories::deleteNode);
             IoUtil.delete(directories.aeron().toFile(), true);
             check("kill", NODES.stream().map(directories::node).noneMatch(Files::exists),
-                "kill -9 of both nodes, both 'belay files run', driver and trader at once; both disks deleted");
+                "kill -9 of both nodes, both 'belay files run', the driver and the trader at once; both nodes' data deleted");
 
             return appends;
         }
@@ -212,7 +215,7 @@ final class ColdDemo extends FilesDemo
             directories.node(OWNER).toString(), "--from", place, "--accept-loss")), PATIENCE_MS);
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         screen.verdict("rebuild", true,
-            text("'belay rebuild --accept-loss' made a journal for %s in %.1f s", OWNER, ms / 1e3));
+            text("'belay rebuild --accept-loss' rebuilt the journal of %s in %.1f s", OWNER, ms / 1e3));
 
         return ms;
     }
@@ -225,7 +228,7 @@ final class ColdDemo extends FilesDemo
         {
             final ChildProcess trader = processes.start("trader-again", traderCommand("trader-again", firstNumber));
             processes.awaitReady(trader);
-            await("the rebuilt markets do not take all orders",
+            await("the rebuilt markets have not acknowledged all orders",
                 () -> !trader.isAlive() || (history.isFull() && history.isAtRest()));
             history.wish(History.Wish.END);
             processes.awaitDone(trader, PATIENCE_MS);
@@ -245,13 +248,13 @@ final class ColdDemo extends FilesDemo
         {
             final ColdLoss now = read(node, all, (append) -> append.number() >= before.size() || loss.holds(append));
             check("check", now.violations().isEmpty() && now.frames() == loss.frames() + after.size(),
-                text("the journal of %s has %,d frames: those that came back, then the new ones", node, now.frames()));
+                text("the journal of %s has %,d frames: the restored ones, followed by the new ones", node, now.frames()));
             now.violations().lines().forEach(screen::line);
             isKept &= !now.isShort();
         }
 
         check("check", DemoRun.isSame(directories.journal(OWNER), directories.journal(STANDBY)),
-            "'belay diff' finds both journals equal");
+            "belay diff: the journals are identical");
 
         return isKept;
     }
@@ -265,7 +268,7 @@ final class ColdDemo extends FilesDemo
         }
         catch (final JournalException ex)
         {
-            check("check", false, directories.journal(node) + " is kept");
+            check("check", false, directories.journal(node) + " is kept for diagnosis");
             throw new RunException(ExitCodes.CORRUPTION, "the journal of " + node + " cannot be read: " + ex.getMessage(), ex);
         }
     }

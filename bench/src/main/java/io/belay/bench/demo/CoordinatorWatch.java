@@ -59,7 +59,8 @@ final class CoordinatorWatch
     {
         if (!known.await(KNOWN_TIMEOUT_S, TimeUnit.SECONDS))
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, "the coordinators cannot decide yet, so no node is killed; see " +
+            throw new RunException(ExitCodes.NOT_DURABLE, "the coordinators did not become ready in time, so no node was " +
+                "killed; see " +
                 directories.log(LocalCluster.COORDINATOR));
         }
     }

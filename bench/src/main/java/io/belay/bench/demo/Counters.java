@@ -144,7 +144,7 @@ final class Counters
             final Throwable failure = client.handle((none, thrown) -> thrown).getNow(null);
             if (null != failure)
             {
-                throw new RunException(ExitCodes.NOT_DURABLE, "a client has given up: " + failure.getMessage(), failure);
+                throw new RunException(ExitCodes.NOT_DURABLE, "a key-value client failed: " + failure.getMessage(), failure);
             }
         }
     }

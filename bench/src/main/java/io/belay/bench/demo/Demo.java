@@ -71,8 +71,9 @@ abstract class Demo implements AutoCloseable
 
     final void launchCoordinator() throws RunException
     {
-        screen.step("group",
-            "3 coordinators decide who goes on alone: one inside each node, and pid " + cluster.launchCoordinator().pid());
+        screen.step("raft",
+            "3 coordinators decide which node may run alone (W=1): one embedded in each node, and pid " +
+            cluster.launchCoordinator().pid());
     }
 
     /** Waits for a condition. Returns false on timeout, and throws if a required process exits. */
@@ -124,8 +125,8 @@ abstract class Demo implements AutoCloseable
         all.putAll(findings);
         all.put("elapsedMs", elapsedMs());
         writeSummary(all);
-        screen.step("report", directories.out() + "  (summary.json, log; the machines' directories are " +
-            (isKept() ? "kept)" : "removed, --keep keeps them)"));
+        screen.step("report", directories.out() + "  (summary.json, log; the data directories were " +
+            (isKept() ? "kept)" : "removed, use --keep to keep them)"));
 
         return isPassed;
     }
@@ -157,7 +158,7 @@ abstract class Demo implements AutoCloseable
     /** Completes the sentence "interrupted ...". Called on another thread. */
     String progress()
     {
-        return "before the checks had ended";
+        return "before the checks had finished";
     }
 
     @Override

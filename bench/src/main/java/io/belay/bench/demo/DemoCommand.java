@@ -33,20 +33,25 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "demo",
-    header = "Shows all of it at work, and checks what it promises.",
+    header = "Runs a local two-node cluster and verifies its guarantees.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Starts a media driver, an owner, a standby and a sample trading process, sends order events " +
-        "through them, and checks that both journals hold exactly what was acknowledged.",
-    footerHeading = "%nExit codes:%n",
+        "through them, and verifies that both journals contain exactly the acknowledged events.",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 all checks passed, 1 something acknowledged was lost or doubled by a kill",
-        "  (--cold: more than the last moments; --pull: a file did not come), 2 usage",
-        "  or a malformed file, 3 a check failed, 4 a process could not be reached,",
-        "  5 something was not acknowledged in time, 6 cannot run here, 70 a defect,",
-        "  130 interrupted. A rate that was missed is marked, in summary.json too",
-        "  (rateReached), and changes no exit code."
-    })
+        "  0    all checks passed",
+        "  1    acknowledged data was lost or duplicated after a kill (--cold: data",
+        "       older than the last few seconds was lost; --pull: a file is missing)",
+        "  2    invalid command line or malformed input file",
+        "  3    another check failed",
+        "  4    a process could not be reached",
+        "  5    an event was not acknowledged, or a step did not finish, in time",
+        "  6    the demo cannot run here, e.g. the output directory is not empty",
+        "  70   internal error",
+        "  130  interrupted",
+        "A missed target rate does not affect the exit status. It is reported in the",
+        "output, and as rateReached in summary.json." })
 public final class DemoCommand implements SubCommand, Callable<Integer>
 {
     private static final double RATE_DEFAULT = 20_000;
@@ -58,45 +63,49 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         List.of("--orders", "--rate", "--markets", "--seed", "--out", "--keep", "--format");
     private static final List<String> WITH_PULL_OR_KV = List.of("--seed", "--out", "--keep", "--format");
 
-    @Option(names = "--orders", paramLabel = "FILE", description = "Order events as a LOBSTER message file, also " +
-        "as a spreadsheet saves it; they are repeated, with new order ids, as often as needed. Default: made-up events.")
+    @Option(names = "--orders", paramLabel = "FILE", description = "Reads the order events from a LOBSTER message file (CSV; " +
+        "spreadsheet exports are accepted). The file is repeated with new order ids as often as needed. Default: synthetic " +
+        "events.")
     private Path orders;
 
     @Option(names = "--count", paramLabel = "N", defaultValue = "100000", converter = Quantity.class,
-        description = "How many events; 100K and 1M may be written. Default: ${DEFAULT-VALUE}.")
+        description = "Number of events. Suffixes are accepted, as in 100K or 1M. Default: ${DEFAULT-VALUE}.")
     private double count;
 
-    @Option(names = "--rate", paramLabel = "N|max", converter = Quantity.class, description = "Events a second, " +
-        "evenly spaced, or max: each as soon as there is room. Default: 20,000, for made-up events in bursts.")
+    @Option(names = "--rate", paramLabel = "N|max", converter = Quantity.class, description = "Events per second, evenly " +
+        "spaced. With max, events are sent as fast as they are accepted. Default: 20,000 on average; synthetic events then " +
+        "come in bursts.")
     private Double rate;
 
-    @Option(names = "--speed", paramLabel = "Nx|max", converter = Quantity.class, description = "How many times " +
-        "faster than their own times the events are sent, bursts and pauses kept.")
+    @Option(names = "--speed", paramLabel = "Nx|max", converter = Quantity.class, description = "Sends the events N times " +
+        "faster than their recorded timestamps, preserving bursts and pauses.")
     private Double speed;
 
-    @Option(names = "--markets", paramLabel = "N", defaultValue = "1", description = "How many markets, 1 to 64; each " +
-        "has a flow of its own. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--markets", paramLabel = "N", defaultValue = "1", description = "Number of markets, 1 to 64. Each has its " +
+        "own order flow. Default: ${DEFAULT-VALUE}.")
     private int markets;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of made-up events. Default: chosen, and printed.")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for the synthetic events. Default: a random seed, which is " +
+        "printed.")
     private Long seed;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "For the results. Default: a new one in ./belay-out.")
+    @Option(names = "--out", paramLabel = "DIR", description = "Directory for the results; must be empty or new. Default: a " +
+        "new directory in ./belay-out.")
     private Path out;
 
-    @Option(names = "--keep", description = "Keeps the journals there, for belay dump and belay verify.")
+    @Option(names = "--keep", description = "Keeps the journals in the output directory, for 'belay dump' and 'belay verify'.")
     private boolean keep;
 
-    @Option(names = "--kill-owner", description = "In the middle of the run, kills the node that owns the markets " +
-        "(kill -9). The other one goes on by itself, and the killed one is started again.")
+    @Option(names = "--kill-owner", description = "Kills the owner with kill -9 in the middle of the run. The standby takes " +
+        "over automatically, and the killed node is restarted.")
     private boolean killOwner;
 
-    @Option(names = "--kill-standby", description = "In the middle of the run, kills the node that keeps the second " +
-        "copy (kill -9). The other one goes on alone, and the killed one is started again.")
+    @Option(names = "--kill-standby", description = "Kills the standby with kill -9 in the middle of the run. The owner " +
+        "continues at W=1 (one replica), and the killed node is restarted.")
     private boolean killStandby;
 
-    @Option(names = "--readers", paramLabel = "N", defaultValue = "0", description = "So many readers follow the markets " +
-        "meanwhile, each of which must get every frame once and in order. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--readers", paramLabel = "N", defaultValue = "0", description = "Number of readers that follow the " +
+        "markets during the run. Each must receive every frame exactly once and in order. Default: ${DEFAULT-VALUE}.")
     private int readers;
 
     @Option(names = {"--encrypted", "--sealed"},
@@ -105,22 +114,23 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         "with the role 'read' reads, cannot append, and is revoked while trading continues.")
     private boolean sealed;
 
-    @Option(names = "--cold", paramLabel = "DIR", description = "Another demo: the markets are written into DIR, an empty " +
-        "or new folder or s3://bucket/prefix, which stays. Both nodes are killed and their disks deleted, and 'belay " +
-        "rebuild' brings the markets back. Goes only with --orders, --rate N (default: 5,000), --markets, --seed, --out, " +
+    @Option(names = "--cold", paramLabel = "DIR", description = "Runs the disaster recovery demo. The markets are backed up to " +
+        "the cold tier DIR (an empty or new directory, or s3://bucket/prefix), which is kept afterwards. Both nodes are killed " +
+        "and their data is deleted, and 'belay rebuild' restores the markets. Can be combined only with --orders, --rate N " +
+        "(default: 5,000), --markets, --seed, --out, " +
         "--keep and --format.")
     private String cold;
 
-    @Option(names = "--pull", description = "Another demo: files are announced, and a third machine without a node must " +
-        "get each. Goes only with --seed, --out, --keep and --format.")
+    @Option(names = "--pull", description = "Runs the file distribution demo. Files are published, and a third machine without " +
+        "a node must download all of them. Can be combined only with --seed, --out, --keep and --format.")
     private boolean pull;
 
-    @Option(names = "--kv", description = "Another demo: clients count in a key-value store while the owner and a process of " +
-        "the store are killed. Goes only with --seed, --out, --keep and --format.")
+    @Option(names = "--kv", description = "Runs the key-value store demo. Clients increment counters while the owner and then " +
+        "a store replica are killed. Can be combined only with --seed, --out, --keep and --format.")
     private boolean kv;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
-        description = "json: nothing but the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
+        description = "Output format. With json, only the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
     private Format format;
 
     @Spec
@@ -155,7 +165,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         throws RunException, IOException, InterruptedException
     {
         screen.line(String.format(Locale.ROOT,
-            "%s  java %s  %d cpus, so profile %s. Times are for a look; 'belay bench' measures",
+            "%s  java %s  %d CPUs, profile %s. Timings are only indicative; use 'belay bench' to measure",
             spec.root().version()[0], System.getProperty("java.version"), Runtime.getRuntime().availableProcessors(),
             DriverProfile.ofMachine()));
         final Demo run = demo(config, screen);
@@ -216,8 +226,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         final List<String> excluded = given.stream().filter((name) -> !option.equals(name) && !others.contains(name)).toList();
         if (given.contains(option) && !excluded.isEmpty())
         {
-            throw wrong(option + " excludes " + String.join(" and ", excluded) + ": it is a demo of its own, and goes only " +
-                "with " + String.join(", ", others));
+            throw wrong(option + " cannot be combined with " + String.join(" and ", excluded) + ": it runs a separate demo, " +
+                "which accepts only " + String.join(", ", others));
         }
     }
 
@@ -241,39 +251,40 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         requireOnly("--kv", WITH_PULL_OR_KV);
         if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
         {
-            throw wrong("with --cold, --rate is " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
+            throw wrong("with --cold, --rate must be from " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
         }
 
         if (null != rate && null != speed)
         {
-            throw wrong("--rate and --speed exclude each other");
+            throw wrong("--rate and --speed are mutually exclusive");
         }
 
         if (readers < 0 || readers > READERS_MAX)
         {
-            throw wrong("--readers " + readers + " is not 0 to " + READERS_MAX);
+            throw wrong("--readers must be from 0 to " + READERS_MAX + ", but is " + readers);
         }
 
         if (markets < 1 || markets > MARKETS_MAX)
         {
-            throw wrong("--markets " + markets + " is not 1 to " + MARKETS_MAX);
+            throw wrong("--markets must be from 1 to " + MARKETS_MAX + ", but is " + markets);
         }
 
         if (killOwner && killStandby)
         {
-            throw wrong("--kill-owner and --kill-standby exclude each other");
+            throw wrong("--kill-owner and --kill-standby are mutually exclusive");
         }
 
         if (sealed && (killOwner || killStandby))
         {
-            throw wrong("--encrypted excludes --kill-owner and --kill-standby: the sample trading process stays with one driver");
+            throw wrong("--encrypted cannot be combined with --kill-owner or --kill-standby: the sample trading process uses only " +
+                "one media driver");
         }
 
         final Fault fault = killOwner ? Fault.KILL_OWNER : killStandby ? Fault.KILL_STANDBY : Fault.NONE;
         final boolean asap = (null != rate && Quantity.MAX == rate) || (null != speed && Quantity.MAX == speed);
         if (count < markets || count > COUNT_MAX)
         {
-            throw wrong("--count is not " + markets + " to " + COUNT_MAX);
+            throw wrong("--count must be from " + markets + " to " + COUNT_MAX);
         }
 
         return new DemoConfig(

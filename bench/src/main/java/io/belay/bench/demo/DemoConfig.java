@@ -70,7 +70,7 @@ record DemoConfig(
         return sentRate < RATE_TOLERANCE * targetRate();
     }
 
-    /** Returns the number of passes over the file in each market, counting a partial last pass; 0 for synthetic events. */
+    /** Returns the number of times the file is sent in each market, counting a partial last pass; 0 for synthetic events. */
     int rounds()
     {
         final int perMarket = (count + markets.size() - 1) / markets.size();
@@ -82,14 +82,14 @@ record DemoConfig(
     {
         if (null == orders)
         {
-            return "made-up events, seed " + seed;
+            return "synthetic order events, seed " + seed;
         }
 
         final String times = 1 == rounds() ? "" :
             String.format(Locale.ROOT, ", repeated %,d times with new order ids", rounds());
-        final String spacing = asap ? ", their own times left out" : speed > 0 ? "" : ", spaced evenly";
+        final String spacing = asap ? ", ignoring their timestamps" : speed > 0 ? "" : ", spaced evenly";
 
-        return String.format(Locale.ROOT, "%,d events of %s%s%s", events, orders, times, spacing);
+        return String.format(Locale.ROOT, "%,d events from %s%s%s", events, orders, times, spacing);
     }
 
     String paceText()

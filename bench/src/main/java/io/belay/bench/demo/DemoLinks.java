@@ -69,7 +69,7 @@ final class DemoLinks
 
     String inWords()
     {
-        return "seals with " + Secret.nameOf(secrets.keyring().sealingId());
+        return "encrypts with " + Secret.nameOf(secrets.keyring().sealingId());
     }
 
     /**
@@ -109,9 +109,9 @@ final class DemoLinks
         }
 
         final long refused = status(OWNER).value(NodeField.LINK_FOREIGN);
-        screen.verdict("stranger", !isHeard && refused > 0, String.format(Locale.ROOT,
-            "a reader with a wrong secret heard %s in %.0f s; %,d of its datagrams were refused",
-            isHeard ? "THE SERVER" : "nothing", Math.floor((System.nanoTime() - startNs) / 1e9), refused));
+        screen.verdict("auth", !isHeard && refused > 0, String.format(Locale.ROOT,
+            "a reader with a wrong secret %s in %.0f s; %,d of its datagrams were rejected",
+            isHeard ? "REACHED THE SERVER" : "received nothing", Math.floor((System.nanoTime() - startNs) / 1e9), refused));
 
         return !isHeard && refused > 0;
     }
@@ -130,7 +130,7 @@ final class DemoLinks
                 final boolean isUsed = Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () -> uses(OWNER, keyring) &&
                     uses(STANDBY, keyring) && keyring.toString().equals(driver.link().keyring().toString()));
                 screen.verdict(
-                    "secret", isUsed, String.format(Locale.ROOT, "after %,d frames each driver %s", readCount, keyring));
+                    "rotation", isUsed, String.format(Locale.ROOT, "after %,d frames each driver %s", readCount, keyring));
                 isReplaced &= isUsed;
             }
 
@@ -138,9 +138,9 @@ final class DemoLinks
         }
 
         final boolean isWhole = config.count() == readCount && stateHash == books.stateHash();
-        screen.verdict("member", isWhole, String.format(Locale.ROOT,
-            "a reader with the right secret read %,d frames meanwhile, and has %s", readCount,
-            isWhole ? "the same books" : "OTHER BOOKS"));
+        screen.verdict("auth", isWhole, String.format(Locale.ROOT,
+            "a reader with the correct secret read %,d frames during the rotation, and built %s", readCount,
+            isWhole ? "the same order books" : "OTHER BOOKS than the trader"));
 
         return isWhole && isReplaced;
     }

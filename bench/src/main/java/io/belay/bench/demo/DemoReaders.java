@@ -77,7 +77,7 @@ final class DemoReaders implements AutoCloseable
             final long last = txids.getOrDefault(frame.market(), 0L);
             if (last + 1 != frame.txid())
             {
-                defect = "txid " + frame.txid() + " of " + frame.market() + " came behind " + last;
+                defect = "txid " + frame.txid() + " of " + frame.market() + " arrived after txid " + last;
             }
 
             txids.put(frame.market(), frame.txid());
@@ -139,8 +139,8 @@ final class DemoReaders implements AutoCloseable
         {
             final List<String> counts =
                 followers.stream().map((each) -> String.format(Locale.ROOT, "%,d", each.count.get())).toList();
-            screen.verdict("readers", isWhole, followers.size() + " followed, left and came again: " +
-                String.join(", ", counts) + " frames once and in order, the same books");
+            screen.verdict("readers", isWhole, followers.size() + " followed the markets, with reconnects: " +
+                String.join(", ", counts) + " frames, each exactly once and in order; same order books");
             followers.stream().map((each) -> each.defect).filter((defect) -> !defect.isEmpty()).forEach(screen::line);
         }
     }

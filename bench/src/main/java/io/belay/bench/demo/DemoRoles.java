@@ -125,7 +125,7 @@ final class DemoRoles
     {
         final boolean hasRead = readUntil(reader, () -> readTxid >= FRAMES_TO_READ);
         screen.verdict("read", hasRead, String.format(Locale.ROOT,
-            "'risk' has read %,d orders of 'trader', encrypted with its own secret", readTxid));
+            "client 'risk' (role read) read %,d orders from client 'trader', encrypted with its own secret", readTxid));
 
         return hasRead;
     }
@@ -143,7 +143,7 @@ final class DemoRoles
         }
 
         final boolean isRefused = !isAdmitted && readUntil(reader, () -> ownerValue(NodeField.LINK_FORBIDDEN) > 0);
-        screen.verdict("append", isRefused, String.format(Locale.ROOT, "'risk' %s; the node refused %,d of its datagrams",
+        screen.verdict("append", isRefused, String.format(Locale.ROOT, "'risk' %s; the node rejected %,d of its datagrams",
             isAdmitted ? "HAS APPENDED" : "cannot append", ownerValue(NodeField.LINK_FORBIDDEN)));
 
         return isRefused;
@@ -159,8 +159,8 @@ final class DemoRoles
         final long revokedTxid = tradedTxid + 1; // One order may be committed and not yet acknowledged.
         final boolean hasContinued = readUntil(reader, () -> tradedTxid >= revokedTxid + 2 * FRAMES_TO_READ);
         final boolean isRevoked = wasReading && hasContinued && readTxid <= revokedTxid;
-        screen.verdict("revoke", isRevoked, String.format(Locale.ROOT, "'risk' %s %.1f s after its line was removed: " +
-            "it has read up to txid %,d, and trading has continued to %,d",
+        screen.verdict("revoke", isRevoked, String.format(Locale.ROOT, "'risk' %s %.1f s after its secret was removed: it read " +
+            "up to txid %,d, while trading continued to txid %,d",
             isRevoked ? "was revoked" : "WAS NOT REVOKED", seconds, readTxid, tradedTxid));
 
         return isRevoked;
@@ -178,7 +178,8 @@ final class DemoRoles
             failure = ex.getCause().toString();
         }
 
-        screen.verdict("trading", failure.isEmpty(), String.format(Locale.ROOT, "'trader' has appended %,d orders meanwhile; %s",
+        screen.verdict("trading", failure.isEmpty(), String.format(Locale.ROOT, "'trader' appended %,d orders during these " +
+            "steps; %s",
             tradedTxid, failure.isEmpty() ? "each was durable" : failure));
 
         return failure.isEmpty();

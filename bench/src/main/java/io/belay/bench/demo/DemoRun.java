@@ -76,7 +76,8 @@ final class DemoRun extends Demo
         {
             history.wanted(config.countBeforeFault());
             accident = new Accident(config, screen, cluster, history);
-            screen.step("follow", "belay read --all --aeron-dir " + directories.aeron() + "  (in another terminal)");
+            screen.step("follow", "belay read --all --aeron-dir " + directories.aeron() + "  (run this in another terminal to " +
+                "watch)");
             try (DemoReaders readers = new DemoReaders(config.readers(), directories.aeron().toString(), config))
             {
                 trade(group, history);
@@ -147,8 +148,8 @@ final class DemoRun extends Demo
     {
         final String where = directories.journal(OWNER) + " and " + directories.journal(STANDBY);
 
-        return isKept() ? where + "  (kept; look with belay dump and belay verify)" :
-            "were in " + where + "; removed (--keep keeps them)";
+        return isKept() ? where + "  (kept; inspect them with 'belay dump' and 'belay verify')" :
+            "removed " + where + "  (use --keep to keep them)";
     }
 
     @Override
@@ -269,12 +270,12 @@ final class DemoRun extends Demo
     private StageTimes reportLatencies(final TraderResult result) throws IOException
     {
         screen.step("orders", String.format(Locale.ROOT,
-            "%,d acknowledged in %.1f s, %,.0f/s; %,d sent again; %,d without an end",
+            "%,d acknowledged in %.1f s, %,.0f/s; %,d retried; %,d with an unknown outcome",
             result.acked(), result.elapsedNs() / 1e9, result.sentRate(), result.refused(), result.unknown()));
         if (Fault.NONE == config.fault() && config.isRateMissed(result.sentRate()))
         {
-            screen.verdict("rate", false, String.format(Locale.ROOT, "%,.0f/s was asked for: this machine is too slow or " +
-                "too busy for it, and the latencies hold the queue that grew", config.targetRate()));
+            screen.verdict("rate", false, String.format(Locale.ROOT, "the target of %,.0f/s was missed: this machine is too " +
+                "slow or too busy, so the latencies include queueing time", config.targetRate()));
         }
 
         reportCompilerWarning();
@@ -286,9 +287,9 @@ final class DemoRun extends Demo
         }
 
         LatencyTable.print(screen, latencies, config.asap(), String.format(
-            Locale.ROOT, "latency of %,d events in %s, from when each was %s; the first %,d are warm-up and left out%s",
-            latencies.count(Stage.TOTAL), screen.micros(), config.asap() ? "sent" : "due", config.warmup(),
-            Fault.NONE == config.fault() ? "" : "; those that were due in the pause waited for its end, and others behind them"));
+            Locale.ROOT, "latency of %,d events in %s, from when each was %s; excludes %,d warm-up events%s",
+            latencies.count(Stage.TOTAL), screen.micros(), config.asap() ? "sent" : "due to be sent", config.warmup(),
+            Fault.NONE == config.fault() ? "" : "; includes the backlog caused by the kill"));
 
         return latencies;
     }

@@ -54,6 +54,6 @@ abstract class FilesDemo extends Demo
         processes.awaitReady(first);
         processes.awaitReady(second);
         screen.verdict("files", true,
-            text("'belay files run' beside each node, pids %d and %d  %s", first.pid(), second.pid(), more));
+            text("'belay files run' for each node, pids %d and %d  %s", first.pid(), second.pid(), more));
     }
 }

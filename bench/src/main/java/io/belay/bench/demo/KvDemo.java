@@ -53,9 +53,9 @@ final class KvDemo extends Demo
         group.start();
         try (BelayStore store = BelayStore.connect(context()))
         {
-            await("the copies are not ready", () -> areReady(store));
+            await("the store replicas are not ready", () -> areReady(store));
             screen.verdict("store", true,
-                text("'belay kv serve' beside each node, pids %d and %d", stores.get(0).pid(), stores.get(1).pid()));
+                text("one replica ('belay kv serve') for each node, pids %d and %d", stores.get(0).pid(), stores.get(1).pid()));
 
             return countAndCheck(store);
         }
@@ -91,21 +91,21 @@ final class KvDemo extends Demo
     private int countAndCheck(final BelayStore store) throws RunException, IOException, InterruptedException
     {
         counters.start(this::context, config.seed());
-        screen.step("clients", text("%d count up the keys %s: read, add one, write, in a transaction. Half of them wait only " +
-            "%d ms", Counters.CLIENT_COUNT, String.join(", ", Counters.KEYS), Counters.IMPATIENT_MS));
+        screen.step("clients", text("%d clients increment the keys %s in read-modify-write transactions; half of them time out " +
+            "after %d ms", Counters.CLIENT_COUNT, String.join(", ", Counters.KEYS), Counters.IMPATIENT_MS));
         awaitCounts();
         final long pastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAST_S);
         group.await();
         loseOwner();
-        await("the copies are not ready", () -> areReady(store));
+        await("the store replicas are not ready", () -> areReady(store));
         loseStore(store);
 
         // Read the past while the clients are still running. On a busy machine the command's start-up may take longer than the
         // period that it looks back.
-        awaitClients("the clock stands still", () -> System.nanoTime() - pastNs > 0);
+        awaitClients("the wait for the historical read has not finished", () -> System.nanoTime() - pastNs > 0);
         final long valueBefore = get("get-past", "--at", "-" + PAST_S + "s");
         counters.stop();
-        awaitClients("a client does not learn what has become of its transaction", counters::haveEnded);
+        awaitClients("a client has not resolved the result of its last transaction", counters::haveEnded);
         counters.requireWell();
 
         return checkAndReport(store, valueBefore, get("get-now"));
@@ -125,36 +125,36 @@ final class KvDemo extends Demo
     private void awaitCounts() throws RunException, InterruptedException
     {
         final long wanted = counters.total() + COUNTS_OF_A_STEP;
-        awaitClients("the clients do not count", () -> counters.total() >= wanted);
+        awaitClients("the clients have made no progress", () -> counters.total() >= wanted);
     }
 
     private void loseOwner() throws RunException, InterruptedException
     {
         final ChildProcess owner = cluster.process(OWNER);
-        screen.step("kill", text("kill -9 %d: the owner, %s, after %,d counts", owner.pid(), owner.name(), counters.total()));
+        screen.step("kill", text("kill -9 %d: the owner, %s, after %,d increments", owner.pid(), owner.name(), counters.total()));
         cluster.kill(OWNER);
         awaitClients(STANDBY + " has not taken over", () -> cluster.isLive(STANDBY, 1));
         awaitCounts();
-        screen.verdict("node", true, STANDBY + " has taken over by itself, and the clients count on  W=1");
+        screen.verdict("node", true, STANDBY + " took over automatically, and the clients continue  W=1");
 
         final ChildProcess again = cluster.launchNode(OWNER);
-        awaitClients(OWNER + " is not back", () -> cluster.isLive(STANDBY, 2));
-        screen.verdict("node", true, text("%s is back as the standby, pid %d  W=2", OWNER, again.pid()));
+        awaitClients(OWNER + " has not rejoined", () -> cluster.isLive(STANDBY, 2));
+        screen.verdict("node", true, text("%s rejoined as the standby, pid %d  W=2", OWNER, again.pid()));
     }
 
     private void loseStore(final BelayStore store) throws RunException, InterruptedException
     {
         final ChildProcess victim = cluster.process("kv-" + STANDBY);
-        screen.step("kill", text("kill -9 %d: 'belay kv serve' beside %s, the new owner, after %,d counts",
+        screen.step("kill", text("kill -9 %d: the store replica of %s, the new owner, after %,d increments",
             victim.pid(), STANDBY, counters.total()));
         cluster.kill("kv-" + STANDBY);
         awaitCounts();
-        screen.verdict("store", true, "the clients count on, with the copy beside " + OWNER);
+        screen.verdict("store", true, "the clients continue with the store replica of " + OWNER);
 
         final ChildProcess again = launchStore(STANDBY);
-        awaitClients("the copy beside " + STANDBY + " is not back", () -> again.isReady() && areReady(store));
+        awaitClients("the store replica of " + STANDBY + " has not recovered", () -> again.isReady() && areReady(store));
         awaitCounts();
-        screen.verdict("store", true, text("the copy beside %s has caught up again, pid %d", STANDBY, again.pid()));
+        screen.verdict("store", true, text("the store replica of %s restarted and caught up, pid %d", STANDBY, again.pid()));
     }
 
     private long get(final String name, final String... more) throws RunException, InterruptedException
@@ -174,16 +174,17 @@ final class KvDemo extends Demo
         final List<Long> values = Counters.KEYS.stream().map((key) -> Counters.valueOf(store, key)).toList();
         final long sum = values.stream().mapToLong(Long::longValue).sum();
         final boolean isExact = values.equals(Counters.KEYS.stream().map(counters::count).toList());
-        screen.step("clients", text("%,d transactions counted; %,d had ended UNKNOWN, and were settled by resend",
+        screen.step("clients", text("%,d transactions committed; %,d UNKNOWN results were resolved by resending",
             counters.total(), counters.unknownCount()));
-        check("check", isExact, text("no count is lost or doubled: the keys are %s, together %,d", values, sum));
+        check("check", isExact, text("no increment was lost or duplicated: the values are %s, %,d in total", values, sum));
 
-        await("the copies do not reach the same txid", () -> areReady(store) && copies.get(0).txid() == copies.get(1).txid());
+        await("the store replicas have not reached the same txid", () ->
+            areReady(store) && copies.get(0).txid() == copies.get(1).txid());
         final boolean isSame = copies.get(0).digest() == copies.get(1).digest();
-        check("check", isSame, text("both copies are equal at txid %,d: digests %016x and %016x",
+        check("check", isSame, text("both store replicas are identical at txid %,d: digests %016x and %016x",
             copies.get(0).txid(), copies.get(0).digest(), copies.get(1).digest()));
         check("check", valueNow == values.get(0) && 0 < valueBefore && valueBefore < valueNow,
-            "the past can be read: 'belay kv get' was run with --at just before the clients stopped, and without afterwards");
+            "historical reads work: 'belay kv get' ran with --at just before the clients stopped, and without it afterwards");
 
         final boolean isPassed = report("belay-demo-kv/1", BenchJson.object(
             "counted", counters.total(), "sum", sum, "unknown", counters.unknownCount(), "txid", copies.get(0).txid(),

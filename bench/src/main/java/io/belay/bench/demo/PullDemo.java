@@ -85,11 +85,11 @@ final class PullDemo extends FilesDemo
 
         // Only the standby's files process is killed. Its node stays up, because without coordinators the owner could not
         // continue at W=1, and no further file could be published.
-        await(OWNER + " has not pulled the file of " + STANDBY, () -> has(OWNER, ORPHANED));
+        await(OWNER + " has not downloaded the file published at " + STANDBY, () -> has(OWNER, ORPHANED));
         cluster.kill("files-" + STANDBY);
         IoUtil.delete(folderOf(STANDBY).toFile(), true);
-        check("kill", !Files.exists(folderOf(STANDBY)), text("%s has pulled '%s'; then kill -9 of its origin, 'belay " +
-            "files run' at %s, whose folder is deleted", OWNER, ORPHANED, STANDBY));
+        check("kill", !Files.exists(folderOf(STANDBY)), text("%s downloaded '%s'; its origin, 'belay files run' at %s, was " +
+            "then killed (kill -9) and its files deleted", OWNER, ORPHANED, STANDBY));
 
         processes.awaitReady(serve);
         startThird();
@@ -115,14 +115,14 @@ final class PullDemo extends FilesDemo
             Files.write(file, bytes);
         }
 
-        screen.step("samples", SAMPLES.size() + " files of made-up bytes, seed " + config.seed());
+        screen.step("samples", SAMPLES.size() + " files of random bytes, seed " + config.seed());
     }
 
     private void announce(final String node, final String batch) throws RunException, InterruptedException
     {
         processes.awaitDone(processes.start("add-" + batch,
             filesCommand(node, "files", "add", directories.data().resolve(batch).toString())), PATIENCE_MS);
-        screen.verdict("announce", true, "'belay files add' at " + node + ": " +
+        screen.verdict("publish", true, "'belay files add' at " + node + ": " +
             String.join(", ", SAMPLES.stream().filter((sample) -> sample.isOf(batch)).map(Sample::name).toList()));
     }
 
@@ -132,7 +132,7 @@ final class PullDemo extends FilesDemo
         final ChildProcess driver = cluster.startDriver(THIRD);
         final ChildProcess puller = launchFiles(THIRD);
         processes.awaitReady(puller);
-        screen.verdict("third", true, text("%s has no node: 'belay files run' pid %d, own media driver pid %d, announcements " +
+        screen.verdict("download", true, text("%s has no node: 'belay files run' pid %d, media driver pid %d; learns of files " +
             "from 'belay serve' at %s", THIRD, puller.pid(), driver.pid(), server));
     }
 
@@ -155,8 +155,8 @@ final class PullDemo extends FilesDemo
             final String found = Files.exists(pulled) ? digest(pulled) : "";
             missing += found.isEmpty() ? 1 : 0;
             check("check", wanted.equals(found), text("%-22s %,11d bytes  %s", sample.name(), sample.length(),
-                found.isEmpty() ? "is not at " + THIRD :
-                "SHA-256 at " + THIRD + " " + found.substring(0, 16) + ", of the source " + wanted.substring(0, 16)));
+                found.isEmpty() ? "missing at " + THIRD :
+                "SHA-256 at " + THIRD + " " + found.substring(0, 16) + ", original " + wanted.substring(0, 16)));
             files.add(BenchJson.object(
                 "name", sample.name(), "bytes", sample.length(), "sha256", wanted, "equal", wanted.equals(found)));
         }

@@ -24,13 +24,13 @@ final class Quantity implements ITypeConverter<Double>
         final String digits = lower.replaceAll("[kmx]$", "");
         if (!digits.matches("\\d{1,12}(\\.\\d{1,9})?"))
         {
-            throw new TypeConversionException("'" + text + "' is no number, as 20000, 100K, 1M, 10x or max");
+            throw new TypeConversionException("'" + text + "' is not a valid number; examples: 20000, 100K, 1M, 10x, max");
         }
 
         final double number = Double.parseDouble(digits) * (lower.endsWith("k") ? 1e3 : lower.endsWith("m") ? 1e6 : 1);
         if (!(number > 0))
         {
-            throw new TypeConversionException("'" + text + "' is not above 0");
+            throw new TypeConversionException("'" + text + "' must be greater than 0");
         }
 
         return number;

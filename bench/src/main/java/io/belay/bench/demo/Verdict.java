@@ -100,16 +100,16 @@ record Verdict(
     /** Prints the results of the checks. */
     void show(final Screen screen)
     {
-        screen.verdict("check", isCountEqual(), String.format(Locale.ROOT, "acknowledged %,d, owner's journal %,d, " +
-            "standby's journal %,d", trader.acked(), owner.entries(), standby.entries()));
+        screen.verdict("check", isCountEqual(), String.format(Locale.ROOT, "event counts: acknowledged %,d, in the owner's " +
+            "journal %,d, in the standby's journal %,d", trader.acked(), owner.entries(), standby.entries()));
         screen.verdict("check", isSequenceWhole(), String.format(Locale.ROOT,
-            "lost %,d, gaps %,d, duplicates %,d, never acknowledged %,d",
+            "lost %,d, gaps %,d, duplicates %,d, stored but not acknowledged %,d",
             lost(), gaps(), duplicated(), unacknowledged()));
-        screen.verdict("check", arePayloadsEqual(), String.format(Locale.ROOT, "payloads byte for byte: %,d differ",
+        screen.verdict("check", arePayloadsEqual(), String.format(Locale.ROOT, "payloads compared byte for byte: %,d differ",
             found(Kind.ALTERED)));
         final HexFormat hex = HexFormat.of();
         screen.verdict("book", isStateHashEqual(), String.format(Locale.ROOT,
-            "state hash: trader %s, replay of owner's journal %s, of standby's %s (%,d orders rest)",
+            "order book hash: trader %s, owner's journal %s, standby's journal %s (%,d resting orders)",
             hex.toHexDigits(trader.stateHash()), hex.toHexDigits(owner.stateHash()),
             hex.toHexDigits(standby.stateHash()), trader.resting()));
         owner.violations().lines().forEach(screen::line);

@@ -34,7 +34,7 @@ public final class GeneratedFlow implements OrderFlow
     {
         if (!(ratePerSecond > 0))
         {
-            throw new IllegalArgumentException("rate " + ratePerSecond + " is not above 0");
+            throw new IllegalArgumentException("rate " + ratePerSecond + " must be greater than 0");
         }
 
         random = new SplitMix(seed);

@@ -117,12 +117,12 @@ public final class LobsterFile
         }
         catch (final CsvParseException ex)
         {
-            throw new LobsterFormatException(path + ": not a LOBSTER message file, or a quote is left open: " + ex.getMessage());
+            throw new LobsterFormatException(path + ": not a LOBSTER message file, or a quote is not closed: " + ex.getMessage());
         }
 
         if (0 == count)
         {
-            throw new LobsterFormatException(path + ": holds no event");
+            throw new LobsterFormatException(path + ": contains no events");
         }
     }
 
@@ -130,7 +130,7 @@ public final class LobsterFile
     {
         if (count == COUNT_MAX)
         {
-            throw line.wrong(": more than " + COUNT_MAX + " events; cut the file");
+            throw line.wrong(": more than " + COUNT_MAX + " events; shorten the file");
         }
 
         if (0 == count)

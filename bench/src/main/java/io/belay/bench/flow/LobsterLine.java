@@ -85,7 +85,8 @@ final class LobsterLine
             final int column = COLUMNS.indexOf(field.toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", " "));
             if (column >= 0 && column != i)
             {
-                throw wrong(i + 1, "stands above it, but the order of columns must be " + String.join(", ", COLUMNS));
+                throw wrong(i + 1, "is the heading of this column, but the columns must be in the order " + String.join(", ",
+                    COLUMNS));
             }
         }
 
@@ -98,7 +99,7 @@ final class LobsterLine
         if (fields.size() != COLUMN_COUNT)
         {
             throw wrong(
-                ": " + fields.size() + " columns in place of " + COLUMN_COUNT + " (" + String.join(", ", COLUMNS) + ")");
+                ": " + fields.size() + " columns instead of " + COLUMN_COUNT + " (" + String.join(", ", COLUMNS) + ")");
         }
 
         final long timeNs = time();
@@ -123,15 +124,16 @@ final class LobsterLine
     private long time() throws LobsterFormatException
     {
         final long timeNs =
-            number(TIME, NANOSECOND_DECIMALS, "is no time in seconds after midnight to the nanosecond, as 34200.004241176");
+            number(TIME, NANOSECOND_DECIMALS, "is not a time in seconds after midnight with at most 9 decimals, such as " +
+            "34200.004241176");
         if (timeNs < 0 || timeNs > TIME_MAX_NS)
         {
-            throw wrong(TIME, "is not 0 to " + TIME_MAX_NS / 1_000_000_000 + " seconds after midnight");
+            throw wrong(TIME, "is not in the range 0 to " + TIME_MAX_NS / 1_000_000_000 + " seconds after midnight");
         }
 
         if (timeNs < previousTimeNs)
         {
-            throw wrong(TIME, "is before the time of the event above");
+            throw wrong(TIME, "is earlier than the time of the previous event");
         }
 
         return timeNs;
@@ -139,10 +141,10 @@ final class LobsterLine
 
     private long whole(final int column, final long min, final long max) throws LobsterFormatException
     {
-        final long value = number(column, 0, "is no whole number");
+        final long value = number(column, 0, "is not an integer");
         if (value < min || value > max)
         {
-            throw wrong(column, "is not " + min + " to " + max);
+            throw wrong(column, "is not in the range " + min + " to " + max);
         }
 
         return value;

@@ -27,7 +27,7 @@ public final class OrderTimes
             final LobsterFile file = LobsterFile.read(orders);
             if (file.count() < 2 || 0 == file.durationNs())
             {
-                throw new LobsterFormatException(orders + ": holds no two events at different times");
+                throw new LobsterFormatException(orders + ": must contain at least two events with different times");
             }
 
             final OrderEvent event = new OrderEvent();

@@ -74,7 +74,7 @@ final class SavedNumber
     {
         if (GROUPED.matcher(text).matches())
         {
-            throw new IllegalArgumentException("may have separators of thousands: save the column without them");
+            throw new IllegalArgumentException("may contain thousands separators: save the column without them");
         }
 
         final Matcher parts = FORM.matcher(text);
@@ -87,7 +87,7 @@ final class SavedNumber
         if (null != parts.group(2) && decimals - Integer.parseInt(parts.group(2)) < decimalsMin)
         {
             throw new IllegalArgumentException(
-                "may have lost digits to its exponent: save the column as plain numbers, with all digits");
+                "may have been rounded by scientific notation: save the column as plain numbers, with all digits");
         }
 
         return new BigDecimal(text.replace(',', '.').replace(MINUS, '-'));

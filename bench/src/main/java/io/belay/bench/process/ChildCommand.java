@@ -19,13 +19,13 @@ import picocli.CommandLine.Spec;
     name = "child",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = "Runs a command that ends when its standard input does.")
+    description = "Runs a command, and exits when standard input is closed.")
 public final class ChildCommand implements SubCommand, Callable<Integer>
 {
-    @Option(names = "--delete", paramLabel = "DIR", description = "Directory to delete when the parent has died.")
+    @Option(names = "--delete", paramLabel = "DIR", description = "Directory to delete if the parent process dies.")
     private List<Path> directories = List.of();
 
-    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The command, after --.")
+    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The command to run, after --.")
     private List<String> command;
 
     @Spec

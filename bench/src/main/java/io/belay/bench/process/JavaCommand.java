@@ -72,7 +72,7 @@ public final class JavaCommand
         }
         catch (final URISyntaxException ex)
         {
-            throw new IllegalStateException("cannot tell where this program is", ex);
+            throw new IllegalStateException("cannot determine the location of this program", ex);
         }
     }
 

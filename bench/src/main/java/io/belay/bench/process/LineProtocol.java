@@ -63,7 +63,7 @@ public final class LineProtocol
 
                 if (ChildProcess.END.equals(line))
                 {
-                    throw new LoadException(child.name() + " ended too early" + lastOutput(child));
+                    throw new LoadException(child.name() + " exited unexpectedly" + lastOutput(child));
                 }
             }
         }
@@ -73,7 +73,7 @@ public final class LineProtocol
             throw new LoadException("interrupted while waiting for " + child.name(), ex);
         }
 
-        throw new LoadException(child.name() + " said no " + prefix.strip() + " within " +
+        throw new LoadException(child.name() + " did not print " + prefix.strip() + " within " +
             TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" + lastOutput(child));
     }
 
@@ -81,6 +81,6 @@ public final class LineProtocol
     {
         final String words = child.lastOutput();
 
-        return "; it said last: " + (words.isEmpty() ? "nothing" : words.replace(System.lineSeparator(), " | "));
+        return "; last output: " + (words.isEmpty() ? "none" : words.replace(System.lineSeparator(), " | "));
     }
 }

@@ -253,7 +253,8 @@ public final class LocalCluster implements AutoCloseable
         {
             if (!victim.kill() && !victim.awaitExit(EXIT_TIMEOUT_MS))
             {
-                throw new RunException(ExitCodes.PRECONDITION, victim.name() + " (pid " + victim.pid() + ") outlives kill -9");
+                throw new RunException(ExitCodes.PRECONDITION, victim.name() + " (pid " + victim.pid() + ") is still running " +
+                    "after kill -9");
             }
         }
 

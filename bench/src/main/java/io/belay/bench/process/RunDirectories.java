@@ -48,7 +48,7 @@ public final class RunDirectories
         }
         catch (final IOException ex)
         {
-            throw new RunException(ExitCodes.PRECONDITION, "cannot make the run's directories: " + ex, ex);
+            throw new RunException(ExitCodes.PRECONDITION, "cannot create the directories for the run: " + ex, ex);
         }
     }
 
@@ -64,7 +64,7 @@ public final class RunDirectories
         if (Files.isDirectory(out) && !isEmpty(out))
         {
             throw new RunException(ExitCodes.PRECONDITION,
-                out + " is not empty: name another directory, so that no earlier result is lost");
+                out + " is not empty: specify another directory, so that earlier results are not overwritten");
         }
     }
 

@@ -60,7 +60,7 @@ public final class RunProcesses implements AutoCloseable
         return start(name, command, ChildMain.READY, IGNORE);
     }
 
-    /** Starts a process that has a media driver. If this process dies, that one deletes the run's shared memory directory. */
+    /** Starts a process that has a media driver. If this process dies, the child deletes the run's shared memory directory. */
     ChildProcess startWithCleanup(final String name, final List<String> command) throws RunException
     {
         return startOther(name, java.asChild(command, directories.shared()), ChildMain.READY, IGNORE);
@@ -114,7 +114,7 @@ public final class RunProcesses implements AutoCloseable
     {
         if (isClosed)
         {
-            throw new RunException(ExitCodes.INTERNAL, "the run is ending");
+            throw new RunException(ExitCodes.INTERNAL, "the run is shutting down");
         }
 
         try
@@ -192,7 +192,7 @@ public final class RunProcesses implements AutoCloseable
         catch (final LoadException ex)
         {
             throw new RunException(
-                ExitCodes.NOT_DURABLE, ex.getMessage() + "; all that it said is in " + directories.log(child.name()), ex);
+                ExitCodes.NOT_DURABLE, ex.getMessage() + "; the full output is in " + directories.log(child.name()), ex);
         }
     }
 
@@ -238,7 +238,8 @@ public final class RunProcesses implements AutoCloseable
     {
         if (!child.awaitExit(timeoutMs))
         {
-            throw new RunException(ExitCodes.INTERNAL, child.name() + " does not end; see " + directories.log(child.name()));
+            throw new RunException(ExitCodes.INTERNAL, child.name() + " did not exit in time; see " +
+                directories.log(child.name()));
         }
 
         if (ExitCodes.OK != child.exitCode())
@@ -276,8 +277,8 @@ public final class RunProcesses implements AutoCloseable
             ExitCodes.NOT_DURABLE == code || ExitCodes.PRECONDITION == code;
 
         return new RunException(isKnown ? code : ExitCodes.INTERNAL, child.name() + " (pid " + child.pid() +
-            ") ended with exit code " + code + "; all that it said is in " + directories.log(child.name()) +
-            ", last:" + System.lineSeparator() + child.lastOutput().indent(2).stripTrailing());
+            ") exited with status " + code + "; the full output is in " + directories.log(child.name()) +
+            "; last lines:" + System.lineSeparator() + child.lastOutput().indent(2).stripTrailing());
     }
 
     @Override

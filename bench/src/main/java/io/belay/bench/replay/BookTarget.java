@@ -37,7 +37,7 @@ final class BookTarget implements ReplayTarget
         if (OrderEvent.LENGTH != frame.payloadLength() ||
             !event.wrap(frame.buffer(), frame.payloadOffset()).isReadable())
         {
-            throw refusal(frame, "is no order event: it has " + frame.payloadLength() + " bytes");
+            throw refusal(frame, "is not an order event: it has " + frame.payloadLength() + " bytes");
         }
 
         try
@@ -46,7 +46,7 @@ final class BookTarget implements ReplayTarget
         }
         catch (final IllegalArgumentException ex)
         {
-            throw refusal(frame, "is no order event: " + ex.getMessage());
+            throw refusal(frame, "is not an order event: " + ex.getMessage());
         }
 
         return true;
@@ -56,7 +56,7 @@ final class BookTarget implements ReplayTarget
     {
         return new CommandException(ExitCodes.PRECONDITION, "the frame with txid " +
             Long.toUnsignedString(frame.txid()) + " of market " + names.show(frame.marketId()) + " " + words +
-            "; the sample books take what `belay demo` appends");
+            "; the sample order books accept only frames written by 'belay demo'");
     }
 
     private LimitOrderBook book(final long marketId)

@@ -35,22 +35,22 @@ import picocli.CommandLine.Spec;
     name = "trader",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = "Runs a trading process of belay demo or belay crash.")
+    description = "Runs the sample trading process for 'belay demo' and 'belay crash'.")
 public final class TraderCommand implements SubCommand, Callable<Integer>
 {
     private static final String READY = "READY trader";
 
-    @Option(names = "--place", required = true, split = ",", description = "A node and the directory of its driver, " +
-        "as NODE=DIR; first the one to begin with.")
+    @Option(names = "--place", required = true, split = ",", description = "Nodes and their media driver directories, as " +
+        "NODE=DIR, in the order in which they are tried.")
     private Map<String, String> places;
 
-    @Option(names = "--market", required = true, split = ",", description = "To append to, wherever it is owned.")
+    @Option(names = "--market", required = true, split = ",", description = "Markets to append to, on whichever node owns them.")
     private List<String> markets;
 
-    @Option(names = "--history", required = true, description = "Where it writes what it did and was told.")
+    @Option(names = "--history", required = true, description = "File in which appends and their outcomes are recorded.")
     private Path file;
 
-    @Option(names = "--resend", description = "Leaves it to its client to send again what is refused or not answered.")
+    @Option(names = "--resend", description = "Lets the client automatically retry appends that are refused or get no response.")
     private boolean isResending;
 
     @Option(names = "--batch", description = "Sends appends in batches.")
@@ -59,32 +59,32 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
     @Option(names = "--compiler-priority", description = "Priority of the JIT compiler: IDLE or NORMAL.")
     private CompilerPriority compilerPriority = CompilerPriority.NORMAL;
 
-    @Option(names = "--orders", description = "LOBSTER message file; else its events are made up.")
+    @Option(names = "--orders", description = "LOBSTER message file. Default: synthetic events.")
     private Path orders;
 
-    @Option(names = "--seed", required = true, description = "Of its events.")
+    @Option(names = "--seed", required = true, description = "Seed for the synthetic events.")
     private long seed;
 
-    @Option(names = "--first-number", description = "Of its events.")
+    @Option(names = "--first-number", description = "Number of the first event.")
     private long firstNumber;
 
-    @Option(names = "--rate", required = true, description = "Appends a second: of an even pace, or the average.")
+    @Option(names = "--rate", required = true, description = "Appends per second: the fixed rate, or the average with --speed.")
     private double rate;
 
-    @Option(names = "--speed", description = "Of the events' own times, 0 for an even pace.")
+    @Option(names = "--speed", description = "Speed-up factor for the events' own timestamps; 0 for a fixed rate.")
     private double speed;
 
-    @Option(names = "--asap", description = "Sends each event as soon as there is room.")
+    @Option(names = "--asap", description = "Sends events as fast as they are accepted.")
     private boolean isAsap;
 
-    @Option(names = "--burst-ms", description = "Sends what has come due once in so many milliseconds, and leaves the " +
-        "processor to others in between. What is later than two of them moves all that follows.")
+    @Option(names = "--burst-ms", description = "Sends the due events in one burst per this many milliseconds, and sleeps in " +
+        "between. A lag of more than two intervals shifts the rest of the schedule.")
     private long burstMs;
 
-    @Option(names = "--latencies", description = "Interval log to write.")
+    @Option(names = "--latencies", description = "HdrHistogram interval log to write.")
     private Path latencyLog;
 
-    @Option(names = "--warmup", description = "Acknowledgements that are left out there.")
+    @Option(names = "--warmup", description = "Number of initial acknowledgements to exclude from the latency log.")
     private long warmup;
 
     @Spec
@@ -135,7 +135,7 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
             final Outcome refused = null == latencies ? trader.run() : run(trader, latencies);
             if (null != refused)
             {
-                spec.commandLine().getErr().println("belay trader: an append ended as " + refused);
+                spec.commandLine().getErr().println("belay trader: an append was refused: " + refused);
             }
 
             return null == refused ? ExitCodes.OK : ExitCodes.NOT_DURABLE;

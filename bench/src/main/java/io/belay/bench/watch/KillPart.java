@@ -69,15 +69,16 @@ final class KillPart implements Part<Pair>
         for (int round = 1; round <= rounds; round++)
         {
             final String node = 1 == round % 2 ? OWNER : STANDBY;
-            await(cluster, watch, "the pair as well", () -> isWell);
+            await(cluster, watch, "the cluster as healthy", () -> isWell);
             // Spread the kills over the poll interval. Otherwise each would come right after a poll.
             TimeUnit.MILLISECONDS.sleep(1000L * (round - 1) / rounds);
-            await(cluster, watch, "the pair as well", () -> isWell);
+            await(cluster, watch, "the cluster as healthy", () -> isWell);
 
             final long killNs = System.nanoTime();
             cluster.kill(node);
-            await(cluster, watch, node + " as dead", () -> shownDeadNs.containsKey(node));
-            notes.figure(WatchGoals.ROW, round, (shownDeadNs.get(node) - killNs) / 1e9, "s", "from kill -9 to the node's row");
+            await(cluster, watch, node + " as down", () -> shownDeadNs.containsKey(node));
+            notes.figure(WatchGoals.ROW, round, (shownDeadNs.get(node) - killNs) / 1e9, "s", "from kill -9 until the node is " +
+                "shown as down");
             if (round < rounds)
             {
                 cluster.start(node);

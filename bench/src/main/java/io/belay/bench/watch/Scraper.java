@@ -77,7 +77,7 @@ final class Scraper implements AutoCloseable
         thread.shutdown();
         if (!thread.awaitTermination(2L * TIMEOUT_MS, TimeUnit.MILLISECONDS))
         {
-            throw new LoadException("the answer of " + uri + " does not end");
+            throw new LoadException("the response from " + uri + " did not complete in time");
         }
 
         return takeMedianMs();

@@ -19,24 +19,24 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-        "Measures 'belay metrics' and 'belay cluster status' beside real pairs of nodes.",
-        "metrics: 5,000 appends a second over all markets while the owner's metrics are scraped each second, against no such " +
-            "process; the time of those scrapes, and the memory of the process.",
-        "kill: from kill -9 of a node with two markets to its row in 'cluster status --watch'."})
+        "Measures 'belay metrics' and 'belay cluster status' against real pairs of nodes.",
+        "metrics: append latency at 5,000 appends per second across all markets while the owner's metrics are scraped every " +
+            "second, compared with no metrics process. Also reports the scrape time and the memory of that process.",
+        "kill: time from kill -9 of a node with two markets until 'cluster status --watch' shows the node as down."})
 public final class WatchCommand extends PartsBenchmark
 {
     @Option(names = "--markets", paramLabel = "N", defaultValue = "1000",
-        description = "metrics: how many there are. Default: ${DEFAULT-VALUE}.")
+        description = "Number of markets in the metrics part. Default: ${DEFAULT-VALUE}.")
     private int markets;
 
     @QuickDefault("4s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "10s", converter = Duration.class,
-        description = "metrics: load at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of the JVM warm-up load in the metrics part. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @QuickDefault("2s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "6s", converter = Duration.class,
-        description = "metrics: of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement in the metrics part. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Override
@@ -44,7 +44,7 @@ public final class WatchCommand extends PartsBenchmark
     {
         if (markets < 1 || 0 == warmup.ns() || 0 == duration.ns())
         {
-            throw new LoadException("--markets, --warmup and --duration must be above 0");
+            throw new LoadException("--markets, --warmup and --duration must be greater than 0");
         }
 
         final List<Part<Pair>> parts = List.of(new MetricsPart(markets, warmup.ns(), duration.ns()), new KillPart());

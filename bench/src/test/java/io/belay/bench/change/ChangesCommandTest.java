@@ -54,7 +54,7 @@ class ChangesCommandTest
 
         assertEquals(2, Belay.commandLine().setErr(new PrintWriter(err)).execute(
             "bench", "changes", "--dir", directory.resolve("run").toString(), "--failovers", "-1"));
-        assertTrue(err.toString().contains("--failovers: there cannot be -1 of them"), err::toString);
+        assertTrue(err.toString().contains("--failovers must be 0 or more, but is -1"), err::toString);
         assertFalse(Files.exists(directory.resolve("run")));
     }
 
@@ -64,7 +64,7 @@ class ChangesCommandTest
     {
         final BenchFile found = run("--handovers", "3", "--promotions", "2", "--failovers", "0", "--rate", "1000");
 
-        assertTrue(out.toString().contains("to the first of the new one n=3 "), out::toString);
+        assertTrue(out.toString().contains("to the new owner's first    n=3 "), out::toString);
         assertTrue(out.toString().matches("(?s).*W=1 +n=2 .*"), out::toString);
         assertTrue(out.toString().matches("(?s).*W=2 +n=2 .*"), out::toString);
         assertEquals(15, found.figures().size());
@@ -88,10 +88,10 @@ class ChangesCommandTest
             System.clearProperty(PeerCommand.JAR_PROPERTY);
         }
 
-        assertTrue(out.toString().matches("(?s).*to the first of the new one +n=2 .*"), out::toString);
+        assertTrue(out.toString().matches("(?s).*to the new owner's first +n=2 .*"), out::toString);
         assertTrue(out.toString().matches("(?s).*planned restart: longest pause between two terms +n=2 .*"), out::toString);
-        assertTrue(out.toString().contains("both journals compared with them: all well"), out::toString);
-        assertTrue(out.toString().contains("Aeron Cluster is left out: "), out::toString);
+        assertTrue(out.toString().contains("audit of both journals: no violations"), out::toString);
+        assertTrue(out.toString().contains("Aeron Cluster is skipped: "), out::toString);
         assertEquals(0, found.figures().stream().filter((each) -> each.name().startsWith(ChangeGoals.LOST))
             .mapToDouble(BenchFile.Figure::value).findFirst().orElseThrow());
         final double p50Ms = found.goals().get(2).value();

@@ -44,7 +44,7 @@ class RecoveryCommandTest
             assertEquals(2, run("bench", command, "--rate", "0", "--dir", directory.resolve("run").toString()));
         }
 
-        assertTrue(err.toString().contains("--rate: there cannot be 0 appends a second"), err::toString);
+        assertTrue(err.toString().contains("--rate must be at least 1 append per second, but is 0"), err::toString);
         assertFalse(Files.exists(directory.resolve("run")));
     }
 
@@ -72,7 +72,7 @@ class RecoveryCommandTest
         assertEquals(List.of(), found.goals().stream().filter((goal) -> 0 == goal.rounds()).toList());
         assertTrue(found.goals().stream().mapToDouble(Goal::value).allMatch((value) -> value > 0), out::toString);
         assertEquals(2, found.measurements().size());
-        assertTrue(out.toString().contains("caught up, beside live appends"), out::toString);
+        assertTrue(out.toString().contains("catch-up rate during live appends"), out::toString);
         assertFalse(Files.exists(run.resolve("alpha")));
     }
 }

@@ -22,19 +22,19 @@ class DemoConfigTest
     @Test
     void shouldSayThatAFileIsRepeatedWhenItHoldsFewerEventsThanAreSent()
     {
-        assertEquals("998 events of orders.csv, repeated 101 times with new order ids, spaced evenly",
+        assertEquals("998 events from orders.csv, repeated 101 times with new order ids, spaced evenly",
             config(998, 100_000, 0, false, 1).flowText());
         assertEquals(51, config(998, 100_000, 0, false, 2).rounds());
-        assertEquals("998 events of orders.csv, repeated 2 times with new order ids",
+        assertEquals("998 events from orders.csv, repeated 2 times with new order ids",
             config(998, 999, 1, false, 1).flowText());
     }
 
     @Test
     void shouldSayNothingOfRepeatingWhenTheFileIsLongEnough()
     {
-        assertEquals("998 events of orders.csv, spaced evenly", config(998, 998, 0, false, 1).flowText());
-        assertEquals("998 events of orders.csv, their own times left out", config(998, 10, 0, true, 1).flowText());
-        assertEquals("made-up events, seed 42", config(0, 10, 1, false, 1).flowText());
+        assertEquals("998 events from orders.csv, spaced evenly", config(998, 998, 0, false, 1).flowText());
+        assertEquals("998 events from orders.csv, ignoring their timestamps", config(998, 10, 0, true, 1).flowText());
+        assertEquals("synthetic order events, seed 42", config(0, 10, 1, false, 1).flowText());
         assertEquals(0, config(0, 10, 1, false, 1).rounds());
     }
 

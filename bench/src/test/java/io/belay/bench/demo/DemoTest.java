@@ -100,10 +100,12 @@ class DemoTest
         final int exitCode = demo("--sealed", "--count", "2000", "--rate", "2000", "--out", directory.resolve("out").toString());
 
         assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
-        assertTrue(out.toString().contains("wrong secret heard nothing"), out::toString);
+        assertTrue(out.toString().contains("wrong secret received nothing"), out::toString);
         assertTrue(out.toString().contains("after 1,500 frames each driver seals with"), out::toString);
-        assertTrue(out.toString().contains("read 2,000 frames meanwhile, and has the same books"), out::toString);
-        for (final String words : List.of("'risk' has read", "'risk' cannot append", "'risk' was revoked", "each was durable"))
+        assertTrue(out.toString().contains("read 2,000 frames during the rotation, and built the same order books"),
+            out::toString);
+        for (final String words : List.of("'risk' (role read) read", "'risk' cannot append", "'risk' was revoked",
+            "each was durable"))
         {
             assertTrue(out.toString().contains(words), out::toString);
         }
@@ -148,8 +150,9 @@ class DemoTest
         assertEquals(2, demo("--pull", "--sealed"));
         assertEquals(2, demo("--kv", "--kill-owner"));
 
-        for (final String words : List.of("--cold excludes --pull:", "--cold excludes --kill-owner and --count:",
-            "--rate is 100 to", "--pull excludes --encrypted:", "--kv excludes --kill-owner:"))
+        for (final String words : List.of("--cold cannot be combined with --pull:",
+            "--cold cannot be combined with --kill-owner and --count:", "--rate must be from 100 to",
+            "--pull cannot be combined with --encrypted:", "--kv cannot be combined with --kill-owner:"))
         {
             assertTrue(err.toString().contains(words), err::toString);
         }

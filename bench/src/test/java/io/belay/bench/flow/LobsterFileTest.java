@@ -30,33 +30,33 @@ class LobsterFileTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "Time,Type,Order ID,Size,Price,Direction | column 1 (time): 'Time' is no time in seconds",
-        "123456789012,1,11,18,5853300,1 | column 1 (time): '123456789012' is no time",
-        "34200.1,1,11,18,5853300 | 5 columns in place of 6",
-        "34200.1,1,11,18,5853300,1,7 | 7 columns in place of 6",
-        "34200.,1,11,18,5853300,1 | column 1 (time): '34200.' is no time",
-        "2012-06-21 09:30:01,1,11,18,5853300,1 | column 1 (time): '2012-06-21 09:30:01' is no time in seconds",
-        "3.42E+04,1,11,18,5853300,1 | column 1 (time): '3.42E+04' may have lost digits to its exponent",
-        "34200.0042411761,1,11,18,5853300,1 | to the nanosecond",
-        "34199,1,11,18,5853300,1 | is before the time of the event above",
+        "Time,Type,Order ID,Size,Price,Direction | column 1 (time): 'Time' is not a time in seconds",
+        "123456789012,1,11,18,5853300,1 | column 1 (time): '123456789012' is not a time",
+        "34200.1,1,11,18,5853300 | 5 columns instead of 6",
+        "34200.1,1,11,18,5853300,1,7 | 7 columns instead of 6",
+        "34200.,1,11,18,5853300,1 | column 1 (time): '34200.' is not a time",
+        "2012-06-21 09:30:01,1,11,18,5853300,1 | column 1 (time): '2012-06-21 09:30:01' is not a time in seconds",
+        "3.42E+04,1,11,18,5853300,1 | column 1 (time): '3.42E+04' may have been rounded by scientific notation",
+        "34200.0042411761,1,11,18,5853300,1 | with at most 9 decimals",
+        "34199,1,11,18,5853300,1 | is earlier than the time of the previous event",
         "999999999,1,11,18,5853300,1 | seconds after midnight",
-        "34201,8,11,18,5853300,1 | column 2 (type): '8' is not 1 to 7",
-        "34201,0,11,18,5853300,1 | column 2 (type): '0' is not 1 to 7",
-        "34201,1,0,18,5853300,1 | column 3 (order id): '0' is not 1",
-        "34201,1,x,18,5853300,1 | column 3 (order id): 'x' is no whole number",
-        "34201,1,1.61136E+07,18,5853300,1 | column 3 (order id): '1.61136E+07' may have lost digits to its exponent",
-        "34201,1,9999999999999999999,18,5853300,1 | column 3 (order id): '9999999999999999999' is no whole number",
-        "34201,1,11,0,5853300,1 | column 4 (size): '0' is not 1",
-        "34201,1,11,-5,5853300,1 | column 4 (size): '-5' is not 1",
-        "34201,1,11,2147483648,5853300,1 | column 4 (size): '2147483648' is not 1",
-        "34201,1,11,1.000,5853300,1 | column 4 (size): '1.000' may have separators of thousands",
-        "34201,1,11,18,5 853 300,1 | column 5 (price): '5 853 300' may have separators of thousands",
-        "34201,1,11,18,-1,1 | column 5 (price): '-1' is not 1",
-        "34201,7,0,0,2,-1 | column 5 (price): '2' is not -1 to 1",
-        "34201,1,11,18,5853300.5,1 | column 5 (price): '5853300.5' is no whole number",
+        "34201,8,11,18,5853300,1 | column 2 (type): '8' is not in the range 1 to 7",
+        "34201,0,11,18,5853300,1 | column 2 (type): '0' is not in the range 1 to 7",
+        "34201,1,0,18,5853300,1 | column 3 (order id): '0' is not in the range 1",
+        "34201,1,x,18,5853300,1 | column 3 (order id): 'x' is not an integer",
+        "34201,1,1.61136E+07,18,5853300,1 | column 3 (order id): '1.61136E+07' may have been rounded by scientific notation",
+        "34201,1,9999999999999999999,18,5853300,1 | column 3 (order id): '9999999999999999999' is not an integer",
+        "34201,1,11,0,5853300,1 | column 4 (size): '0' is not in the range 1",
+        "34201,1,11,-5,5853300,1 | column 4 (size): '-5' is not in the range 1",
+        "34201,1,11,2147483648,5853300,1 | column 4 (size): '2147483648' is not in the range 1",
+        "34201,1,11,1.000,5853300,1 | column 4 (size): '1.000' may contain thousands separators",
+        "34201,1,11,18,5 853 300,1 | column 5 (price): '5 853 300' may contain thousands separators",
+        "34201,1,11,18,-1,1 | column 5 (price): '-1' is not in the range 1",
+        "34201,7,0,0,2,-1 | column 5 (price): '2' is not in the range -1 to 1",
+        "34201,1,11,18,5853300.5,1 | column 5 (price): '5853300.5' is not an integer",
         "34201,1,11,18,5853300,0 | column 6 (direction): '0' is neither",
-        "34201,1,11,18,5853300,2 | column 6 (direction): '2' is not -1 to 1",
-        "34201,1,\u001B[2J,18,5853300,1 | column 3 (order id): '\\u001b[2J' is no whole number"})
+        "34201,1,11,18,5853300,2 | column 6 (direction): '2' is not in the range -1 to 1",
+        "34201,1,\u001B[2J,18,5853300,1 | column 3 (order id): '\\u001b[2J' is not an integer"})
     void shouldNameFileLineAndColumnWhenALineIsWrong(final String line, final String expected) throws IOException
     {
         assertRefused(GOOD + line + "\n", ": line 2", expected);
@@ -64,10 +64,10 @@ class LobsterFileTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "time,type,size,order id,price,direction | : line 1, column 3 (order id): 'size' stands above it",
+        "time,type,size,order id,price,direction | : line 1, column 3 (order id): 'size' is the heading of this column",
         "PK\u0003\u0004! | : line 1: not a LOBSTER message file",
-        "\"34200.5 | a quote is left open",
-        "1 | : line 1: 1 columns in place of 6"})
+        "\"34200.5 | a quote is not closed",
+        "1 | : line 1: 1 columns instead of 6"})
     void shouldRefuseWhenTheBeginningIsNoHeader(final String line, final String expected) throws IOException
     {
         assertRefused(line + "\n" + GOOD.repeat(10_000), "", expected);

@@ -80,7 +80,8 @@ class ChildProcessTest
     {
         try (ChildProcess child = shell("echo one; echo two >&2"))
         {
-            assertSays("shell ended too early; it said last: one | two", () -> LineProtocol.await(child, "READY", TIMEOUT_NS));
+            assertSays("shell exited unexpectedly; last output: one | two",
+                () -> LineProtocol.await(child, "READY", TIMEOUT_NS));
         }
     }
 
@@ -100,7 +101,7 @@ class ChildProcessTest
         {
             LineProtocol.await(child, "busy", TIMEOUT_NS);
 
-            assertSays("shell said no READY within 0 s", () -> LineProtocol.await(child, "READY", 50_000_000));
+            assertSays("shell did not print READY within 0 s", () -> LineProtocol.await(child, "READY", 50_000_000));
         }
     }
 

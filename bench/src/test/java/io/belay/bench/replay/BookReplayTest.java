@@ -58,7 +58,7 @@ class BookReplayTest
 
         assertEquals(6, replay("--market", AuditedJournal.MARKET));
         assertTrue(err.toString().contains(
-            "replay: the frame with txid 2 of market DEMO-01 is no order event: it has 47 bytes"), err.toString());
+            "replay: the frame with txid 2 of market DEMO-01 is not an order event: it has 47 bytes"), err.toString());
         assertTrue(out.toString().startsWith("failed frames=1 "), out.toString());
     }
 
@@ -76,7 +76,7 @@ class BookReplayTest
         assertEquals(6, replay());
         assertTrue(err.toString().contains(" txid 1 of market "), err.toString());
         assertEquals(6, replay("--from", "2"));
-        assertTrue(err.toString().contains("unknown type of event"), err.toString());
+        assertTrue(err.toString().contains("unknown event type"), err.toString());
     }
 
     @Test
