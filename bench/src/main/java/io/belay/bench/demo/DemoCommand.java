@@ -109,9 +109,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private int readers;
 
     @Option(names = {"--encrypted", "--sealed"},
-        description = "Each node has a driver of its own, which seals its links. Afterwards a reader " +
-        "with a wrong secret must hear nothing, and one with the right secret all, while that is replaced. Then a reader " +
-        "with the role 'read' reads, cannot append, and is revoked while trading continues.")
+        description = "Gives each node its own media driver with encrypted links. Then shows that a wrong secret is rejected, " +
+            "and demonstrates secret rotation, roles and revocation.")
     private boolean sealed;
 
     @Option(names = "--cold", paramLabel = "DIR", description = "Runs the disaster recovery demo. The markets are backed up to " +
