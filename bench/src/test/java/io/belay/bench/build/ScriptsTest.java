@@ -104,7 +104,7 @@ class ScriptsTest
     void shouldSayHowFarTheBuildIsAndNothingElseOfIt() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn",
-            "echo '[INFO] Building Belay :: engine :: client 0.2.0          [4/9]'\n" +
+            "echo '[INFO] Building Belay :: engine :: client 0.3.0          [4/9]'\n" +
             "echo '[INFO] Building jar: client.jar'\n" +
             "echo '[WARNING] JAR will be empty'\n" + BUILD);
 
