@@ -275,7 +275,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
 
         if (sealed && (killOwner || killStandby))
         {
-            throw wrong("--encrypted cannot be combined with --kill-owner or --kill-standby: the sample trading process uses only " +
+            throw wrong("--encrypted cannot be combined with --kill-owner or --kill-standby: the sample trading process uses " +
+                "only " +
                 "one media driver");
         }
 
