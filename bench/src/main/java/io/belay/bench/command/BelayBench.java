@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * A benchmark of Belay alone, round by round, each with new processes and empty journals.
+ * Base class of the benchmarks that measure only Belay. Each round starts new processes with empty journals.
  */
 @Command(footer = {
     "",
@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 abstract class BelayBench extends Benchmark
 {
     private static final String SYSTEM = "belay";
-    /** For starting and stopping the processes of a round. */
+    /** Estimated time to start and stop the processes of one round. */
     private static final int START_SECONDS = 8;
 
     @Option(names = "--bytes", paramLabel = "N", defaultValue = "256",
@@ -90,7 +90,7 @@ abstract class BelayBench extends Benchmark
     @Option(names = "--keep", description = "Keeps the journals.")
     private boolean keep;
 
-    /** What is run in each round, the warm-up first. */
+    /** Returns the loads of one round, starting with the warm-up. */
     abstract List<LoadPlan> plans();
 
     @Override

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Measures.
+ * The {@code belay bench} command, which groups the benchmarks.
  */
 @Command(
     name = "bench",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Latency at a rate.
+ * The {@code belay bench latency} command: measures latency under one load.
  */
 @Command(
     name = "latency",
@@ -70,7 +70,7 @@ final class LatencyCommand extends BelayBench
             List.of(warmup(), openWarmup(), plan.over(markets));
     }
 
-    /** Before anything is started. */
+    /** Validates the order file before any process is started. */
     private void readOrders()
     {
         try

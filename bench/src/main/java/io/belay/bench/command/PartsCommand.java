@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Benchmarks of the parts. They run in processes of their own, whose class path holds JMH; that of the product does not.
+ * The {@code belay bench parts} command: runs the JMH microbenchmarks. They run in separate processes because JMH is not on the
+ * product's class path.
  */
 @Command(
     name = "parts",
@@ -39,7 +40,7 @@ final class PartsCommand implements Callable<Integer>
     private static final List<List<String>> QUICK_OPTIONS = List.of(
         List.of("-wi", "1"), List.of("-w", "200ms"), List.of("-i", "2"), List.of("-r", "200ms"),
         List.of("-jvmArgsPrepend", "-Dbelay.bench.quick=true"));
-    /** Typical times of all benchmarks together. */
+    /** Typical total duration of all microbenchmarks. */
     private static final int SECONDS = 280;
     private static final int QUICK_SECONDS = 60;
 
@@ -98,7 +99,7 @@ final class PartsCommand implements Callable<Integer>
         spec.commandLine().getOut().flush();
     }
 
-    /** JMH starts a process for each benchmark: none may outlive this one. */
+    /** Terminates JMH and the JVMs that it forked, so that none outlives this process. */
     private static void end(final Process process)
     {
         process.descendants().forEach(ProcessHandle::destroy);

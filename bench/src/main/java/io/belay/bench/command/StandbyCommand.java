@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The second host of a benchmark. */
+/** The {@code belay bench standby} command: runs the standby's side of a two-host benchmark. */
 @Command(
     name = "standby",
     mixinStandardHelpOptions = true,

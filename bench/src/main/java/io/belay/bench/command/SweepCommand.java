@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Latency at several rates.
+ * The {@code belay bench sweep} command: measures latency at a series of rates.
  */
 @Command(
     name = "sweep",

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Rate in a closed loop.
+ * The {@code belay bench throughput} command: measures throughput in a closed loop.
  */
 @Command(
     name = "throughput",

@@ -1,2 +1,2 @@
-/** The command {@code belay bench}, with the benchmarks of Belay alone. */
+/** The {@code belay bench} command, and the subcommands that measure only Belay. */
 package io.belay.bench.command;

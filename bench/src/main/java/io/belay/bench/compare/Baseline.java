@@ -10,16 +10,16 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.process.JavaCommand;
 
 /**
- * Another build of Belay. It runs with the JVM and the JVM flags of this process.
+ * Another build of Belay, which runs with the JVM and the JVM flags of this process.
  *
- * @param directory that contains {@code belay.jar} and {@code lib}.
+ * @param directory the directory that contains {@code belay.jar} and {@code lib}.
  */
 public record Baseline(Path directory)
 {
     /** Finds the build in a directory, which may also be the root of a built clone. */
     public static Baseline in(final Path named)
     {
-        if (named.toString().isEmpty()) // It would mean the current directory, which may hold this very build.
+        if (named.toString().isEmpty()) // An empty path means the current directory, which may contain this same build.
         {
             throw new LoadException("--baseline is empty: if scripts/baseline failed, see its message");
         }

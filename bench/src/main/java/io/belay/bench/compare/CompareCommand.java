@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Belay, the floor and the peers in one run.
+ * The {@code belay bench compare} command: measures Belay, the machine's floor and the peer systems in one run.
  */
 @Command(
     name = "compare",
@@ -115,7 +115,7 @@ public final class CompareCommand extends GoalBenchmark
         return conclude(found, rounds, new Goals(found.results()).rows());
     }
 
-    /** Shows a figure that has no row in the table of goals. */
+    /** Prints the median of a metric that has no row in the table of goals. */
     private static void showMedian(final Findings found, final String name)
     {
         final List<Figure> figures =
@@ -156,7 +156,7 @@ public final class CompareCommand extends GoalBenchmark
             only.isEmpty() ? isQuick && Contenders.SYSTEMS_NOT_IN_QUICK_RUN.contains(each.name()) : !only.contains(each.name()));
         if (all.stream().anyMatch(Contenders::isPeer))
         {
-            PeerCommand.jar(); // Refuses before anything is measured.
+            PeerCommand.jar(); // Fails early if the peers are not built.
         }
 
         if (!variant.isEmpty())

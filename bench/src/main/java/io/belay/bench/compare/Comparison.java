@@ -22,14 +22,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has contenders up at the same time, and gives them each load in turn, in the reverse order each round. So the two sides of a
- * ratio are measured within seconds, and a drift of the machine meets both alike.
+ * Keeps several systems running and applies each load to one system at a time, reversing the order every round. Both sides of a
+ * ratio are thus measured within seconds of each other, and drift in the machine's speed affects both equally.
  * <p>
- * All but the system under load are stopped. One that fails is named and ended; the others continue.
+ * All systems except the one under load are suspended. A system that fails is reported and shut down; the others continue.
  */
 final class Comparison
 {
-    /** For starting and stopping the processes of one system. */
+    /** Estimated time to start and stop the processes of one system. */
     static final int START_SECONDS = 4;
 
     /** The JIT compilers are usually idle after this time. */
@@ -38,25 +38,25 @@ final class Comparison
     private final Findings found;
     private final long warmUpLimitNs;
 
-    /** A contender that is up. */
+    /** A contender whose processes are running. */
     private record Entrant(Contender contender, LocalCluster site, LoadedSystem system, String warmUp)
     {
     }
 
-    /** Warms each system once with those of its plans that have no window. */
+    /** Creates a comparison that warms up each system once, using its plans that have no measurement window. */
     Comparison(final Findings found)
     {
         this(found, 0);
     }
 
-    /** Warms each system until its JIT compilers are idle, or until the time limit. */
+    /** Creates a comparison that warms up each system until its JIT compilers are idle or the time limit is reached. */
     Comparison(final Findings found, final long warmUpLimitNs)
     {
         this.found = found;
         this.warmUpLimitNs = warmUpLimitNs;
     }
 
-    /** Of the options with these names. */
+    /** Validates the options {@code --rounds}, {@code --warmup} and {@code --duration}. */
     static void requireFigures(final int rounds, final Duration warmup, final Duration duration)
     {
         if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
@@ -75,7 +75,7 @@ final class Comparison
             .mapToDouble((each) -> START_SECONDS + warmUpSeconds + rounds * LoadPlan.seconds(each.plans())).sum();
     }
 
-    /** Starts the contenders and warms them up, measures these rounds, and ends them. */
+    /** Starts and warms up the contenders, measures the given rounds, and shuts the contenders down. */
     void run(final List<Contender> contenders, final int firstRound, final int lastRound)
         throws IOException, InterruptedException
     {
@@ -126,7 +126,7 @@ final class Comparison
         return new Entrant(contender, site, system, warmUp);
     }
 
-    /** Returns a description for the report. */
+    /** Warms up a system and returns a description of the warm-up for the report. */
     private String warmUp(final Contender contender, final LocalCluster site, final LoadedSystem system)
         throws RunException, IOException, InterruptedException
     {
@@ -185,13 +185,13 @@ final class Comparison
         entrant.site.discard();
     }
 
-    /** Where a system keeps its files. They stay when it has failed. */
+    /** Returns the directory for a system's files, which are kept if the system fails. */
     Path directory(final String name, final int round)
     {
         return found.directory().resolve("round-" + round).resolve(name);
     }
 
-    /** Answers whether the step has succeeded, and names it if not. */
+    /** Runs a step and returns whether it succeeded. A failure is reported with the round number. */
     boolean attempt(final int round, final Findings.Step step) throws IOException, InterruptedException
     {
         return found.attempt("round " + round, step);

@@ -22,7 +22,7 @@ final class Compilers
     private final Path proc;
     private final List<Long> pids;
 
-    /** By thread, so that the time of a compiler thread still counts after the JVM has retired it. */
+    /** CPU ticks by thread, so that a compiler thread's time still counts after the JVM has terminated the thread. */
     private final Map<File, Long> ticks = new HashMap<>();
 
     Compilers(final Path proc, final List<Long> pids)
@@ -31,7 +31,10 @@ final class Compilers
         this.pids = pids;
     }
 
-    /** Samples the threads. Returns true if all sleep: one that waits for a core has work, although it uses no CPU time. */
+    /**
+     * Samples the threads and returns true if all are sleeping. A thread that is waiting for a CPU has work, although it uses no
+     * CPU time.
+     */
     boolean areAsleep()
     {
         boolean areAsleep = true;
@@ -52,7 +55,7 @@ final class Compilers
         return areAsleep && !ticks.isEmpty();
     }
 
-    /** Returns their CPU time up to the last sample. */
+    /** Returns the threads' total CPU time as of the last sample. */
     long cpuNs()
     {
         return ticks.values().stream().mapToLong(Long::longValue).sum() * TICK_NS;

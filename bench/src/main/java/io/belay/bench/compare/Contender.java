@@ -10,22 +10,22 @@ import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 
 /**
- * A system that is compared with others.
+ * A system that takes part in a comparison.
  *
- * @param name    in the results.
- * @param plans   that it is loaded with. Those without a window only warm it up.
- * @param starter of its processes.
- * @param java    starts its nodes and driver.
+ * @param name    the system's name in the results.
+ * @param plans   the loads to apply. Plans without a measurement window only warm the system up.
+ * @param starter starts the system's processes.
+ * @param java    the command that starts its nodes and media driver.
  */
 record Contender(String name, List<LoadPlan> plans, Starter starter, JavaCommand java)
 {
-    /** A system that runs this build. */
+    /** Creates a contender that runs this build. */
     Contender(final String name, final List<LoadPlan> plans, final Starter starter)
     {
         this(name, plans, starter, JavaCommand.ofThisProcess());
     }
 
-    /** Starts the system on an empty site, with which it ends. */
+    /** Starts a system in an empty {@link LocalCluster}. Closing the cluster stops the system. */
     @FunctionalInterface
     interface Starter
     {

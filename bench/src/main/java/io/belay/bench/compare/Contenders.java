@@ -21,10 +21,10 @@ import io.belay.bench.system.BelaySystem;
 import io.belay.driver.DriverProfile;
 
 /**
- * Everything that is measured in a round, by name.
+ * Creates the systems that a comparison can measure.
  *
- * @param settings of Belay.
- * @param loads    that the systems get.
+ * @param settings Belay's settings.
+ * @param loads    the loads to apply.
  * @param isCore   whether systems get only the loads that {@link Goals#rows} needs.
  */
 record Contenders(BelaySettings settings, Loads loads, boolean isCore)
@@ -34,16 +34,16 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     private static final String BOOKKEEPER = "bookkeeper";
     private static final int RATE_IN_FLIGHT = 256;
 
-    /** Neither a goal nor the floor needs these, and starting a system takes most of its time in a quick run. */
+    /** Neither a goal nor the floor needs these systems, and startup dominates a system's time in a quick run. */
     static final List<String> SYSTEMS_NOT_IN_QUICK_RUN = List.of(Goals.HELD_SYSTEM, FloorMain.ECHO, BOOKKEEPER);
 
-    /** On the disk, for a system that keeps all that it is sent. */
+    /** Free disk space required for a system that retains everything it receives. */
     private static final long ROOM_BYTES = 6L << 30;
 
-    /** The same for all that are up at once, of which none has written much when the last one starts. */
+    /** Free disk space required for all systems together. It is checked at startup, when none has written much yet. */
     private static final long ROOM_BYTES_OF_ALL = 16L << 30;
 
-    /** The floor at 1 in flight and at a fixed rate: disk, network, shared memory. */
+    /** Returns the disk, network and shared memory floors, each measured with one request in flight and at a fixed rate. */
     List<Contender> floors()
     {
         final List<LoadPlan> one = loads.withFirstOpenLoop(List.of(loads.closed(1)));
@@ -92,7 +92,7 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         return contender.name().startsWith(Goals.CLUSTER_PREFIX) || BOOKKEEPER.equals(contender.name());
     }
 
-    /** Belay under the same loads, with other lines in the configuration of its nodes. */
+    /** Returns Belay with the same loads and additional node settings. */
     Contender variant(final List<String> nodeLines)
     {
         return belay(Goals.VARIANT, settings.with(nodeLines), belayPlans());
@@ -129,14 +129,14 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         return new Contender(name, plans, (site, round) -> bare(site, name, round, ""));
     }
 
-    /** The processes of an echo poll, and wake nobody. */
+    /** Returns a driver profile that polls, because the echo processes send no wake-up signals. */
     private String pollingProfile()
     {
         return DriverProfile.FRUGAL.profileName().equals(settings.profile()) ?
             DriverProfile.DEV.profileName() : settings.profile();
     }
 
-    /** A floor with Belay's media driver. */
+    /** Returns a floor benchmark that uses Belay's media driver. */
     static Contender besideDriver(final String name, final String profile, final String idle, final List<LoadPlan> plans)
     {
         return new Contender(name, plans, (site, round) ->
@@ -149,7 +149,7 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         });
     }
 
-    /** A floor without a driver. The pair blocks while it waits. */
+    /** Starts a floor benchmark that needs no media driver. The NIO pair blocks while idle. */
     private Loader bare(final LocalCluster site, final String name, final int round, final String suffix) throws RunException
     {
         return new Loader(site.processes(), name + suffix, floorCommand(),

@@ -11,7 +11,8 @@ import io.belay.bench.result.Measurement;
 import org.HdrHistogram.Histogram;
 
 /**
- * Two processes that write and sync at the same time on one disk, as two nodes on one machine must. The times of both count.
+ * Two processes that write and fsync concurrently on one disk, as two nodes on one machine do. The result combines the latencies
+ * of both.
  */
 record DiskFloor(Loader first, Loader second) implements LoadedSystem
 {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures readers: what they cost, and how fast they are.
+ * The {@code belay bench fanout} command: measures the overhead, latency and throughput of readers.
  */
 @Command(
     name = "fanout",
@@ -83,13 +83,16 @@ public final class FanoutCommand extends GoalBenchmark
             LoadPlan.seconds(belay.single());
     }
 
-    /** One message is on its way at a time, so that both sides always wait as a reader does; half of a round trip is one way. */
+    /**
+     * Returns the Aeron IPC echo. With one message in flight, both sides idle between messages as a reader does. Half a round
+     * trip is the one-way latency.
+     */
     private Contender echo()
     {
         return waiting(FanoutGoals.ECHO, List.of(LoadPlan.closed(1, FanoutRound.BYTES, warmup.ns() / 4, duration.ns())));
     }
 
-    /** Each waits as Belay's own processes do. */
+    /** Returns a contender with the same idle strategy as Belay's processes. */
     private Contender waiting(final String name, final List<LoadPlan> plans)
     {
         return Contenders.besideDriver(name, system.profile(), "wait", plans);

@@ -21,13 +21,13 @@ import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 
 /**
- * Belay under the same loads with and without readers. They come and go while its nodes run on: so what differs between two
- * processes is no part of the difference.
+ * One round of measuring Belay under the same loads with and without readers. The nodes keep running while readers start and
+ * stop, so that variation between node processes does not affect the comparison.
  *
- * @param found    so far.
- * @param round    of the run, from 1.
- * @param warmupNs of each load, since that comes from a new process.
- * @param windowNs of each measurement.
+ * @param found    collects the results.
+ * @param round    the round number, starting at 1.
+ * @param warmupNs warm-up time of each phase, since each phase starts a new load generator process.
+ * @param windowNs duration of each measurement.
  */
 record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
 {
@@ -38,7 +38,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
     private static final double RATE = 5000;
     private static final long SETTLE_NS_MIN = 500_000_000L;
 
-    /** A load with some readers beside it. */
+    /** A list of loads, and the numbers of live and stalled readers during them. */
     private record Phase(String name, int live, int stopped, List<LoadPlan> plans)
     {
     }
@@ -53,7 +53,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
         return List.of(warmup(), openWarmup(), open());
     }
 
-    /** What a market is loaded with while a reader is timed: one append is on its way, as one message is over Aeron IPC. */
+    /** Returns the loads for measuring reader latency. One append is in flight, to match the Aeron IPC echo. */
     List<LoadPlan> single()
     {
         return List.of(warmup(), LoadPlan.closed(1, BYTES, settleNs(), windowNs));
@@ -79,7 +79,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
         return LoadPlan.open(RATE, BYTES, settleNs(), windowNs);
     }
 
-    /** Readers come when the warm-up is over, and compile first. */
+    /** Returns the settling time. Readers start after the warm-up and need this time for their own JIT compilation. */
     private long settleNs()
     {
         return Math.max(SETTLE_NS_MIN, warmupNs / 2);

@@ -26,18 +26,22 @@ import io.belay.driver.seal.Keyring;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * An encrypted system whose open loops are measured three times in each turn: with no flood, with foreign datagrams sent to
- * its owner, and with the same datagrams sent to a socket of the benchmark. Nothing reads that socket, so the difference
- * between the two floods is the whole cost of receiving and rejecting the datagrams.
+ * An encrypted system whose open loops are measured three times in each turn: with no flood, with datagrams that fail
+ * authentication sent to its owner, and with the same datagrams sent to a socket of the benchmark. Nothing reads that socket, so
+ * the difference between the two floods is the whole cost of receiving and rejecting the datagrams.
  * <p>
- * They are the most expensive kind to reject: each has the id of the secret, the current time and a new sender session id.
+ * These datagrams are the most expensive kind to reject: each has the id of the secret, the current time and a new sender session
+ * id.
  */
 final class Flood implements LoadedSystem
 {
     private static final int PER_MILLISECOND = 50;
     private static final long MILLISECOND_NS = 1_000_000;
     private static final int FRAME_BYTES = 256;
-    /** A sender that was not run makes up for no more: the datagrams would be dropped by the kernel, and cost nothing. */
+    /**
+     * The most that a delayed sender catches up. The kernel would drop a larger burst, which would then cost the receiver
+     * nothing.
+     */
     private static final long BEHIND_NS_MAX = 20 * MILLISECOND_NS;
 
     private final LoadedSystem system;

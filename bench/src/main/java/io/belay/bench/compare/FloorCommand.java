@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * What the machine itself takes for what an append needs.
+ * The {@code belay bench floor} command: measures the floor, which is the machine's raw latency for the I/O that an append needs.
  */
 @Command(
     name = "floor",

@@ -10,14 +10,14 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
 
 /**
- * Adds up the floors of each round, and marks what was measured while the machine was not itself.
+ * Adds up the floor measurements of each round, and marks measurements as disturbed if the machine was busy or unusually slow.
  */
 final class FloorSum
 {
     static final String NAME = "floor-sum";
 
     private static final Set<String> PARTS = Set.of(FloorMain.DISK, FloorMain.UDP, FloorMain.IPC);
-    /** A floor so much above the median of the rounds' floors is out of the ordinary. */
+    /** A round's floor is disturbed if its p99 exceeds the median over all rounds by this factor. */
     private static final double TAIL_TOLERANCE = 1.5;
     private static final double FOREIGN_CPU_MAX = 0.05;
 
@@ -25,7 +25,7 @@ final class FloorSum
     {
     }
 
-    /** The measurements, each marked when disturbed, with a sum for each round that has all its parts. */
+    /** Returns the measurements with the disturbed ones marked, plus a sum for each round that has all three parts. */
     static List<Measurement> added(final List<Measurement> measurements)
     {
         final List<Measurement> sums = sums(measurements);

@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures what sealed links cost.
+ * The {@code belay bench links} command: measures the cost of link encryption.
  */
 @Command(
     name = "links",
@@ -41,7 +41,7 @@ public final class LinksCommand extends GoalBenchmark
     private static final double RATE = 5000;
     /** The encrypted system runs its open loop once more under each flood. */
     private static final int FLOODS = 2;
-    /** Lines for clients in the secret file, as in a cluster that uses roles. */
+    /** Number of client entries in the secret file, as in a cluster that uses roles. */
     private static final int CLIENT_COUNT = 50;
 
     @QuickDefault("2")

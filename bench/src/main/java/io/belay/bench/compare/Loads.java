@@ -8,10 +8,10 @@ import io.belay.bench.load.LoadPlan;
 /**
  * The loads of a comparison.
  *
- * @param sizes    of frames in bytes. All systems get the first, Belay also the others.
- * @param inFlight of the closed loops.
- * @param rates    of the open loops, per second. The floors and the bare pair get the first only.
- * @param windowNs of each measurement.
+ * @param sizes    payload sizes in bytes. All systems use the first; only Belay uses the others.
+ * @param inFlight numbers of requests in flight in the closed loops.
+ * @param rates    requests per second in the open loops. The floors and the NIO pair use only the first.
+ * @param windowNs duration of each measurement.
  */
 record Loads(List<Integer> sizes, List<Integer> inFlight, List<Integer> rates, long windowNs)
 {

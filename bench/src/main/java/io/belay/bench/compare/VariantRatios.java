@@ -13,7 +13,7 @@ import io.belay.bench.result.Results;
 import io.belay.support.text.TextTable;
 
 /**
- * What other settings or another build change under each load, as medians of each round's ratios.
+ * Reports the effect of different settings or a different build under each load, as the median of the per-round ratios.
  */
 final class VariantRatios
 {
@@ -21,7 +21,7 @@ final class VariantRatios
     {
     }
 
-    /** One system against another one under one load. */
+    /** Compares two systems under one load. */
     private record Row(Results results, String label, String system, String base, Load load)
     {
         PerRound ratios(final ToDoubleFunction<Measurement> value)
@@ -36,7 +36,7 @@ final class VariantRatios
         }
     }
 
-    /** A line for each load that both were measured under. */
+    /** Returns one line for each load under which both systems were measured. */
     static List<String> lines(final Results results)
     {
         final TextTable<Row> table = new TextTable<>(Stream.of(

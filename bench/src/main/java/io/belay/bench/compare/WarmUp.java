@@ -34,7 +34,7 @@ record WarmUp(boolean isComplete, long timeNs, double compilerCores)
     {
         final long startNs = System.nanoTime();
         final long passNs = Math.min(PASS_NS, limitNs);
-        compilers.areAsleep(); // The first sample: what the start took is not part of a pass.
+        compilers.areAsleep(); // Takes the first sample, so that compilation during startup does not count toward a pass.
         int idlePasses = 0;
         WarmUp result;
         do
@@ -57,7 +57,7 @@ record WarmUp(boolean isComplete, long timeNs, double compilerCores)
         return result;
     }
 
-    /** Returns the outcome without figures, so that equal runs have equal settings. */
+    /** Returns the outcome without numbers, so that equivalent runs report equal settings. */
     String outcome()
     {
         return isComplete ? "until the JIT compilers were idle" : "INCOMPLETE: the JIT compilers were not idle; raise --warmup";

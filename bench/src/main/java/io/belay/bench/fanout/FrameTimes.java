@@ -9,12 +9,12 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * When each of a market's last frames was seen somewhere: a file that processes share, of which one notes the times. Noting one
- * is two writes into memory, so that it can be done for each frame.
+ * A memory-mapped file with the time at which each of a market's recent frames was observed at one point. One process writes the
+ * times and another reads them. Recording a time costs two memory writes, which is cheap enough for every frame.
  */
 public final class FrameTimes implements AutoCloseable
 {
-    /** More frames than any window at 5,000/s has that takes less than 26 s; of longer ones the last frames count. */
+    /** Enough for 26 s at 5,000 frames per second. In longer measurements only the most recent frames count. */
     private static final int SLOTS = 1 << 17;
     private static final int SLOT_LENGTH = 2 * Long.BYTES;
     private static final int BEGUN_OFFSET = 0;
@@ -32,8 +32,7 @@ public final class FrameTimes implements AutoCloseable
     }
 
     /**
-     * @param file that is not there yet.
-     * @return no times.
+     * Creates and maps an empty file, which must not exist yet.
      */
     public static FrameTimes create(final Path file)
     {
@@ -41,8 +40,7 @@ public final class FrameTimes implements AutoCloseable
     }
 
     /**
-     * @param file that another process has created.
-     * @return its times.
+     * Maps a file that another process has created.
      */
     public static FrameTimes open(final Path file)
     {
@@ -55,8 +53,10 @@ public final class FrameTimes implements AutoCloseable
     }
 
     /**
-     * @param txid   of a frame.
-     * @param timeNs when it was seen, by {@link System#nanoTime()}, which is one clock for all processes of a machine.
+     * Records when a frame was observed.
+     *
+     * @param txid   the frame's txid.
+     * @param timeNs a value of {@link System#nanoTime()}, which is the same clock in all processes of a machine.
      */
     public void note(final long txid, final long timeNs)
     {
@@ -65,21 +65,21 @@ public final class FrameTimes implements AutoCloseable
         buffer.putLong(slot + Long.BYTES, timeNs);
     }
 
-    /** Times are wanted from now on. */
+    /** Signals that recording should start. */
     public void begin()
     {
         buffer.putLongVolatile(BEGUN_OFFSET, 1);
     }
 
     /**
-     * @return whether times are wanted, or were.
+     * Returns whether {@link #begin} has been called.
      */
     public boolean hasBegun()
     {
         return 0 != buffer.getLongVolatile(BEGUN_OFFSET);
     }
 
-    /** All readers have connected, and miss no frame from now on. */
+    /** Signals that all readers have connected and will receive every later frame. */
     public void followed()
     {
         buffer.putLongVolatile(FOLLOWED_OFFSET, 1);
@@ -90,14 +90,14 @@ public final class FrameTimes implements AutoCloseable
         return 0 != buffer.getLongVolatile(FOLLOWED_OFFSET);
     }
 
-    /** No more times are wanted: whoever notes them may go. */
+    /** Signals that recording is over, so the recording process may exit. */
     public void end()
     {
         buffer.putLongVolatile(ENDED_OFFSET, 1);
     }
 
     /**
-     * @return whether no more times are wanted.
+     * Returns whether {@link #end} has been called.
      */
     public boolean hasEnded()
     {
@@ -105,8 +105,9 @@ public final class FrameTimes implements AutoCloseable
     }
 
     /**
-     * @param later times of the same market at another place.
-     * @return how long the frames took from here to there, of those that were seen at both.
+     * Returns the latencies from this point to a later one, for the frames that were observed at both.
+     *
+     * @param later the times of the same market at the later point.
      */
     public Histogram until(final FrameTimes later)
     {

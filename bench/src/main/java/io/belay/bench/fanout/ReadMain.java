@@ -9,7 +9,7 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 
 /**
- * The process that reads what Belay commits. Its argument is a {@link ReadSpec}.
+ * The child process that reads the frames that Belay commits. Its argument is a {@link ReadSpec} in JSON.
  */
 public final class ReadMain
 {

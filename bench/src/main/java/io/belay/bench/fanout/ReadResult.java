@@ -1,12 +1,12 @@
 package io.belay.bench.fanout;
 
 /**
- * What a process with readers found.
+ * The result of a reader process.
  *
- * @param frames    of that live reader which got the fewest.
- * @param bytes     allocated for each frame on the first reader's thread: the median of many stretches.
- * @param stretches how many these were.
- * @param timeNs    from the first reader's first frame until it ended.
+ * @param frames    the smallest number of frames that any live reader received.
+ * @param bytes     bytes allocated per frame on the first reader's thread, as the median of the sampling intervals.
+ * @param stretches the number of sampling intervals.
+ * @param timeNs    time from the first reader's first frame until it finished.
  */
 public record ReadResult(long frames, double bytes, int stretches, long timeNs)
 {

@@ -1,15 +1,15 @@
 package io.belay.bench.fanout;
 
 /**
- * What a process with readers is told.
+ * The parameters of a reader process.
  *
- * @param aeronDirectory of the media driver.
- * @param market         that is followed.
- * @param live           how many readers take each frame as soon as it is committed.
- * @param stopped        how many more take some frames, and then poll no more.
- * @param lastTxid       of the frame that is the last one, read from the first on; 0 to follow what is committed from now on,
- *                       until no more times are wanted.
- * @param times          file that says when to begin; in it the first reader notes when it had each frame.
+ * @param aeronDirectory the media driver's directory.
+ * @param market         the market to follow.
+ * @param live           number of readers that consume each frame as soon as it is committed.
+ * @param stopped        number of additional readers that consume a few frames and then stop polling.
+ * @param lastTxid       the txid of the last frame to read, starting from the first; or 0 to follow new commits until recording
+ *                       ends.
+ * @param times          the {@link FrameTimes} file that signals the start, and in which the first reader records delivery times.
  */
 public record ReadSpec(String aeronDirectory, String market, int live, int stopped, long lastTxid, String times)
 {

@@ -16,7 +16,7 @@ import io.belay.support.child.ChildProcess;
 import org.HdrHistogram.Histogram;
 
 /**
- * Readers of the owner's node, in a process of their own, as the process sees them that measures.
+ * The benchmark's handle on a child process whose readers follow the owner's node.
  */
 public final class Readers implements AutoCloseable
 {
@@ -29,20 +29,20 @@ public final class Readers implements AutoCloseable
     private final FrameTimes read;
     private final ChildProcess child;
 
-    /** What they found, and how long the frames took from their commit to the first reader. */
+    /** The readers' result, and the latencies from commit to delivery at the first reader. */
     public record Found(ReadResult result, Histogram trips)
     {
     }
 
     /**
-     * Starts a process with readers, and waits until it is there. They connect once they are told to {@link #begin}.
+     * Starts the reader process and waits until it is ready. The readers connect when {@link #begin} is called.
      *
-     * @param processes   that theirs is added to.
-     * @param directories of the run.
-     * @param market      that they read.
-     * @param live        how many take each frame at once.
-     * @param stopped     how many more take some frames, and then poll no more.
-     * @param lastTxid    up to which they read, from the first frame on; 0 to follow what is committed.
+     * @param processes   the run's processes, to which the new one is added.
+     * @param directories the run's directories.
+     * @param market      the market to read.
+     * @param live        number of readers that consume each frame immediately.
+     * @param stopped     number of additional readers that consume a few frames and then stop polling.
+     * @param lastTxid    the last txid to read, starting from the first frame; or 0 to follow new commits.
      */
     public Readers(
         final RunProcesses processes,
@@ -63,31 +63,30 @@ public final class Readers implements AutoCloseable
     }
 
     /**
-     * @return file for the times at which the owner committed frames.
+     * Returns the file for the times at which the owner committed frames.
      */
     public Path committedFile()
     {
         return committedFile;
     }
 
-    /** File by which they are told to begin, and say that they follow. */
+    /** Returns the file that signals the readers to start, and in which they report that they are connected. */
     public Path readFile()
     {
         return readFile;
     }
 
-    /** Lets them connect. Any thread. */
+    /** Signals the readers to connect. May be called from any thread. */
     public void begin()
     {
         read.begin();
     }
 
     /**
-     * Lets them end.
+     * Stops the readers and returns their result.
      *
-     * @return what they found.
-     * @throws RunException         when one has failed, or got nothing.
-     * @throws InterruptedException when this thread is told to stop.
+     * @throws RunException if a reader failed or received no frames.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public Found end() throws RunException, InterruptedException
     {
@@ -96,7 +95,7 @@ public final class Readers implements AutoCloseable
         return new Found(result(), committed.until(read));
     }
 
-    /** Waits until they have ended by themselves. */
+    /** Waits until the readers have finished, and returns their result. */
     public ReadResult result() throws RunException, InterruptedException
     {
         final ReadResult result = processes.result(child, ReadResult.class, TIMEOUT_NS);

@@ -10,7 +10,7 @@ import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.FrameHandler;
 
 /**
- * A reader on a thread of its own, which does nothing with the frames but see that each comes once and in order.
+ * A reader on its own thread that only verifies that each frame arrives exactly once and in order.
  */
 final class TimedReader implements Runnable
 {
@@ -28,16 +28,20 @@ final class TimedReader implements Runnable
     private long frames;
     private long startNs;
     private long timeNs;
-    /** Its thread came to the end: an error, such as too little memory, ends it without one. */
+    /**
+     * Whether the thread completed normally. An Error such as OutOfMemoryError ends the thread without setting {@link #failure}.
+     */
     private boolean isWhole;
     private volatile boolean isConnected;
     private RuntimeException failure;
 
     /**
-     * @param spec       of all readers.
-     * @param times      that say when to end.
-     * @param isNoting   whether this one notes them.
-     * @param isStopping whether it polls no more once it has got a frame.
+     * Creates a reader without starting it.
+     *
+     * @param spec       the parameters shared by all readers.
+     * @param times      signals when to stop.
+     * @param isNoting   whether this reader records delivery times.
+     * @param isStopping whether this reader stops polling after its first frame.
      */
     TimedReader(final ReadSpec spec, final FrameTimes times, final boolean isNoting, final boolean isStopping)
     {
@@ -57,7 +61,7 @@ final class TimedReader implements Runnable
         return !isConnected && thread.isAlive();
     }
 
-    /** Waits for its end; what it found may be asked then. */
+    /** Waits for the thread to finish. The results may be read afterwards. */
     void join() throws InterruptedException
     {
         thread.join();
@@ -115,7 +119,7 @@ final class TimedReader implements Runnable
 
         if (0 == frames)
         {
-            startNs = System.nanoTime(); // As for the reader of Aeron Archive.
+            startNs = System.nanoTime(); // Timing starts at the first frame, as it does for the Aeron Archive reader.
         }
         else if (lastTxid + 1 != txid)
         {

@@ -1,2 +1,2 @@
-/** Readers of a node under load, in a process of their own. */
+/** Readers that follow a node under load from a separate process. */
 package io.belay.bench.fanout;

@@ -31,8 +31,9 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * Appends at one pair, with and without the processes for files. These are started for each measurement, with an empty cold tier
- * and without the announced file: so they have more to do than the time allows, and work as fast as they may all through it.
+ * Measures append latency on one pair of nodes, with and without the {@code belay files} processes. Those processes are restarted
+ * for each measurement with an empty cold tier and without the published file. Their backlog therefore outlasts the measurement,
+ * and they work at their rate limit throughout.
  */
 final class AcksPart implements Part<Machines>
 {
@@ -40,11 +41,11 @@ final class AcksPart implements Part<Machines>
     private static final String FILE = "noise";
     private static final int BYTES = 256;
     private static final double APPENDS_A_SECOND = 5000;
-    /** What is made ready for each second, where the rate is higher or has no limit. */
+    /** Upper bounds on the backlog prepared per second of measurement, for rate limits that are higher or absent. */
     private static final long PULLED_A_SECOND_MAX = 512 << 20;
     private static final long PACKED_A_SECOND_MAX = 128 << 20;
     private static final int ENTRY_BYTES = 100;
-    /** For the start of the processes. */
+    /** Allowance for process startup. */
     private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final ColdPlaces places;
@@ -54,7 +55,7 @@ final class AcksPart implements Part<Machines>
     private final long mebibytes;
     private final long frames;
 
-    /** The rate is null for the default. */
+    /** Creates the part. A null {@code rate} selects the default rate limit. */
     AcksPart(final ColdPlaces places, final String rate, final long warmupNs, final long windowNs)
     {
         final Properties keys = new Properties();
@@ -64,7 +65,7 @@ final class AcksPart implements Part<Machines>
         warmups = List.of(LoadPlan.closed(64, BYTES, warmupNs, 0), LoadPlan.openWarmup(BYTES, warmupNs / 3));
         plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, warmupNs / 2, windowNs);
         mebibytes = 1 + (enough(PULLED_A_SECOND_MAX) >> 20);
-        // A whole segment more than can be packed, since the cold tier shows only those.
+        // One segment more than can be packed in time, because progress in the cold tier is visible only in whole segments.
         frames = enough(PACKED_A_SECOND_MAX) / ENTRY_BYTES + (1 << 16);
     }
 

@@ -68,7 +68,7 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
                 machines.run("add", addFlags, machines.files(OWNER, "add", source.toString(), "--as", name));
             final Path last = ManyPart.placeOf(machines.folder(OWNER).resolve(name), count - 1);
             machines.await("the files have not arrived", 100, () -> Files.exists(last), puller);
-            machines.run("pull", machines.files(OWNER, "pull")); // It fails unless every file is in place.
+            machines.run("pull", machines.files(OWNER, "pull")); // This command fails unless every file has arrived.
             processes.requireAlive(puller);
 
             return seconds;

@@ -50,7 +50,7 @@ record CheckPart(int count) implements Part<Machines>
         return "check";
     }
 
-    /** A round has two checks, and the search for the least heap about eight. */
+    /** Each round runs two checks, and the search for the minimum heap runs about eight. */
     @Override
     public double seconds(final int rounds)
     {
@@ -97,7 +97,7 @@ record CheckPart(int count) implements Part<Machines>
         return List.of("files", "check", "--from", placeOf(machines, objects).toString(), "--market", Machines.ORDERS);
     }
 
-    /** Writes the market's name, and a segment for each of its first entries. */
+    /** Writes the object with the market's name, and one segment for each of the market's first entries. */
     private static void fill(final Machines machines, final int objects) throws RunException, IOException
     {
         final Path place = placeOf(machines, objects);

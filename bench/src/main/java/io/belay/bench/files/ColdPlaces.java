@@ -16,18 +16,20 @@ import io.belay.node.config.FilesKeys;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 
-/** Gives out cold tiers that nobody else has: so all that is in one may be deleted. */
+/** Creates cold tiers under unique prefixes, so that everything in them can be deleted safely. */
 final class ColdPlaces
 {
     private final String base;
 
-    /** Below a bucket or folder; null for the cluster's own. */
+    /**
+     * Creates cold tiers under the given S3 location or directory, or in the cluster's data directory if {@code base} is null.
+     */
     ColdPlaces(final String base)
     {
         this.base = base;
         if (null != base)
         {
-            open(base).close(); // Missing keys are to be heard of before anything is measured.
+            open(base).close(); // Reports missing credentials before anything is measured.
         }
     }
 
@@ -53,7 +55,7 @@ final class ColdPlaces
         return isS3() ? "S3" : "a folder";
     }
 
-    /** An empty one, which the caller closes. */
+    /** Creates an empty cold tier, which the caller must close. */
     Place next(final Machines machines) throws RunException
     {
         final String below = null == base ? machines.scratch("cold").toString() : base;
@@ -77,16 +79,16 @@ final class ColdPlaces
         return place;
     }
 
-    /** A cold tier that is deleted as it is closed. */
+    /** A cold tier that is deleted when it is closed. */
     record Place(String name, SegmentStore store, boolean isS3) implements AutoCloseable
     {
-        /** The option of a process that is to write it. */
+        /** Returns the command-line option that makes a process write to this cold tier. */
         String define()
         {
             return "-D" + FilesKeys.COLD + "=" + name;
         }
 
-        /** Up to which it has the orders. */
+        /** Returns the last position of the orders market that this cold tier contains. */
         long lastPosition() throws IOException
         {
             return ObjectName.list(store, MarketId.of(Machines.ORDERS), 0).stream()

@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 
-/** Makes what is pulled and packed. */
+/** Generates the test data that is downloaded and archived. */
 final class Contents
 {
     private static final long SEED = 34;
@@ -36,7 +36,7 @@ final class Contents
     {
     }
 
-    /** A file that nothing compresses, on disk. */
+    /** Writes and fsyncs a file of incompressible data. */
     static Path noise(final Path file, final long mebibytes) throws IOException
     {
         final SplittableRandom random = new SplittableRandom(SEED);
@@ -56,7 +56,7 @@ final class Contents
         return file;
     }
 
-    /** Appends so many order events, each a frame, as fast as the pair takes them. */
+    /** Appends the given number of order events, one per frame, as fast as the nodes accept them. */
     static void orders(final LocalCluster cluster, final long frames) throws RunException
     {
         new Contents().append(cluster, frames);

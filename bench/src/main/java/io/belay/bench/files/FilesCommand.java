@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures files between peers, and the cold tier.
+ * The {@code belay bench files} command: measures file distribution and the cold tier.
  */
 @Command(
     name = "files",
@@ -113,7 +113,7 @@ public final class FilesCommand extends PartsBenchmark
         }
 
         parts.add(new RebuildPart(places, frames));
-        if (!found.isQuick() || isNamed("check")) // Its search for the least heap starts a dozen JVMs, whatever the size.
+        if (!found.isQuick() || isNamed("check")) // The search for the minimum heap starts a dozen JVMs, whatever the size.
         {
             parts.add(new CheckPart(objects));
         }

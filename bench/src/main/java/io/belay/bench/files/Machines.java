@@ -26,7 +26,10 @@ import io.belay.support.child.ChildProcess;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** The commands that are run beside a pair of nodes. All of it ends with the cluster. */
+/**
+ * The fixture of the file benchmarks: a pair of nodes and the commands that run alongside them. All processes stop when the
+ * cluster is closed.
+ */
 final class Machines
 {
     static final String ORDERS = BelaySystem.marketName(0);
@@ -49,7 +52,7 @@ final class Machines
         commands = cluster.processes();
     }
 
-    /** Starts the nodes, where the disk has so much room. */
+    /** Checks that the disk has the given free space, and starts the nodes. */
     BelaySystem start(final long bytes) throws RunException, IOException, InterruptedException
     {
         DiskRoom.require(Files.createDirectories(cluster.directories().data()), bytes);
@@ -59,7 +62,7 @@ final class Machines
         return system;
     }
 
-    /** Commands get no more heap from now on. The caller closes the answer, which ends them. */
+    /** Limits the heap of later commands. The caller closes the result, which stops them. */
     RunProcesses limitHeap(final int mebibytes)
     {
         return use(JavaCommand.ofThisProcess()
@@ -74,13 +77,13 @@ final class Machines
         return commands;
     }
 
-    /** A place for a file or folder that is deleted with the cluster. */
+    /** Returns a path for a file or directory that is deleted with the cluster. */
     Path scratch(final String name)
     {
         return cluster.directories().data().resolve(name);
     }
 
-    /** Its {@code belay.files.dir}. */
+    /** Returns the node's {@code belay.files.dir}. */
     Path folder(final String node)
     {
         return cluster.directories().node(node).resolve("files");
@@ -94,7 +97,7 @@ final class Machines
         return child;
     }
 
-    /** Announces a file or a folder at the owner. Answers the seconds that it took. */
+    /** Publishes a file or directory at the owner, and returns the elapsed seconds. */
     double add(final Path source) throws RunException, InterruptedException
     {
         return run("add", files(OWNER, "add", source.toString(), UNLIMITED));
@@ -107,13 +110,13 @@ final class Machines
         return Stream.concat(Stream.of("files", action, "--config", config.toString()), Stream.of(more)).toList();
     }
 
-    /** Runs a command of Belay that must succeed. Answers its seconds, with the start of its JVM. */
+    /** Runs a Belay command that must succeed, and returns the elapsed seconds including JVM startup. */
     double run(final String name, final List<String> command) throws RunException, InterruptedException
     {
         return run(name, List.of(), command);
     }
 
-    /** The same with the JVM flags that the launcher gives that command. */
+    /** Like {@link #run(String, List)}, with the JVM flags that the launcher uses for that command. */
     double run(final String name, final List<String> flags, final List<String> command) throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
@@ -122,7 +125,7 @@ final class Machines
         return Notes.secondsSince(startNs);
     }
 
-    /** Runs a program of the system that must succeed; the answer has ended. */
+    /** Runs a system program that must succeed, and returns the exited process. */
     ChildProcess tool(final String... command) throws RunException, InterruptedException
     {
         final ChildProcess child = LineProtocol.start(command[0], List.of(command));
@@ -137,7 +140,7 @@ final class Machines
         return child;
     }
 
-    /** Waits for what these processes are to bring about. */
+    /** Waits for a condition that the given processes should bring about. Fails if one of them exits. */
     void await(final String trouble, final long lookMs, final Until.Condition<IOException> condition, final ChildProcess... by)
         throws RunException, IOException, InterruptedException
     {
@@ -145,7 +148,7 @@ final class Machines
         commands.requireAlive(by);
     }
 
-    /** What was written or deleted before is not to be paid for by the next measurement. */
+    /** Waits for earlier writes and deletions to finish, so that they do not slow the next measurement. */
     void awaitQuietDisk() throws IOException
     {
         new QuietDisk().await(cluster.directories().data());

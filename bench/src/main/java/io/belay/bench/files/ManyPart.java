@@ -24,7 +24,10 @@ import io.belay.support.child.Jvm;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** Many small files, with processes that end when their heap is full. There is no ratio in it, so it is done once. */
+/**
+ * Distributes many small files with processes that exit if they run out of heap. The result is not a ratio, so the part runs only
+ * once.
+ */
 record ManyPart(int count, int heapMebibytes) implements Part<Machines>
 {
     static final int ROOM_BYTES_A_FILE = 16 << 10;
@@ -61,7 +64,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
             notes.figure("many.add", 1, machines.add(source), "s", "belay files add");
             final Path last = placeOf(machines.folder(STANDBY).resolve(FOLDER), count - 1);
             final FilesDirectory folder = new FilesDirectory(machines.folder(STANDBY));
-            // The standby may hear of the last commit a moment later than who has announced it.
+            // The standby may learn of the last commit slightly later than the publishing command does.
             Until.holds(20, TimeUnit.SECONDS.toNanos(1), () -> Files.exists(last));
             final long asked = folder.requestScan();
             machines.await("the puller has not settled", 100,
@@ -75,7 +78,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         }
     }
 
-    /** Returns a directory with this many files of about 1 KB, synced to the disk. */
+    /** Returns a directory with the given number of fsynced files of about 1 KB each. */
     static Path writeFiles(final Machines machines, final int count) throws RunException, IOException, InterruptedException
     {
         final Path source = machines.scratch(FOLDER);
@@ -100,7 +103,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         return (index + ",EUR,1.08\n").repeat(64);
     }
 
-    /** By the files themselves, not by what the puller says of them. */
+    /** Counts missing or different files by reading them, without relying on the downloader's own status. */
     private int missing(final Path folder) throws IOException
     {
         int missing = 0;
@@ -112,7 +115,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         return missing;
     }
 
-    /** A histogram of classes collects first. Only a JDK has the tool. */
+    /** Reports the live heap from a class histogram, which triggers a full GC. Does nothing without a JDK's {@code jcmd}. */
     private static void noteHeap(final Machines machines, final Notes notes, final ChildProcess process)
         throws RunException, InterruptedException
     {

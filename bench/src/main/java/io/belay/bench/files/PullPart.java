@@ -18,7 +18,10 @@ import io.belay.support.child.ChildProcess;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** One long file from a peer. Both processes stay up, as they do beside nodes; both sides read from the page cache. */
+/**
+ * Measures downloading one large file from a peer. Both {@code belay files} processes keep running between rounds, as in
+ * production. The download and the copy that it is compared with both read from the page cache.
+ */
 record PullPart(int mebibytes) implements Part<Machines>
 {
     private static final String FILE = "noise";
@@ -29,7 +32,7 @@ record PullPart(int mebibytes) implements Part<Machines>
         return "pull";
     }
 
-    /** A round copies, hashes and pulls the file, at about 80 MiB/s for all three. */
+    /** Each round copies, hashes and downloads the file, at about 80 MiB/s for all three together. */
     @Override
     public double seconds(final int rounds)
     {
@@ -88,7 +91,8 @@ record PullPart(int mebibytes) implements Part<Machines>
         final Path copy = machines.scratch("copy");
         machines.awaitQuietDisk();
         final long startNs = System.nanoTime();
-        machines.tool("cp", "--reflink=never", source.toString(), copy.toString()); // Else some file systems copy nothing.
+        // Some file systems would otherwise copy no data.
+        machines.tool("cp", "--reflink=never", source.toString(), copy.toString());
         machines.tool("sync", copy.toString());
         final double copied = Notes.secondsSince(startNs);
         machines.tool("sha256sum", copy.toString());

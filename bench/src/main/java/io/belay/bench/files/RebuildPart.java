@@ -24,7 +24,10 @@ import static io.belay.bench.process.LocalCluster.NODES;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** A market is written into a cold tier by real nodes, which then end, and is brought back from there. */
+/**
+ * Measures {@code belay rebuild}. Real nodes write a market to a cold tier and are then killed, and the market is restored from
+ * the cold tier.
+ */
 record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
 {
     private static final int ROOM_BYTES_A_FRAME = 600;
@@ -98,7 +101,9 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
         }
     }
 
-    /** One object after the other, onto the disk. By Belay's client, for no other one is sure to be there. */
+    /**
+     * Copies the objects to disk one at a time. Uses Belay's own object store client, because no other is sure to be installed.
+     */
     private static double copy(final Machines machines, final SegmentStore store)
         throws RunException, IOException, InterruptedException
     {

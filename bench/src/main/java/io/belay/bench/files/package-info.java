@@ -1,2 +1,2 @@
-/** The benchmark of files between peers, of the cold tier, and of a rebuild from it. */
+/** Benchmarks of file distribution, the cold tier, and rebuilding from the cold tier. */
 package io.belay.bench.files;

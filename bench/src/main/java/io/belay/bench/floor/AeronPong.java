@@ -16,9 +16,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The far process of an echo: sends back each message as it came.
+ * The remote process of the Aeron echo, which sends each message back unchanged.
  * <p>
- * It says {@code READY} with the endpoint that it listens at, and ends with its parent.
+ * The process prints {@code READY} with the endpoint that it listens on, and exits when its parent does.
  */
 public final class AeronPong implements ControlledFragmentHandler
 {
@@ -39,8 +39,10 @@ public final class AeronPong implements ControlledFragmentHandler
     }
 
     /**
-     * @param args directory of the driver, {@code udp} or {@code ipc}, term length in bytes, {@code wait} or another
-     *             idle strategy, endpoint to answer to.
+     * Runs the echo.
+     *
+     * @param args the media driver's directory, {@code udp} or {@code ipc}, the term length in bytes, {@code wait} or another
+     *             idle strategy, and the endpoint for responses.
      */
     public static void main(final String[] args) throws InterruptedException
     {

@@ -37,10 +37,10 @@ import org.agrona.CloseHelper;
 import org.agrona.collections.LongArrayQueue;
 
 /**
- * Aeron Archive with a reader: a request is a message, its answer that the archive has it on disk. From the first load that is
- * measured on, a persistent subscription follows in another process.
+ * Aeron Archive as a load target: a request is a message, which completes when the archive has fsynced it. From the first
+ * measured load onward, a persistent subscription in another process follows the recording.
  * <p>
- * The archive runs on the load's thread: that knows at once what is on disk, and nobody has to wake it.
+ * The archive runs on the load thread, so that thread sees the recorded position immediately and needs no wake-up.
  */
 final class AeronRecording implements Target
 {
@@ -52,7 +52,7 @@ final class AeronRecording implements Target
 
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final BufferClaim claim = new BufferClaim();
-    /** Where each message ends that has no answer yet. */
+    /** The end position of each message that has not completed yet. */
     private final LongArrayQueue ends = new LongArrayQueue(Long.MIN_VALUE);
     private final ChildSpec spec;
     private final int messageBytes;
@@ -70,7 +70,10 @@ final class AeronRecording implements Target
     private long answered;
     private Throwable failure;
 
-    /** Starts the archive and the process of a reader, which waits as Belay's do, beside a driver of the {@code profile}. */
+    /**
+     * Starts the archive and a reader process that idles as Belay's readers do. The option {@code profile} names the profile of
+     * the running media driver.
+     */
     AeronRecording(final ChildSpec spec, final LongPredicate onAnswered)
     {
         this.spec = spec;
@@ -130,7 +133,7 @@ final class AeronRecording implements Target
         reader = startReader(0);
     }
 
-    /** How to reach the archive from any process beside it. */
+    /** Returns the context with which any process on this host connects to the archive. */
     static AeronArchive.Context client()
     {
         return new AeronArchive.Context()
@@ -151,7 +154,7 @@ final class AeronRecording implements Target
         return child;
     }
 
-    /** Some are notes that a client has come or gone. */
+    /** Records a failure. An {@code AeronEvent} is only a notice, for example that a client has disconnected. */
     private void onError(final Throwable problem)
     {
         if (!(problem instanceof AeronEvent))
@@ -171,7 +174,7 @@ final class AeronRecording implements Target
         return work;
     }
 
-    /** Works for others: there is no end of a load to wait for. */
+    /** Runs one duty cycle of the archive outside a load, while waiting for something else. Fails after the deadline. */
     private void serve(final long deadlineNs)
     {
         if (0 == work())

@@ -26,8 +26,8 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * What the transport alone gives: each message goes to another process and comes back, with no disk. The media driver
- * is Belay's, in a process of its own, with Belay's profile, lengths and idle strategies.
+ * Measures the transport alone: each message goes to another process and back, with no disk I/O. Belay's media driver runs as a
+ * separate process, with Belay's profile, buffer lengths and idle strategies.
  */
 final class AeronRoundTrip implements Target, FragmentHandler
 {
@@ -50,12 +50,12 @@ final class AeronRoundTrip implements Target, FragmentHandler
     private ExclusivePublication publication;
 
     /**
-     * Starts the far process, and connects.
+     * Starts the remote process and connects to it.
      *
-     * @param isUdp    over loopback; else through shared memory.
-     * @param spec     with the options {@code profile} of the driver and {@code term.bytes}. Where its load waits, which it may
-     *                 through shared memory, both sides wait as Belay does.
-     * @param listener of the answers.
+     * @param isUdp    true for UDP over loopback, false for shared memory.
+     * @param spec     has the options {@code profile} (of the driver) and {@code term.bytes}. With the idle strategy
+     *                 {@code wait}, which needs shared memory, both sides idle as Belay does.
+     * @param listener receives the responses.
      */
     AeronRoundTrip(final boolean isUdp, final ChildSpec spec, final AnswerListener listener) throws InterruptedException
     {

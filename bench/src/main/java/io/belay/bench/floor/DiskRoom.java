@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import io.belay.bench.load.LoadException;
 
 /**
- * Whether a directory can take what a measurement writes.
+ * Checks that a directory has enough free space for a measurement.
  */
 public final class DiskRoom
 {
@@ -15,11 +15,11 @@ public final class DiskRoom
     }
 
     /**
-     * Refuses a directory that cannot be written to, or whose disk is too full.
+     * Checks that a directory is writable and that its disk has enough free space.
      *
-     * @param directory that exists.
-     * @param bytes     that will be written below it.
-     * @throws LoadException with the reason.
+     * @param directory an existing directory.
+     * @param bytes     the free space required.
+     * @throws LoadException with the reason, if the directory is unsuitable.
      */
     public static void require(final Path directory, final long bytes)
     {
@@ -32,7 +32,7 @@ public final class DiskRoom
             throw new LoadException(directory + " cannot be written to");
         }
 
-        // In a plain chroot Java cannot tell the file system; the old call asks the kernel.
+        // In a plain chroot, FileStore cannot identify the file system. File.getUsableSpace asks the kernel directly.
         final long usable = directory.toFile().getUsableSpace();
         if (usable < bytes)
         {

@@ -10,7 +10,8 @@ import io.belay.bench.load.Target;
 import org.agrona.CloseHelper;
 
 /**
- * What the disk alone gives: a request is a record in a prepared file, its answer the sync. All that are due share one.
+ * Measures the disk alone: a request writes a record to a preallocated file and completes with the next fsync. All pending
+ * requests share one fsync.
  */
 final class DiskWriter implements Target
 {

@@ -9,18 +9,18 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.process.Until;
 
 /**
- * The channels of an echo.
+ * The Aeron channels of an echo benchmark.
  *
- * @param isUdp     loopback, or shared memory.
- * @param termBytes of a term buffer, a power of two.
+ * @param isUdp     true for UDP over loopback, false for shared memory.
+ * @param termBytes the term buffer length, a power of two.
  */
 record EchoChannels(boolean isUdp, int termBytes)
 {
-    /** Of a datagram or a fragment. */
+    /** Maximum length of a datagram or fragment. */
     static final int MTU_BYTES = 8192;
     static final int PING_STREAM_ID = 1001;
     static final int PONG_STREAM_ID = 1002;
-    /** The system chooses the port, so that two runs never meet. */
+    /** An ephemeral port, so that concurrent runs never collide. */
     static final String ANY_PORT = "127.0.0.1:0";
 
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
@@ -41,7 +41,7 @@ record EchoChannels(boolean isUdp, int termBytes)
             CommonContext.IPC_CHANNEL;
     }
 
-    /** Where a subscription listens whose port the system has chosen; an empty text for shared memory. */
+    /** Returns the endpoint to which the subscription was bound, or an empty string for shared memory. */
     String endpoint(final Subscription subscription) throws InterruptedException
     {
         if (isUdp && !Until.holds(1, TIMEOUT_NS, () -> null != subscription.resolvedEndpoint()))

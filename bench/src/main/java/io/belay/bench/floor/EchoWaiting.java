@@ -8,12 +8,12 @@ import io.belay.wake.WakeIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Lets one side of an echo through shared memory wait as Belay's readers do: beside a driver that sleeps it sleeps until the
- * other side has written, and else looks often. Of one thread, but for {@link #listener}.
+ * Makes one side of a shared memory echo idle as Belay's readers do. If the media driver supports wake-up signals, the side
+ * blocks until the other side has written; otherwise it polls. Not thread-safe, except for {@link #listener}.
  */
 final class EchoWaiting implements AutoCloseable
 {
-    /** Its name among those of {@link io.belay.bench.load.Idles}. */
+    /** The name of this strategy in {@link io.belay.bench.load.Idles}. */
     static final String NAME = "wait";
 
     private final Sleeper sleeper;
@@ -21,7 +21,7 @@ final class EchoWaiting implements AutoCloseable
     private Sleeper.Route route;
 
     /**
-     * @param sleeper of the side's thread.
+     * Creates the strategy with the sleeper of this side's thread.
      */
     EchoWaiting(final Sleeper sleeper)
     {
@@ -29,14 +29,17 @@ final class EchoWaiting implements AutoCloseable
         idle = new WakeIdleStrategy(sleeper, Backoffs.spinBriefly(), true);
     }
 
-    /** Whoever waits so is woken for all that comes to a subscription with this listener; null, who polls, for none. */
+    /**
+     * Returns an image handler that registers for wake-up signals from each new image, or null if {@code waiting} is null because
+     * the caller polls.
+     */
     static AvailableImageHandler listener(final EchoWaiting waiting)
     {
         return null == waiting ? null : (image) -> waiting.sleeper.reads(
             Sleeper.Route.toThreads(image.sessionId(), image.subscription().streamId()));
     }
 
-    /** Wakes those who read that. */
+    /** Registers the publication whose readers {@link #wrote} wakes. */
     void writes(final ExclusivePublication publication)
     {
         route = Sleeper.Route.toThreads(publication.sessionId(), publication.streamId());
@@ -48,7 +51,7 @@ final class EchoWaiting implements AutoCloseable
         sleeper.wrote(route);
     }
 
-    /** There was no room to write: wakes the driver, which makes some. */
+    /** Wakes the media driver after back pressure, so that it advances the publication limit. */
     void heldBack()
     {
         sleeper.heldBack();

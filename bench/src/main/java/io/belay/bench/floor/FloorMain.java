@@ -8,26 +8,26 @@ import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.result.Goals;
 
 /**
- * The process that loads one floor. Which one, the {@link ChildSpec} says.
+ * The child process that runs one floor benchmark, selected by the {@link ChildSpec}.
  */
 public final class FloorMain
 {
-    /** Write and sync. */
+    /** A write and an fsync. */
     public static final String DISK = "floor-disk";
     /** Round trip over UDP. */
     public static final String UDP = "floor-udp";
-    /** The same under the loads of the other systems. */
+    /** The UDP round trip, under the same loads as the other systems. */
     public static final String ECHO = "aeron-echo";
     /** Round trip through shared memory. */
     public static final String IPC = "floor-ipc";
-    /** Two bare Java processes. */
+    /** A minimal replicated log of two Java processes. */
     public static final String NIO_PAIR = Goals.PAIR;
 
     private FloorMain()
     {
     }
 
-    /** Of Aeron in this process. */
+    /** Returns the version of Aeron in this process. */
     public static String aeronVersion()
     {
         return AeronVersion.VERSION;

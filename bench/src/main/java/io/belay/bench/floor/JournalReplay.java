@@ -20,8 +20,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Replays a journal at full speed, by {@code belay replay} as a user runs it: what a catch-up from the same files is
- * measured against.
+ * Runs {@code belay replay} at full speed, as a user would. It is the baseline for a reader that catches up from the same files.
  */
 public final class JournalReplay
 {
@@ -43,11 +42,11 @@ public final class JournalReplay
     }
 
     /**
-     * Reads and checks the frames only.
+     * Reads and validates the frames without sending them anywhere.
      *
-     * @return frames a second.
-     * @throws RunException         when it fails.
-     * @throws InterruptedException when this thread is told to stop.
+     * @return frames per second.
+     * @throws RunException if the replay fails.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public double toNowhere() throws RunException, InterruptedException
     {
@@ -55,12 +54,12 @@ public final class JournalReplay
     }
 
     /**
-     * Sends the frames, whole, over Aeron's UDP to one who reads them.
+     * Sends the complete frames to an Aeron UDP subscriber.
      *
-     * @return frames a second.
-     * @throws RunException         when it fails.
-     * @throws InterruptedException when this thread is told to stop.
-     * @throws IOException          when there is no port.
+     * @return frames per second.
+     * @throws RunException if the replay fails.
+     * @throws InterruptedException if this thread is interrupted.
+     * @throws IOException if no port is free.
      */
     public double toAeron() throws RunException, InterruptedException, IOException
     {

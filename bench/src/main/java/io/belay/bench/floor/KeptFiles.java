@@ -26,7 +26,7 @@ final class KeptFiles implements RecordStore
     private boolean hasUnsyncedRecords;
 
     /**
-     * @param prefix of the files' paths, to which a dot and a number are appended.
+     * Allocates the first file. Each file's path is the prefix followed by a dot and a number.
      */
     KeptFiles(final Path prefix, final long fileBytes)
     {

@@ -25,10 +25,10 @@ public final class LateArchive
     private final ChildProcess child;
 
     /**
-     * Returns when all messages are on disk.
+     * Starts the archive and returns once all messages are on disk.
      *
-     * @param processes of a site whose media driver is running; the archive stops with them.
-     * @param profile   of that driver.
+     * @param processes the processes of a cluster whose media driver is running; the archive stops with them.
+     * @param profile   the profile of that driver.
      * @param messages  the number of messages to record.
      * @param bytes     the length of each message.
      */

@@ -26,13 +26,13 @@ import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 
 /**
- * The least that keeps a record durable on two sides: two processes, one TCP connection, one prepared file each, one
- * thread each. What has gathered is sent in one write, written to the own file, synced while the far side does the
- * same, and answered by one cumulative number. No format, no checksum, no epochs, no readers.
+ * A minimal log that is durable on two sides: two single-threaded processes with one TCP connection and one preallocated file
+ * each. The owner sends the pending records in one write, appends them to its file, and fsyncs while the standby does the same.
+ * The standby responds with a cumulative count. There is no record format, and there are no checksums, epochs or readers.
  */
 final class NioPair implements Target
 {
-    /** Of one batch at most, and of each side's buffer. */
+    /** Maximum batch length, and the size of each side's buffer. */
     static final int BATCH_BYTES = 1 << 20;
 
     private static final long FILE_BYTES = 256L << 20;
@@ -53,7 +53,10 @@ final class NioPair implements Target
     private long standbyDurable;
     private long answered;
 
-    /** Prepares both files, starts the far process and connects. The option {@code file.bytes} is the length of each file. */
+    /**
+     * Prepares both files, starts the standby process and connects to it. The option {@code file.bytes} sets the length of each
+     * file.
+     */
     NioPair(final ChildSpec spec, final AnswerListener listener)
     {
         this.listener = listener;
@@ -135,7 +138,7 @@ final class NioPair implements Target
         }
     }
 
-    /** To the standby first, so that its sync runs beside the own one. */
+    /** Sends the batch to the standby before writing it locally, so that both fsyncs run in parallel. */
     private int flush() throws IOException
     {
         final int records = batch.position() / recordBytes;
@@ -156,7 +159,7 @@ final class NioPair implements Target
         return records;
     }
 
-    /** Blocks until the standby has answered. */
+    /** Blocks until the standby responds or the timeout expires. */
     @Override
     public void await(final long timeoutNs)
     {

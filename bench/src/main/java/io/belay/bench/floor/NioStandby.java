@@ -13,10 +13,10 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.process.ChildMain;
 
 /**
- * The far process of the bare pair: writes what has arrived in one go, syncs it, and answers with how many records are
- * durable.
+ * The standby process of the {@link NioPair}. It writes all received records at once, fsyncs them, and responds with the number
+ * of durable records.
  * <p>
- * It says {@code READY} with the port that it listens at, serves the one who calls there, and ends with its parent.
+ * The process prints {@code READY} with the port that it listens on, serves one connection, and exits when its parent does.
  */
 public final class NioStandby
 {
@@ -35,7 +35,9 @@ public final class NioStandby
     }
 
     /**
-     * @param args path of the file, its length and that of a record in bytes, and whether it keeps its data.
+     * Runs the standby.
+     *
+     * @param args the file's path, the file length and the record length in bytes, and whether old records are retained.
      */
     public static void main(final String[] args) throws InterruptedException
     {

@@ -11,17 +11,17 @@ import io.belay.bench.process.Pauser;
 import io.belay.support.child.Jvm;
 
 /**
- * How to start one of the systems that Belay is compared with. They are assembled apart from the product, and nothing
- * of them is on its class path.
+ * Builds the command line of a peer system that Belay is compared with. The peers are packaged separately and are not on the
+ * product's class path.
  */
 public final class PeerCommand
 {
-    /** Property that names the assembled jar, where it is not in its usual place. */
+    /** System property that overrides the location of the peers' jar. */
     public static final String JAR_PROPERTY = "belay.peers.jar";
 
     private static final String JAR = "peers/target/peers/belay-peers.jar";
 
-    /** What Aeron's own benchmarks run with, at a size for small machines. */
+    /** The flags of Aeron's own benchmarks, with a heap sized for small machines. */
     private static final List<String> CLUSTER_FLAGS = List.of(
         "-Xms2g",
         "-Xmx2g",
@@ -38,7 +38,7 @@ public final class PeerCommand
         "-Daeron.cluster.leader.heartbeat.timeout=3600s",
         "-Daeron.cluster.startup.canvass.timeout=7200s");
 
-    /** What BookKeeper's own start script sets. */
+    /** The flags of BookKeeper's own start script. */
     private static final List<String> BOOKKEEPER_FLAGS = List.of(
         "-Xms2g",
         "-Xmx2g",
@@ -54,8 +54,9 @@ public final class PeerCommand
     }
 
     /**
-     * @return where the assembled jar is, beside this product in its tree of sources.
-     * @throws LoadException if it is not there, with what to do.
+     * Returns the path of the peers' jar, by default in the source tree of this build.
+     *
+     * @throws LoadException with instructions for building the jar, if it is missing.
      */
     public static Path jar()
     {
@@ -71,9 +72,10 @@ public final class PeerCommand
     }
 
     /**
-     * @param jar    that was assembled.
-     * @param system to run, as the {@link io.belay.bench.load.ChildSpec} names it.
-     * @return the command, with the flags that the system's own experts use.
+     * Returns the command for a peer, with the JVM flags that its own project uses.
+     *
+     * @param jar    the peers' jar.
+     * @param system the system's name in the {@link io.belay.bench.load.ChildSpec}.
      */
     public static List<String> of(final Path jar, final String system)
     {

@@ -14,16 +14,15 @@ import io.belay.bench.process.LineProtocol;
 import io.belay.support.child.ChildProcess;
 
 /**
- * A file whose blocks were all written and synced before anybody measures, so that a sync pays for the data and not
- * for the file's growth. Records follow each other and start again at the front. Closing deletes it.
+ * A file whose blocks are all written and fsynced before the measurement, so that an fsync pays only for the data and not for
+ * growing the file. Records are written sequentially and wrap around at the end. Closing the file deletes it.
  * <p>
- * It is filled in writes of 4 KiB: after larger ones the file system writes back far more at each sync than was
- * written since the last.
+ * The file is filled with 4 KiB writes. After larger writes, each fsync would write back far more than had changed.
  */
 final class PreparedFile implements RecordStore
 {
     private static final int PAGE_BYTES = 4096;
-    /** What a file system needs beside the data to stay out of trouble. */
+    /** Free space that the file system needs in addition to the data. */
     private static final long SPARE_BYTES = 64L << 20;
 
     private final Path path;
@@ -39,12 +38,12 @@ final class PreparedFile implements RecordStore
     }
 
     /**
-     * Makes the file and its blocks durable.
+     * Creates the file, fills it with zeros and fsyncs it.
      *
-     * @param path        of a file that does not exist, in a directory that does.
-     * @param lengthBytes of it, a multiple of 4 KiB.
-     * @return the file, at its front.
-     * @throws LoadException if it cannot be made, with the reason; nothing is left behind.
+     * @param path        a file that does not exist yet, in an existing directory.
+     * @param lengthBytes the file's length, a multiple of 4 KiB.
+     * @return the file, positioned at its start.
+     * @throws LoadException with the reason, if the file cannot be created. No file is left behind.
      */
     static PreparedFile create(final Path path, final long lengthBytes)
     {
@@ -70,7 +69,7 @@ final class PreparedFile implements RecordStore
             DiskRoom.require(directory, lengthBytes + SPARE_BYTES);
             final FileChannel channel = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            path.toFile().deleteOnExit(); // Also when this process is told to end in the middle of it all.
+            path.toFile().deleteOnExit(); // Covers termination by a signal during the measurement.
             final PreparedFile file = new PreparedFile(path, channel, lengthBytes);
             file.fill(directory, writesZeros);
 

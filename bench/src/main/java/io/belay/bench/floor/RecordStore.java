@@ -5,13 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Where one side of a bare pair writes its records. Closing deletes them.
+ * The storage of one side of the {@link NioPair}. Closing it deletes the records.
  */
 interface RecordStore extends AutoCloseable
 {
     /**
+     * Creates the storage.
+     *
      * @param fileBytes length of each file.
-     * @param keepsData whether each record gets new blocks; otherwise one file is overwritten again and again.
+     * @param keepsData whether each record gets new blocks; otherwise one file is overwritten repeatedly.
      */
     static RecordStore create(final Path path, final long fileBytes, final boolean keepsData)
     {
@@ -19,13 +21,13 @@ interface RecordStore extends AutoCloseable
     }
 
     /**
-     * Writes a record, or several in a row, after the last one; not yet durable.
+     * Writes one or more records after the previous ones, without making them durable.
      *
-     * @param records with what is to be written between position and limit, no longer than a file.
+     * @param records the bytes between position and limit, no longer than one file.
      */
     void append(ByteBuffer records);
 
-    /** Returns when all that was written is durable: one {@code fdatasync}. */
+    /** Makes all written records durable with one {@code fdatasync}. */
     void sync();
 
     @Override

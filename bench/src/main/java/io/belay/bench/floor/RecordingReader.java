@@ -17,8 +17,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * The process that reads what Aeron Archive records. A live stream brings a message before it is on disk: the reader leaves it
- * there until then, for so much is promised to Belay's readers. It ends with the nanoseconds since its first message.
+ * The child process that reads what Aeron Archive records. A live stream delivers a message before it is on disk, so this reader
+ * waits for the recording position, to match the guarantee of Belay's readers. Before exiting, it prints the nanoseconds since
+ * its first message.
  */
 public final class RecordingReader implements ControlledFragmentHandler
 {
@@ -45,8 +46,11 @@ public final class RecordingReader implements ControlledFragmentHandler
     }
 
     /**
-     * @param args directory of the driver, file for the times, id of the recording and of the counter of its position, last
-     *             message to read from the first one on; 0 to follow what comes until no more times are wanted.
+     * Runs the reader.
+     *
+     * @param args the media driver's directory, the {@link FrameTimes} file, the recording id, the id of the recording position
+     *             counter, and the last message to read starting from the first (0 to follow live messages until the benchmark
+     *             ends).
      */
     public static void main(final String[] args) throws InterruptedException
     {

@@ -1,5 +1,5 @@
 /**
- * The floors that a journal is held against: the disk alone, the transport alone, a bare pair of processes, and the archive that
- * comes with the transport.
+ * The floors, which are minimal reference systems for judging Belay's performance: the disk alone, the transport alone, a minimal
+ * replicated log of two processes (the NIO pair), and Aeron Archive.
  */
 package io.belay.bench.floor;

@@ -12,7 +12,7 @@ import io.belay.client.BelayException;
 import io.belay.kv.StoreException;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** A call that waits for its answer, as the target of a load with one in flight. So it is timed as etcd is. */
+/** Adapts a blocking call to a load target with one request in flight, so that it is timed the same way as etcd. */
 final class Calls implements Target
 {
     private static final long NONE = -1;
@@ -32,7 +32,7 @@ final class Calls implements Target
         return of(site, (listener) -> new Calls(listener, call));
     }
 
-    /** Any target in this process. */
+    /** Returns a load runner for any target in this process. */
     static Turns.Loaded of(final StoreSite site, final Function<AnswerListener, Target> target)
     {
         final LoadRun run = new LoadRun(Goals.BELAY, 1, SystemNanoClock.INSTANCE, null, site.processes().pids(), null);
@@ -41,7 +41,7 @@ final class Calls implements Target
         return (plan) -> guarded(() -> run.run(plan));
     }
 
-    /** What a client of Belay refuses is the failure of one part, and no defect of the benchmark. */
+    /** Converts exceptions of Belay's clients, so that they fail one part and are not reported as a bug in the benchmark. */
     static <T> T guarded(final Supplier<T> work)
     {
         try

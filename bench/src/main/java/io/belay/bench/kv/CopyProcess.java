@@ -17,7 +17,10 @@ import io.belay.bench.result.BenchJson;
 import io.belay.bench.run.Notes;
 import io.belay.support.child.ChildProcess;
 
-/** A {@link LoneCopy} in a process of its own, so that its memory can be told. It answers each line with a number. */
+/**
+ * Runs a {@link LoneCopy} in a separate process, so that its memory use can be measured. The process responds to each request
+ * line with a number.
+ */
 public final class CopyProcess
 {
     private static final String TOLD = "TOLD ";
@@ -28,13 +31,13 @@ public final class CopyProcess
     private final ChildProcess child;
     private final int keys;
 
-    /** A put is given a count, other loads their nanoseconds. */
+    /** The requests. The argument of PUT is a count; that of the other loads is a duration in nanoseconds. */
     enum Ask
     {
         PUT, GET, SCAN, WALK, ANONYMOUS, HEAP, MAPPED
     }
 
-    /** What the process is told at its start. */
+    /** The parameters of the process. */
     record Spec(String folder, int keys, long fileBytes)
     {
     }
@@ -47,7 +50,10 @@ public final class CopyProcess
         processes.hear(child, ChildMain.READY, TIMEOUT_NS);
     }
 
-    /** Waits until it holds so many keys, in a file that has room for those of the last argument. It ends with the site. */
+    /**
+     * Starts the process and waits until it contains {@code keys} keys, in a file sized for {@code keysMax}. The process stops
+     * with the cluster.
+     */
     static CopyProcess start(final StoreSite site, final String name, final int keys, final int keysMax)
         throws RunException, IOException
     {

@@ -15,7 +15,7 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Notes;
 
-/** The clusters of etcd, each with its client in a process of {@code bench/peers}. */
+/** Starts and stops the etcd clusters. Each cluster is managed by a {@code bench/peers} process, which also runs its client. */
 final class Etcd
 {
     /** The typical time to start and fill both clusters. */
@@ -26,9 +26,10 @@ final class Etcd
     }
 
     /**
-     * Starts them, each with all keys and warm; they end with the site. One that cannot be had is noted as a failure.
+     * Starts, fills and warms up the clusters, which stop with the fixture. A cluster that cannot be started is recorded as a
+     * failure.
      *
-     * @return by the number of members.
+     * @return the clusters by number of members.
      */
     static Map<Integer, Loader> start(
         final StoreSite site, final Notes notes, final Turns turns, final int keys, final boolean isTransactions)
@@ -58,7 +59,7 @@ final class Etcd
         return clusters;
     }
 
-    /** Ends them, and notes how they were run. */
+    /** Stops the clusters and records their settings. */
     static void end(final Map<Integer, Loader> clusters, final Notes notes, final Turns turns)
         throws RunException, InterruptedException
     {

@@ -12,8 +12,8 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 
 /**
- * Plain appends at two pairs of nodes, of which one has an idle store. At one pair the store's processes would have to start for
- * each turn, so that turns would be seconds apart.
+ * Compares plain appends on two pairs of nodes, one of which has an idle key-value store. With a single pair, the store's
+ * processes would have to restart for each measurement, which would put the measurements seconds apart.
  */
 record IdlePart(Turns turns, int keys) implements Part<StoreSite>
 {

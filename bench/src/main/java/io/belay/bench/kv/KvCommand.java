@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the key-value store.
+ * The {@code belay bench kv} command: measures the key-value store.
  */
 @Command(
     name = "kv",

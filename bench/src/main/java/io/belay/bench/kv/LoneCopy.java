@@ -22,13 +22,16 @@ import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A copy without a log: it makes its own frames, and applies and commits them by the rule of a serving one. */
+/**
+ * A key-value store replica without a log. It generates its own frames, and applies and commits them on the same schedule as a
+ * real replica.
+ */
 final class LoneCopy
 {
     static final int VERSIONS_A_KEY = 10;
 
     private static final int GETS = 100;
-    /** Frames between two looks at the clock. */
+    /** Number of frames between reads of the clock. */
     private static final int FRAMES_A_LOOK = 256;
 
     private final Workload workload;
@@ -48,7 +51,10 @@ final class LoneCopy
     private int changedCount;
     private long touchedCount;
 
-    /** Filled key by key: at random that would write the file many times over. It lasts as long as its process. */
+    /**
+     * Creates and fills the replica, which lives until the process exits. Keys are written in order, because random order would
+     * rewrite the file many times.
+     */
     LoneCopy(final Path folder, final long fileBytes, final int keys) throws IOException
     {
         workload = new Workload(keys);
@@ -65,7 +71,10 @@ final class LoneCopy
         file.awaitCheckpoint();
     }
 
-    /** Puts at random, up to a commit. Then, off the clock, as many old versions go, and the disk comes to rest. */
+    /**
+     * Returns the microseconds per put for random puts and the commit that follows. Afterwards, outside the timed section,
+     * compacts as many old versions and waits for the checkpoint.
+     */
     double usPerPut(final long count)
     {
         committedNs = System.nanoTime();
@@ -100,7 +109,10 @@ final class LoneCopy
         apply(command.putBytes(keyAndValue, 0, keyAndValue.length).limit());
     }
 
-    /** The clock of the log goes a millisecond with each put, so a limit of compaction counts versions. */
+    /**
+     * Applies a frame. The log's clock advances one millisecond per put, so a compaction limit corresponds to a number of
+     * versions.
+     */
     private void apply(final int length)
     {
         final long txid = store.state().txid() + 1;
@@ -129,7 +141,7 @@ final class LoneCopy
         committedNs = System.nanoTime();
     }
 
-    /** Gets some keys of the present. Answers how many, as the next two do. */
+    /** Reads the latest values of some random keys. Returns the number of keys read, as do {@link #scan} and {@link #walk}. */
     long get()
     {
         touchedCount = 0;
@@ -150,7 +162,7 @@ final class LoneCopy
         return touched(workload.count());
     }
 
-    /** By the bare cursor of the table that a scan of the present reads. */
+    /** Iterates over the table of latest values with a raw cursor, as the baseline for {@link #scan}. */
     long walk()
     {
         touchedCount = 0;
@@ -173,7 +185,7 @@ final class LoneCopy
         return true;
     }
 
-    /** Counts by what it reads, so no compiler leaves the reads out. */
+    /** Counts an entry based on its contents, so that the JIT compiler cannot eliminate the reads. */
     private void touch(final DirectBuffer found, final DirectBuffer version)
     {
         if ('0' == found.getByte(0) && keyAndValue[keyAndValue.length - 1] == version.getByte(version.capacity() - 1))

@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 
-/** Appends to the market that has no store, each as long as the frame of a put. */
+/** Appends to a market that has no key-value store. Each append has the same length as the frame of a put. */
 final class PlainAppends implements AutoCloseable
 {
     static final String LABEL = "plain append of " + StoreClient.PUT_BYTES + " bytes";
@@ -41,7 +41,7 @@ final class PlainAppends implements AutoCloseable
         }
     }
 
-    /** Appends that do not wait for each other. */
+    /** Returns a load of pipelined appends. */
     Turns.Loaded appends()
     {
         return Calls.of(site, Pipeline::new);

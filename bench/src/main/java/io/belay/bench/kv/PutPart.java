@@ -10,7 +10,7 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 
-/** One put after the other against plain appends at the same nodes, and gets beside them. */
+/** Compares the latency of sequential puts with plain appends on the same nodes, and also measures gets. */
 record PutPart(Turns turns, int keys) implements Part<StoreSite>
 {
     @Override

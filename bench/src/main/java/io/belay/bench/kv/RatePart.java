@@ -14,7 +14,10 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 
-/** Puts with many in flight. A turn is long: in short ones the store's checkpoints would fall into those of etcd. */
+/**
+ * Measures put throughput with many requests in flight. Each system's turn is long, because with short turns the store's
+ * checkpoints would run during etcd's turns.
+ */
 record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
 {
     @Override

@@ -10,7 +10,7 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 
-/** Whole scans of one table, with versions and without. */
+/** Compares a full scan of the versioned store with a raw LMDB cursor over the same table. */
 record ScanPart(Turns turns, int keys) implements Part<StoreSite>
 {
     @Override

@@ -13,13 +13,13 @@ import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 
 /**
- * Two copies with files of the same size, of which one holds ten times as much. Each turn has the same number of puts, a tenth
- * of the smaller one's versions, and ends with a commit.
+ * Compares two replicas with files of equal size, one of which contains ten times as much data. Each measurement makes the same
+ * number of puts, a tenth of the smaller replica's versions, and ends with a commit.
  */
 record SizePart(Turns turns, int versions) implements Part<StoreSite>
 {
     private static final int FACTOR = 10;
-    /** How fast the copies are typically filled. */
+    /** The typical rate at which the replicas are filled. */
     private static final double VERSIONS_PER_SECOND = 80_000;
 
     @Override

@@ -17,10 +17,10 @@ import io.belay.kv.CopyStatus;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 
-/** The requests that are measured, by clients in this process as a program would have them. What they throw ends the part. */
+/** Issues the measured requests through an ordinary store client in this process. An exception fails the current part. */
 final class StoreClient implements AutoCloseable
 {
-    /** Of the frame of a put. */
+    /** Length of the frame of one put. */
     static final int PUT_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + KvCommandEncoder.BLOCK_LENGTH +
         KvCommandEncoder.OpsEncoder.sbeHeaderSize() + KvCommandEncoder.OpsEncoder.sbeBlockLength() +
         KvCommandEncoder.bytesHeaderLength() + Workload.KEY_BYTES + Workload.VALUE_BYTES;
@@ -29,7 +29,7 @@ final class StoreClient implements AutoCloseable
     private final Workload workload;
     private final BelayStore store;
     private final Batch batch = new Batch();
-    /** Of each key's version, as far as {@link #warmAndFill} and the transactions have written it. */
+    /** The version timestamp of each key, as last written by {@link #warmAndFill} or a transaction. */
     private final long[] timestamps;
     private Consumer<Answer> answerHandler = (answer) -> { };
 
@@ -43,7 +43,7 @@ final class StoreClient implements AutoCloseable
             .answerHandler((answer) -> answerHandler.accept(answer))));
     }
 
-    /** Puts under load, and then writes each key once. */
+    /** Warms up with puts, and then writes each key once. */
     void warmAndFill(final Turns turns) throws RunException
     {
         turns.warm(puts());
@@ -56,7 +56,7 @@ final class StoreClient implements AutoCloseable
         }
     }
 
-    /** Whether all that can be reached serve, and are at the same frame. */
+    /** Returns whether all known replicas are serving and have applied the same txid. */
     boolean areCopiesLevel()
     {
         final Collection<CopyStatus> copies = Calls.guarded(store::status).values();
@@ -120,7 +120,7 @@ final class StoreClient implements AutoCloseable
         }
     }
 
-    /** Puts that do not wait for each other. */
+    /** Returns a load of pipelined puts. */
     Turns.Loaded puts()
     {
         return Calls.of(site, Submits::new);

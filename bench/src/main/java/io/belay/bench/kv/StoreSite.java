@@ -19,13 +19,16 @@ import io.belay.support.child.ChildProcess;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** The processes of one part: a pair of nodes with a store, the etcd beside them, or a lone copy. All ends with the cluster. */
+/**
+ * The fixture of one key-value part: a pair of nodes with store replicas, the etcd clusters, or a standalone replica. All
+ * processes stop when the cluster is closed.
+ */
 final class StoreSite
 {
     static final String STORE = "bench";
     static final String PLAIN_MARKET = BelaySystem.marketName(0);
     static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
-    /** Of a copy's file for each version: it may fill a quarter. */
+    /** Size of a replica's file per version. The data may use only a quarter of the file. */
     static final long FILE_BYTES_A_VERSION = 896;
     static final long FILE_BYTES_MIN = 64 << 20;
 
@@ -41,7 +44,7 @@ final class StoreSite
         this.settings = settings;
     }
 
-    /** Starts the nodes and the store, with room for so many keys and so long a load. Answers how they are set up. */
+    /** Starts the nodes and the store, sized for the given number of keys and load duration. Returns their settings. */
     Map<String, String> start(final int keys, final long loadNs) throws RunException, IOException, InterruptedException
     {
         final long bytes = FILE_BYTES_MIN + FILE_BYTES_A_VERSION * (keys + (long)(PUTS_A_SECOND_MAX * (loadNs / 1e9)));
@@ -58,7 +61,7 @@ final class StoreSite
         return own.describe();
     }
 
-    /** Starts a pair of nodes like these in an empty cluster, and no store. */
+    /** Starts an identical pair of nodes without a store in an empty cluster. */
     StoreSite withoutStore(final LocalCluster empty) throws RunException, IOException, InterruptedException
     {
         final BelaySystem unused = new BelaySystem(empty, settings);
@@ -66,17 +69,17 @@ final class StoreSite
         return new StoreSite(empty, settings);
     }
 
-    /** A store that has lost a copy is another one than was to be measured. */
+    /** Fails if a process has exited, because a store that has lost a replica is not the system to be measured. */
     void requireServing() throws RunException, InterruptedException
     {
         cluster.requireAlive();
     }
 
-    /** Waits until the copies have applied all and committed it: no other side is to pay for that. */
+    /** Waits until the replicas have applied and committed everything, so that this work does not slow another system. */
     void awaitRest(final StoreClient client, final long commitWaitNs) throws RunException, IOException, InterruptedException
     {
         cluster.await("the copies of the store have not caught up", 20, TIMEOUT_NS, client::areCopiesLevel);
-        TimeUnit.NANOSECONDS.sleep(commitWaitNs); // No copy tells of its commits.
+        TimeUnit.NANOSECONDS.sleep(commitWaitNs); // Replicas do not report their commits.
         awaitQuietDisk();
     }
 
@@ -85,7 +88,7 @@ final class StoreSite
         new QuietDisk().await(folder());
     }
 
-    /** On the disk that is measured; it goes with the cluster. */
+    /** Returns a directory on the measured disk, which is deleted with the cluster. */
     Path folder() throws IOException
     {
         return Files.createDirectories(cluster.directories().data());

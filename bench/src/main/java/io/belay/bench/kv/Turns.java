@@ -12,33 +12,33 @@ import io.belay.bench.result.PerRound;
 import io.belay.bench.run.Notes;
 
 /**
- * Lets the sides of a ratio take turns in short slices, so that the moods of disk and cores meet all alike.
+ * Measures the systems of a comparison alternately in short slices, so that variations in disk and CPU speed affect all equally.
  *
- * @param warmupNs     of each system.
- * @param durationNs   of each side in a round.
- * @param commitWaitNs how long to wait after loading the store, so that its commit does not fall into another side's turn.
+ * @param warmupNs     warm-up time of each system.
+ * @param durationNs   measurement time of each side in one round.
+ * @param commitWaitNs time to wait after loading the store, so that its commit does not run during another side's turn.
  */
 record Turns(long warmupNs, long durationNs, long commitWaitNs)
 {
     static final int SLICES = 10;
     static final int IN_FLIGHT = 64;
 
-    /** Measures for a moment. */
+    /** One short measurement. */
     @FunctionalInterface
     interface Slice
     {
-        /** NaN when nothing was done in it. */
+        /** Returns the measured value, or NaN if no request completed. */
         double measure() throws RunException, IOException, InterruptedException;
     }
 
-    /** A system that can be loaded. */
+    /** A system to which a load can be applied. */
     @FunctionalInterface
     interface Loaded
     {
         Measurement run(LoadPlan plan) throws RunException;
     }
 
-    /** What gives one figure a round. */
+    /** One side of a comparison, which yields one value per round. */
     record Side(String name, String unit, String label, Slice slice)
     {
     }
@@ -53,7 +53,10 @@ record Turns(long warmupNs, long durationNs, long commitWaitNs)
         system.run(LoadPlan.closed(IN_FLIGHT, Workload.VALUE_BYTES, warmupNs, 0));
     }
 
-    /** Estimates how long it takes to warm so many systems, and to {@link #take} turns with so many sides. */
+    /**
+     * Estimates how long it takes to warm up the given number of systems and to {@link #take} turns with the given number of
+     * sides.
+     */
     double seconds(final int systems, final int sides, final int rounds)
     {
         return (systems * warmupNs + (rounds + 1L) * sides * durationNs) / 1e9;
@@ -64,7 +67,7 @@ record Turns(long warmupNs, long durationNs, long commitWaitNs)
         return warmupNs / 1_000_000 + " ms with " + IN_FLIGHT + " in flight";
     }
 
-    /** The p50 of one request after the other. A slice leaves out its beginning, in which the system wakes up. */
+    /** Returns a side that measures the p50 of sequential requests. Each slice skips its start, while the system wakes up. */
     Side latency(final String name, final String label, final Loaded system)
     {
         return new Side(name, "us", label + ", p50", () ->
@@ -85,7 +88,7 @@ record Turns(long warmupNs, long durationNs, long commitWaitNs)
         return measurement;
     }
 
-    /** One round that does not count, and then those that do. */
+    /** Runs one warm-up round and then the measured rounds. */
     static void take(final Notes notes, final int rounds, final List<Side> sides)
         throws RunException, IOException, InterruptedException
     {
@@ -95,7 +98,7 @@ record Turns(long warmupNs, long durationNs, long commitWaitNs)
         }
     }
 
-    /** A side's figure is the median of its slices. Round 0 is not noted. */
+    /** Runs one round and records the median of each side's slices. Round 0 is a warm-up and is not recorded. */
     static void round(final Notes notes, final int round, final int slices, final List<Side> sides)
         throws RunException, IOException, InterruptedException
     {

@@ -13,7 +13,9 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
 
-/** One transaction after the other. That of the store reads first, and so has a round trip more than that of etcd. */
+/**
+ * Measures the latency of sequential transactions. Belay's transaction reads first, so it needs one more round trip than etcd's.
+ */
 record TxnPart(Turns turns, int keys) implements Part<StoreSite>
 {
     @Override

@@ -2,22 +2,22 @@ package io.belay.bench.kv;
 
 import java.util.SplittableRandom;
 
-/** The keys and values that each system is given. Of one thread. */
+/** The keys and values used for every system. Not thread-safe. */
 public final class Workload
 {
     public static final int KEY_BYTES = 16;
     public static final int VALUE_BYTES = 100;
-    /** Puts of one command while a store is filled; etcd takes 128. */
+    /** Puts per command while a store is filled. etcd allows at most 128. */
     public static final int FILL_COUNT = 100;
-    /** Name of the peer. */
+    /** The name of the peer system. */
     public static final String ETCD = "etcd";
-    /** Option of the peer: its program. */
+    /** Peer option: the path of the etcd executable. */
     public static final String OPTION_PROGRAM = "program";
-    /** Option of the peer: how many members it has. */
+    /** Peer option: the number of members. */
     public static final String OPTION_MEMBERS = "members";
-    /** Option of the peer: how many keys it holds. */
+    /** Peer option: the number of keys. */
     public static final String OPTION_KEYS = "keys";
-    /** Option of the peer: "true" when a request is a transaction, and no put. */
+    /** Peer option: "true" for transactions instead of puts. */
     public static final String OPTION_TRANSACTIONS = "transactions";
 
     private static final long SEED = 1;
@@ -26,14 +26,14 @@ public final class Workload
     private final byte[] value = new byte[VALUE_BYTES];
     private final int count;
 
-    /** Of so many keys. */
+    /** Creates a workload with the given number of keys. */
     public Workload(final int count)
     {
         this.count = count;
         random.nextBytes(value);
     }
 
-    /** The key of a number: its digits, so keys sort as their numbers do. */
+    /** Returns the number as zero-padded digits, so that keys sort in numeric order. */
     public static byte[] key(final int number)
     {
         final byte[] key = new byte[KEY_BYTES];
@@ -50,13 +50,13 @@ public final class Workload
         return count;
     }
 
-    /** The number of any key. */
+    /** Returns a random key number. */
     public int draw()
     {
         return random.nextInt(count);
     }
 
-    /** That of any but this one: etcd refuses a transaction that puts a key twice. */
+    /** Returns a random key number other than the given one. etcd rejects a transaction that puts a key twice. */
     public int drawOther(final int number)
     {
         return (int)((number + 1 + random.nextLong(count - 1)) % count);

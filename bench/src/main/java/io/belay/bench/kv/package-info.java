@@ -1,2 +1,2 @@
-/** The benchmark of the key-value store. Begin with {@link io.belay.bench.kv.KvCommand}. */
+/** Benchmarks of the key-value store. Start reading at {@link io.belay.bench.kv.KvCommand}. */
 package io.belay.bench.kv;

@@ -12,10 +12,10 @@ import org.HdrHistogram.HistogramLogWriter;
 import org.HdrHistogram.SingleWriterRecorder;
 
 /**
- * Records each stage of each outcome, and writes an interval log with a tag per stage.
+ * Records the latency of each stage of each outcome, and writes an HdrHistogram interval log with one tag per stage.
  * <p>
- * {@link #record} is of the client's thread, wait-free, and allocates nothing; {@link #writeInterval} and
- * {@link #close} are of one other thread.
+ * {@link #record} runs on the client's thread, is wait-free and does not allocate. {@link #writeInterval} and {@link #close} must
+ * be called by a single other thread.
  */
 public final class LatencyLog implements AutoCloseable
 {
@@ -29,8 +29,9 @@ public final class LatencyLog implements AutoCloseable
     private final HistogramLogWriter writer;
 
     /**
-     * @param path of the interval log; it is replaced.
-     * @throws IOException when it cannot be written.
+     * Creates the interval log, replacing an existing file.
+     *
+     * @throws IOException if the file cannot be written.
      */
     public LatencyLog(final Path path) throws IOException
     {
@@ -50,10 +51,10 @@ public final class LatencyLog implements AutoCloseable
     }
 
     /**
-     * Records where the time of an acknowledged append went. A stage that the outcome does not know is left out.
+     * Records the stages of an acknowledged append. Stages for which the outcome has no timestamps are skipped.
      *
-     * @param outcome of the append.
-     * @param dueNs   when it was due, by {@link System#nanoTime()}.
+     * @param outcome the append's outcome.
+     * @param dueNs   the scheduled send time, from {@link System#nanoTime()}.
      */
     public void record(final Outcome outcome, final long dueNs)
     {
@@ -67,7 +68,7 @@ public final class LatencyLog implements AutoCloseable
         }
     }
 
-    /** Writes what was recorded since the last call, unless that is nothing. */
+    /** Writes the values recorded since the last call, if there are any. */
     public void writeInterval()
     {
         for (int i = 0; i < stages.length; i++)
@@ -86,7 +87,9 @@ public final class LatencyLog implements AutoCloseable
     }
 
     /**
-     * @throws IOException when some of it could not be written, now or before.
+     * Writes the last interval and closes the log.
+     *
+     * @throws IOException if this or any earlier write failed.
      */
     @Override
     public void close() throws IOException

@@ -4,26 +4,26 @@ import io.belay.bench.result.HistogramText;
 import io.belay.client.Outcome;
 
 /**
- * A part of an acknowledged append's time. The two journals work in parallel, so the parts add up to more than the total.
+ * One stage of an acknowledged append's latency. The two journals work in parallel, so the stages add up to more than the total.
  */
 public enum Stage
 {
-    /** From when the order was due to when the client had the outcome: what a trader feels. */
+    /** From the scheduled send time until the client received the outcome: the end-to-end latency. */
     TOTAL("total", "due to acknowledged"),
-    /** From when the order was due to when the client appended it: a late client, or a full window. */
+    /** From the scheduled send time until the client appended. A late client or a full window causes this delay. */
     SEND_DELAY("sendDelay", "due to client"),
-    /** From the client's append to when the owner took it. */
+    /** From the client's append until the owner received it. */
     CLIENT_TO_OWNER("clientToOwner", "client to owner"),
-    /** From when the owner took it to when it had written it to the WAL stream. */
+    /** From the owner's receipt until it had written the frame to the WAL stream. */
     OWNER("owner", "owner"),
-    /** From the WAL stream to when the owner heard that its own journal has it on disk. */
+    /** From the write to the WAL stream until the owner learned that its local journal had fsynced the frame. */
     OWN_JOURNAL("ownJournal", "own journal"),
-    /** From the WAL stream to when the owner heard that the standby has it on disk. */
+    /** From the write to the WAL stream until the owner learned that the standby had fsynced the frame. */
     STANDBY("standby", "standby"),
-    /** From when the owner answered to when the client had the answer. */
+    /** From the owner's sending of the outcome until the client received it. */
     OUTCOME_TO_CLIENT("outcomeToClient", "outcome to client");
 
-    /** A time that is not known. */
+    /** Marks an unknown duration. */
     static final long UNKNOWN_NS = -1;
 
     private final String key;
@@ -35,7 +35,7 @@ public enum Stage
         this.label = label;
     }
 
-    /** How long it took, within what histograms hold; {@link #UNKNOWN_NS} when the outcome does not know. */
+    /** Returns the stage's duration, clamped to the histogram range, or {@link #UNKNOWN_NS} if the outcome lacks a timestamp. */
     long timeNs(final Outcome outcome, final long dueNs)
     {
         return switch (this)
@@ -50,14 +50,14 @@ public enum Stage
         };
     }
 
-    /** An outcome has 0 for a time that it does not know. */
+    /** Returns the difference. An outcome uses 0 for an unknown timestamp. */
     private static long between(final long fromNs, final long toNs)
     {
         return 0 == toNs || 0 == fromNs ? UNKNOWN_NS : Math.min(Math.max(toNs - fromNs, 0), HistogramText.VALUE_NS_MAX);
     }
 
     /**
-     * @return name for machines: in JSON, and as the tag in the interval log.
+     * Returns the name used in JSON and as the tag in the interval log.
      */
     public String key()
     {
@@ -65,8 +65,9 @@ public enum Stage
     }
 
     /**
-     * @param isSentAtOnce whether orders are due as soon as there is room, so that due means sent.
-     * @return name for people.
+     * Returns the display name.
+     *
+     * @param isSentAtOnce true in a closed loop, where the scheduled send time is the actual send time.
      */
     public String label(final boolean isSentAtOnce)
     {

@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 
 /**
- * Where the time of outcomes went, stage by stage, in nanoseconds. Of one thread; recording allocates nothing.
+ * One latency histogram per stage, in nanoseconds. Not thread-safe. Recording does not allocate.
  */
 public final class StageTimes
 {
@@ -25,7 +25,7 @@ public final class StageTimes
     private final Stage[] stages = Stage.values();
     private final Map<Stage, Histogram> histograms = new EnumMap<>(Stage.class);
 
-    /** Without a value. */
+    /** Creates empty histograms. */
     public StageTimes()
     {
         for (final Stage stage : stages)
@@ -34,7 +34,7 @@ public final class StageTimes
         }
     }
 
-    /** Forgets all values. */
+    /** Discards all recorded values. */
     public void reset()
     {
         for (final Stage stage : stages)
@@ -44,10 +44,10 @@ public final class StageTimes
     }
 
     /**
-     * Records an outcome. A stage that it does not know is left out.
+     * Records an outcome. Stages for which it has no timestamps are skipped.
      *
-     * @param outcome of an append.
-     * @param dueNs   when it was due, by {@link System#nanoTime()}.
+     * @param outcome the append's outcome.
+     * @param dueNs   the scheduled send time, from {@link System#nanoTime()}.
      */
     public void record(final Outcome outcome, final long dueNs)
     {
@@ -62,8 +62,9 @@ public final class StageTimes
     }
 
     /**
-     * @param isClosedLoop whether requests were due when they were sent.
-     * @return figures of all stages but the total.
+     * Returns the statistics of all stages except the total.
+     *
+     * @param isClosedLoop whether the scheduled send time was the actual send time.
      */
     public List<StageFigures> figures(final boolean isClosedLoop)
     {
@@ -72,11 +73,9 @@ public final class StageTimes
     }
 
     /**
-     * Adds up an interval log.
+     * Reads an interval log and sums its intervals by stage.
      *
-     * @param path of the log.
-     * @return its sums.
-     * @throws IOException when it cannot be read.
+     * @throws IOException if the log cannot be read.
      */
     public static StageTimes read(final Path path) throws IOException
     {
@@ -105,8 +104,7 @@ public final class StageTimes
     }
 
     /**
-     * @param stage asked for.
-     * @return how many values there are.
+     * Returns the number of values recorded for the stage.
      */
     public long count(final Stage stage)
     {
@@ -114,9 +112,7 @@ public final class StageTimes
     }
 
     /**
-     * @param stage      asked for.
-     * @param percentile 0 to 100.
-     * @return nanoseconds that so many percent of the values do not exceed; 0 when there are none.
+     * Returns the stage's latency in nanoseconds at a percentile from 0 to 100, or 0 if there are no values.
      */
     public long valueNs(final Stage stage, final double percentile)
     {
@@ -124,11 +120,10 @@ public final class StageTimes
     }
 
     /**
-     * Writes the distribution of one stage, in microseconds, as plotters of HdrHistogram read it.
+     * Writes a stage's percentile distribution in microseconds, in the format of HdrHistogram's plotters. Replaces an existing
+     * file.
      *
-     * @param stage to write.
-     * @param path  of the file; it is replaced.
-     * @throws IOException when it cannot be written.
+     * @throws IOException if the file cannot be written.
      */
     public void writeDistribution(final Stage stage, final Path path) throws IOException
     {

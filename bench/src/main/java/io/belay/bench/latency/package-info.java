@@ -1,2 +1,2 @@
-/** Where the time of an acknowledged append went: recorded, logged, read again and shown. */
+/** Records, logs and reads the latency of acknowledged appends, broken down by stage. */
 package io.belay.bench.latency;

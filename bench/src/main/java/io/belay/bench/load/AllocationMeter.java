@@ -6,8 +6,9 @@ import io.belay.bench.result.PerRound;
 import org.agrona.collections.LongArrayList;
 
 /**
- * What a thread allocates for each frame, as the median of many stretches: that is what goes on, for code that is compiled and
- * room that grows are not met in most. Of that thread, until it has ended.
+ * Measures the bytes that a thread allocates per frame, as the median of many sampling intervals. The median reflects the steady
+ * state, because few intervals include JIT compilation or growing buffers. Only the measured thread may use the meter until that
+ * thread has ended.
  */
 public final class AllocationMeter
 {
@@ -19,14 +20,14 @@ public final class AllocationMeter
     private long allocatedBefore;
     private long frames;
 
-    /** What the thread has allocated by now is no part of a stretch. */
+    /** Starts the measurement, excluding everything that the thread has allocated so far. */
     public void begin()
     {
         frames = 0;
         allocatedBefore = threads.getCurrentThreadAllocatedBytes();
     }
 
-    /** Another frame. */
+    /** Counts one frame. */
     public void count()
     {
         if (0 == ++frames % STRETCH)
@@ -38,7 +39,7 @@ public final class AllocationMeter
     }
 
     /**
-     * @return how many stretches there were.
+     * Returns the number of completed sampling intervals.
      */
     public int looks()
     {
@@ -46,7 +47,7 @@ public final class AllocationMeter
     }
 
     /**
-     * @return bytes for each frame; 0 when there was no stretch.
+     * Returns the median bytes per frame, or 0 if no interval was completed.
      */
     public double median()
     {

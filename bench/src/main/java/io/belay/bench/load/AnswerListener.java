@@ -1,31 +1,30 @@
 package io.belay.bench.load;
 
 /**
- * Hears how requests ended. Called on the load's thread, while the target is polled, once a request.
+ * Receives the result of each request exactly once. Called on the load thread while the target is polled.
  */
 public interface AnswerListener
 {
     /**
-     * A request has its answer: what the system promises has happened.
+     * Reports that a request has completed with the system's full guarantee.
      *
-     * @param id of the request.
-     * @return whether it counts in the present window; false during warm-up.
+     * @param id the request's id.
+     * @return whether the request is in the current measurement window; false during warm-up.
      */
     boolean onAnswered(long id);
 
     /**
-     * A request has failed for good. The measurement is invalid then.
+     * Reports that a request has failed permanently, which invalidates the measurement.
      *
-     * @param id     of the request.
-     * @param reason for people.
+     * @param id     the request's id.
+     * @param reason a human-readable reason.
      */
     void onFailed(long id, String reason);
 
     /**
-     * When a request was due.
+     * Returns a request's scheduled send time, as a value of {@link System#nanoTime()}.
      *
-     * @param id of a request that was sent and has not ended before this call.
-     * @return by {@link System#nanoTime()}.
+     * @param id a request that has been sent and has not completed yet.
      */
     long dueNs(long id);
 }

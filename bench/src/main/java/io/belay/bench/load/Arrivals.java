@@ -1,17 +1,18 @@
 package io.belay.bench.load;
 
 /**
- * When requests of an open loop are due. Of one thread.
+ * The send schedule of an open loop. Not thread-safe.
  */
 interface Arrivals
 {
     /**
-     * @param index of the request, from 0, asked for in rising order.
-     * @return nanoseconds since the start of the load.
+     * Returns a request's scheduled send time, in nanoseconds since the start of the load.
+     *
+     * @param index the request's index, starting at 0. Callers use ascending indexes.
      */
     long dueNs(long index);
 
-    /** At an average rate, so many at one moment. */
+    /** Returns a schedule with the given average rate, in evenly spaced bursts of the given size. */
     static Arrivals even(final double ratePerSecond, final int burst)
     {
         final double intervalNs = 1e9 / ratePerSecond;
@@ -19,7 +20,7 @@ interface Arrivals
         return (index) -> (long)((index - index % burst) * intervalNs);
     }
 
-    /** At given times, over and over, with the mean distance between the last and the first of the next round. */
+    /** Returns a schedule that repeats the given times. Repetitions are separated by the mean interval. */
     static Arrivals repeated(final long[] timesNs, final double speed)
     {
         final int count = timesNs.length;

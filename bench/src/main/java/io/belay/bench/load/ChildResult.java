@@ -6,10 +6,10 @@ import java.util.Map;
 import io.belay.bench.result.BenchFile;
 
 /**
- * What a process that loaded one system knows at its end.
+ * The final result of a child process that generated load for one system.
  *
- * @param settings of the system, as it was run, for people who want to know.
- * @param figures  that are not times of requests.
+ * @param settings the settings with which the system ran, for the report.
+ * @param figures  metrics other than request latencies.
  */
 public record ChildResult(Map<String, String> settings, List<BenchFile.Figure> figures)
 {

@@ -5,33 +5,33 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a process that loads one system is told at its start.
+ * The parameters of a child process that generates load for one system.
  *
- * @param system  to be loaded, by its name in the results.
- * @param round   of the run in which it is started, from 1.
- * @param idle    of the load's thread, see {@link Idles}.
- * @param bytes   of the longest request.
- * @param data    an empty directory on the disk that is measured.
- * @param shared  a directory in memory. Both go when the system has ended.
- * @param options of the system.
- * @param pids    of the processes under test that run already.
+ * @param system  the system's name in the results.
+ * @param round   the round in which the process starts, from 1.
+ * @param idle    the load thread's idle strategy; see {@link Idles}.
+ * @param bytes   the length of the longest request.
+ * @param data    an empty directory on the measured disk.
+ * @param shared  a directory in shared memory. Both directories are deleted when the system stops.
+ * @param options system-specific options.
+ * @param pids    the processes under test that are already running.
  */
 public record ChildSpec(
     String system, int round, String idle, int bytes, String data, String shared, Map<String, String> options, List<Long> pids)
 {
-    /** The directory of the media driver, where the system has one beside it. */
+    /** Returns the directory of the media driver, for systems that use one. */
     public Path aeron()
     {
         return Path.of(shared, "aeron");
     }
 
-    /** The value of an option, or the standard one. */
+    /** Returns the value of a numeric option, or the given default. */
     public long number(final String key, final long standard)
     {
         return options.containsKey(key) ? Long.parseLong(options.get(key)) : standard;
     }
 
-    /** The length of requests that carry their number, for a system that takes so many bytes at most. */
+    /** Returns the request length, after checking that it can hold the 8-byte id and does not exceed the system's maximum. */
     public int bytesUpTo(final int max)
     {
         if (bytes < Long.BYTES || bytes > max)

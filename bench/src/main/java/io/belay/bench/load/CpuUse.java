@@ -12,29 +12,29 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * How much of the machine others took between two moments: the hypervisor, and processes that are neither the kernel's nor
- * of this run. Systems that rest meanwhile are of the run. Linux only; elsewhere nothing is known.
+ * Measures the CPU usage of this run and of others over an interval. Others are the hypervisor and all processes except kernel
+ * threads and those of this run; suspended systems belong to the run. Linux only: elsewhere the usage is unknown.
  */
 final class CpuUse
 {
     private static final int KERNEL_THREADS = 2;
-    /** Places in the line of a process, from its state on. */
+    /** Field indexes in /proc/PID/stat, counted from the state field. */
     private static final int PARENT = 1;
     private static final int USER_TICKS = 11;
     private static final int SYSTEM_TICKS = 12;
 
     /**
-     * What was used, on the average.
+     * Average CPU usage over the interval.
      *
-     * @param foreign   share of all cores that others took, 0 to 1; negative when it is not known.
-     * @param ownCores  cores that the named processes took, and this one with all that it started.
-     * @param loadCores of these what this one took.
+     * @param foreign   the share of all cores used by others, from 0 to 1; negative if unknown.
+     * @param ownCores  the cores used by the given processes, this process and its descendants.
+     * @param loadCores the part of {@code ownCores} used by this process.
      */
     record Shares(double foreign, double ownCores, double loadCores)
     {
     }
 
-    /** What was counted since the machine's start; all 0 when it is not known. */
+    /** Cumulative CPU ticks; all 0 if unknown. */
     private record Ticks(long total, long busy, long run, long own, long load)
     {
     }
@@ -64,7 +64,7 @@ final class CpuUse
         before = read();
     }
 
-    /** Since {@link #begin()}. */
+    /** Returns the usage since {@link #begin()}. */
     Shares end()
     {
         final Ticks now = read();
@@ -97,7 +97,7 @@ final class CpuUse
                 ownTicks += 0 == ticks ? 0 : ticksIfIn(own, process);
             }
 
-            // Interrupts are counted to whoever they interrupt; what is idle or waits for a disk is not busy.
+            // Interrupt time is charged to the interrupted process. Idle time and I/O wait do not count as busy.
             return new Ticks(LongStream.of(all).sum(), all[0] + all[1] + all[2] + all[7], runTicks, ownTicks,
                 ticksIfIn(own, proc.resolve(Long.toString(ProcessHandle.current().pid()))));
         }
@@ -120,7 +120,7 @@ final class CpuUse
         }
         catch (final IOException | RuntimeException ex)
         {
-            return 0; // It has ended meanwhile.
+            return 0; // The process has exited.
         }
     }
 }

@@ -9,9 +9,9 @@ import io.belay.bench.result.HistogramText;
 import org.HdrHistogram.Histogram;
 
 /**
- * A thread that parks a millisecond at a time and notes by how much it woke up late: what the machine does to anybody.
+ * Measures scheduling jitter, as jHiccup does: a thread parks for a millisecond at a time and records how late it wakes up.
  * <p>
- * It takes less than a hundredth of a core. Started and stopped by one other thread.
+ * The thread uses less than 1% of a core. One other thread starts and stops it.
  */
 final class HiccupMeter implements Runnable
 {
@@ -24,7 +24,7 @@ final class HiccupMeter implements Runnable
     private final Thread thread = new Thread(this, "hiccup-meter");
     private volatile boolean isStopped;
 
-    /** The stretches that it notes begin a delay after now. */
+    /** Creates a meter whose first interval begins after the given delay. */
     HiccupMeter(final long delayNs, final long intervalNs, final int intervals)
     {
         startNs = System.nanoTime() + delayNs;
@@ -48,7 +48,7 @@ final class HiccupMeter implements Runnable
             LockSupport.parkNanos(PARK_NS);
             final long nowNs = System.nanoTime();
             final long tookNs = nowNs - lastNs;
-            shortestNs = Math.min(shortestNs, tookNs); // What a park takes at best is no hiccup.
+            shortestNs = Math.min(shortestNs, tookNs); // The shortest observed park is the baseline, not a hiccup.
             note(tookNs - shortestNs, nowNs - startNs);
             lastNs = nowNs;
         }
@@ -64,7 +64,7 @@ final class HiccupMeter implements Runnable
         }
     }
 
-    /** Ends the thread and answers what it saw. */
+    /** Stops the thread and returns its measurements. */
     HiccupFigures stop()
     {
         isStopped = true;

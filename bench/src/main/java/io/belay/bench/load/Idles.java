@@ -6,7 +6,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Idle strategies by name.
+ * Creates idle strategies by name.
  */
 public final class Idles
 {
@@ -15,8 +15,9 @@ public final class Idles
     }
 
     /**
-     * @param name yield, adaptive (yields, then parks), spin, or wait: as the system under test does.
-     * @return a new strategy of that kind, null for the last one.
+     * Returns a new idle strategy, or null for {@code wait}, which means idling as the system under test does.
+     *
+     * @param name yield, adaptive (yields, then parks), spin or wait.
      */
     public static IdleStrategy of(final String name)
     {

@@ -1,14 +1,14 @@
 package io.belay.bench.load;
 
 /**
- * A load could not be run. The message is for people.
+ * Thrown when a load cannot be run. The message is shown to the user.
  */
 public final class LoadException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param message for people.
+     * Creates an exception with a message for the user.
      */
     public LoadException(final String message)
     {
@@ -16,8 +16,7 @@ public final class LoadException extends RuntimeException
     }
 
     /**
-     * @param message for people.
-     * @param cause   of it.
+     * Creates an exception with a message for the user and a cause.
      */
     public LoadException(final String message, final Throwable cause)
     {

@@ -9,18 +9,18 @@ import java.util.stream.Collectors;
 import org.agrona.SystemUtil;
 
 /**
- * One load: how requests come, how large they are, and for how long.
+ * Describes one load: its arrival pattern, request size and duration.
  *
- * @param kind      of arrivals.
- * @param inFlight  requests that may await their answer: kept full in a closed loop, only a bound in an open one.
- * @param rate      requests a second of an open loop, on average; 0 in a closed loop, and for a file's own times.
- * @param burst     requests that are due at one moment; 1 for an even pace.
- * @param orders    file whose times of arrival are used; null for none.
- * @param speed     how many times faster than the file's own times.
- * @param bytes     of a request.
- * @param markets   that the requests are spread over, in turn.
- * @param warmupNs  load before the window, which does not count.
- * @param windowNs  measured; 0 for a plan that only warms up.
+ * @param kind     closed or open loop.
+ * @param inFlight the number of outstanding requests: constant in a closed loop, an upper bound in an open loop.
+ * @param rate     average requests per second in an open loop; 0 in a closed loop or with an order file.
+ * @param burst    the number of requests scheduled together; 1 for even spacing.
+ * @param orders   the file that supplies the arrival times, or null.
+ * @param speed    the replay speed of that file, as a multiple of real time.
+ * @param bytes    the request length.
+ * @param markets  the number of markets, over which requests are distributed round-robin.
+ * @param warmupNs the duration of unmeasured load before the window.
+ * @param windowNs the duration of the measurement window; 0 for a plan that only warms up.
  */
 public record LoadPlan(
     Kind kind,
@@ -34,24 +34,24 @@ public record LoadPlan(
     long warmupNs,
     long windowNs)
 {
-    /** Bound of an open loop: more than any window of a system under test. */
+    /** The in-flight limit of an open loop, which exceeds the window of every system under test. */
     public static final int IN_FLIGHT_MAX = 1 << 16;
-    /** Among the settings of a run: what came before its figures counted. */
+    /** The key in a run's settings that describes the warm-up. */
     public static final String WARM_UP = "warm-up";
     private static final double OPEN_WARMUP_RATE = 50_000;
 
     private static final double NS_PER_SECOND = 1e9;
 
-    /** How requests come. */
+    /** The arrival pattern of requests. */
     public enum Kind
     {
-        /** The next is sent when an answer has come. */
+        /** The next request is sent when a response arrives. */
         CLOSED,
-        /** Each is due at its time, whatever the system does. */
+        /** Requests follow a schedule, regardless of responses. */
         OPEN
     }
 
-    /** Refuses what cannot be run. */
+    /** Validates the parameters. */
     public LoadPlan
     {
         Objects.requireNonNull(kind, "kind");
@@ -71,11 +71,7 @@ public record LoadPlan(
     }
 
     /**
-     * @param inFlight requests that await their answer, always.
-     * @param bytes    of a request.
-     * @param warmupNs before the window.
-     * @param windowNs measured.
-     * @return a closed loop in one market.
+     * Returns a closed loop on one market. The parameters are as for the record's components.
      */
     public static LoadPlan closed(final int inFlight, final int bytes, final long warmupNs, final long windowNs)
     {
@@ -83,11 +79,7 @@ public record LoadPlan(
     }
 
     /**
-     * @param rate     requests a second.
-     * @param bytes    of a request.
-     * @param warmupNs before the window.
-     * @param windowNs measured.
-     * @return an open loop in one market at an even pace.
+     * Returns an evenly spaced open loop on one market. The parameters are as for the record's components.
      */
     public static LoadPlan open(final double rate, final int bytes, final long warmupNs, final long windowNs)
     {
@@ -95,12 +87,9 @@ public record LoadPlan(
     }
 
     /**
-     * An open loop takes other ways through the code than a closed one, which are compiled after some ten thousand
-     * requests: at a low rate that takes minutes, and each compilation holds a core for milliseconds.
-     *
-     * @param bytes    of a request.
-     * @param warmupNs how long.
-     * @return a load that only warms up for an open loop.
+     * Returns a high-rate open loop that only warms up. An open loop takes different code paths than a closed one, and the JIT
+     * compiles them only after tens of thousands of requests. At a low rate that would take minutes, and each compilation
+     * occupies a core for milliseconds.
      */
     public static LoadPlan openWarmup(final int bytes, final long warmupNs)
     {
@@ -114,8 +103,7 @@ public record LoadPlan(
     }
 
     /**
-     * @param plans run one after the other.
-     * @return what of them comes before the figures count, in a few words.
+     * Returns a short description of the warm-up of plans that run in sequence.
      */
     public static String warmUp(final List<LoadPlan> plans)
     {
@@ -129,8 +117,7 @@ public record LoadPlan(
     }
 
     /**
-     * @param count of requests that are due at one moment.
-     * @return the same plan with bursts.
+     * Returns this plan with the given burst size.
      */
     public LoadPlan inBursts(final int count)
     {
@@ -138,8 +125,7 @@ public record LoadPlan(
     }
 
     /**
-     * @param count of markets.
-     * @return the same plan over so many markets.
+     * Returns this plan distributed over the given number of markets.
      */
     public LoadPlan over(final int count)
     {
@@ -154,14 +140,14 @@ public record LoadPlan(
         return new LoadPlan(kind, inFlight, rate, burst, orders, speed, bytes, markets, totalNs - measuredNs, measuredNs);
     }
 
-    /** How long it takes, with its warm-up. */
+    /** Returns the total duration, including the warm-up. */
     public long lengthNs()
     {
         return warmupNs + windowNs;
     }
 
     /**
-     * @return the load in a few words.
+     * Returns a short description of the load.
      */
     public String text()
     {

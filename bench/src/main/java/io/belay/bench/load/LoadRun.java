@@ -16,12 +16,12 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Runs loads against one target, one after the other, and measures each. Of one thread.
+ * Runs loads against one target in sequence and measures each. Not thread-safe.
  * <p>
- * A latency is the time from when a request was <em>due</em> to when its answer was taken. In an open loop that is its
- * time of arrival, whether or not there was room to send it then; in a closed loop the moment when an answer made room.
- * What was due in the window is measured to its end, however late that is. While a load runs nothing is allocated,
- * written or printed here: intervals are histograms that were made before.
+ * Latency runs from a request's <em>scheduled</em> send time until its response is processed, which avoids coordinated omission.
+ * In an open loop the scheduled time is the arrival time, even if back pressure delayed the send. In a closed loop it is the
+ * moment at which a response freed a slot. Every request scheduled within the window is measured to completion, however late.
+ * This class does no allocation or I/O while a load runs: the interval histograms are preallocated.
  */
 public final class LoadRun implements AnswerListener
 {
@@ -56,12 +56,14 @@ public final class LoadRun implements AnswerListener
     private String failure;
 
     /**
-     * @param system   name of what is measured.
-     * @param round    of the run, from 1.
-     * @param clock    of all times.
-     * @param idle     of this thread when there is nothing to do; null to wait as the target does.
-     * @param pids     of the processes under test.
-     * @param arrivals reads the times of a file of orders: nanoseconds of each, rising; at least two.
+     * Creates a load runner.
+     *
+     * @param system   the name of the measured system.
+     * @param round    the round number, starting at 1.
+     * @param clock    the source of all timestamps.
+     * @param idle     this thread's idle strategy, or null to use the target's own way of waiting.
+     * @param pids     the processes under test.
+     * @param arrivals reads the arrival times of an order file: at least two, in ascending nanoseconds.
      */
     public LoadRun(
         final String system,
@@ -81,7 +83,7 @@ public final class LoadRun implements AnswerListener
     }
 
     /**
-     * @param system that was made with this listener.
+     * Sets the target, which must have been created with this listener.
      */
     public void target(final Target system)
     {
@@ -89,11 +91,10 @@ public final class LoadRun implements AnswerListener
     }
 
     /**
-     * Runs a load to its end.
+     * Runs a load to completion.
      *
-     * @param plan of the load.
-     * @return what was seen; null when the plan only warms up.
-     * @throws LoadException when answers stay out.
+     * @return the measurement, or null if the plan only warms up.
+     * @throws LoadException if responses do not arrive.
      */
     public Measurement run(final LoadPlan plan)
     {
@@ -117,7 +118,8 @@ public final class LoadRun implements AnswerListener
         load(plan, due, startNs, windowStartNs);
         if (isClosed && 0 == ended && sent > 0)
         {
-            // A cold system can take longer for its first answer than warm-up and window together, which would measure nothing.
+            // A cold system's first response can take longer than warm-up and window together, which would leave nothing to
+            // measure.
             drain();
             answeredInWindow = 0;
             windowStartNs = clock.nanoTime();
@@ -186,7 +188,7 @@ public final class LoadRun implements AnswerListener
         {
             if (ids[slot] >= 0)
             {
-                return false; // Its request of a round before has no answer yet.
+                return false; // The earlier request in this ring slot is still outstanding.
             }
             ids[slot] = sent;
             dueNs[slot] = atNs;
@@ -201,7 +203,7 @@ public final class LoadRun implements AnswerListener
         return true;
     }
 
-    /** How many requests were due before the window ended and could not be sent. */
+    /** Returns the number of requests that were scheduled before the end of the window but not sent. */
     private long backlog(final LoadPlan plan, final Arrivals due)
     {
         if (null == due)
@@ -219,7 +221,7 @@ public final class LoadRun implements AnswerListener
         return next - (sent - firstId);
     }
 
-    /** What was due is part of the window, though the system had no room for it then. */
+    /** Sends the requests that back pressure delayed beyond the window. They belong to the measurement. */
     private void sendBacklog(final LoadPlan plan, final Arrivals due, final long startNs)
     {
         if (null == due)
@@ -244,7 +246,7 @@ public final class LoadRun implements AnswerListener
 
     private void drain()
     {
-        // A request whose sending was refused at the end of a closed loop is taken back.
+        // Withdraw a request that was back pressured at the end of a closed loop.
         final int slot = (int)(sent & RING_MASK);
         if (ids[slot] == sent)
         {
@@ -275,7 +277,8 @@ public final class LoadRun implements AnswerListener
         final boolean isInWindow = nowNs - windowStartNs >= 0 && nowNs - windowEndNs < 0;
         if (isInWindow && (isClosed || isMeasured))
         {
-            answeredInWindow++; // An open loop that was behind before the window catches up in it: that is no rate.
+            // Responses to an open loop's backlog from the warm-up do not count, because they would inflate the rate.
+            answeredInWindow++;
         }
 
         if (isMeasured)

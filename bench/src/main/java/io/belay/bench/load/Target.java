@@ -8,54 +8,54 @@ import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.StageFigures;
 
 /**
- * A system under load, seen from the thread that loads it. Of that thread, but for what it does inside.
+ * A system under load, as seen by the load thread. Only that thread calls these methods; the system may have its own threads.
  */
 public interface Target extends AutoCloseable
 {
-    /** For systems without a way of their own to wait. */
+    /** The time to park for systems that have no blocking wait of their own. */
     long PARK_NS = 50_000;
 
     /**
      * Sends a request.
      *
-     * @param id of the request: from 0 on, without gaps.
-     * @return false when there is no room now; it is sent again then.
+     * @param id the request's id. Ids are consecutive, starting at 0.
+     * @return false on back pressure, in which case the caller retries.
      */
     boolean send(long id);
 
     /**
-     * Hands the answers that have arrived to the listener that it was made with.
+     * Delivers the responses that have arrived to the target's listener.
      *
-     * @return how much there was to do; the caller idles on 0.
+     * @return the amount of work done; the caller idles if it is 0.
      */
     int poll();
 
     /**
-     * A load begins: what was noted of earlier ones is forgotten. The last call before its first request.
+     * Called just before the first request of a load. Discards the statistics of earlier loads.
      *
-     * @param plan of the load: how long its requests are, and over how many markets they go.
+     * @param plan the load, including its request length and number of markets.
      */
     default void beginLoad(final LoadPlan plan)
     {
     }
 
     /**
-     * Waits for answers as a program that uses the system would, and hands them over as {@link #poll} does.
+     * Waits for responses as an application would, and delivers them as {@link #poll} does.
      *
-     * @param timeoutNs until the next request is due.
+     * @param timeoutNs the time until the next scheduled request.
      */
     default void await(final long timeoutNs)
     {
         LockSupport.parkNanos(Math.min(timeoutNs, PARK_NS));
     }
 
-    /** A load has ended: every request has its answer. The first call after the last answer. */
+    /** Called just after the last response of a load. */
     default void endLoad()
     {
     }
 
     /**
-     * @return where the time of the window's answers went; empty when the system does not tell.
+     * Returns the latency by stage for the measurement window, or an empty list if the system does not report stages.
      */
     default List<StageFigures> stages()
     {
@@ -63,7 +63,7 @@ public interface Target extends AutoCloseable
     }
 
     /**
-     * @return settings of the system as it runs.
+     * Returns the settings with which the system runs.
      */
     default Map<String, String> settings()
     {
@@ -71,7 +71,7 @@ public interface Target extends AutoCloseable
     }
 
     /**
-     * @return figures that are not times of requests, at the end of all loads.
+     * Returns metrics other than request latencies. Called after all loads.
      */
     default List<BenchFile.Figure> figures()
     {

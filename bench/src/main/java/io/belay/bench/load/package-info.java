@@ -1,2 +1,5 @@
-/** Puts a system under load, open or closed loop, and measures its answers without disturbing it. */
+/**
+ * The load generator: applies open-loop or closed-loop load to a system and measures its latency with minimal interference. Start
+ * reading at {@link io.belay.bench.load.LoadRun}.
+ */
 package io.belay.bench.load;

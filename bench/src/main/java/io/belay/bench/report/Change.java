@@ -1,14 +1,14 @@
 package io.belay.bench.report;
 
 /**
- * One figure of two runs.
+ * One metric in two runs.
  *
- * @param what          is compared.
- * @param unit          of both values: "x floor" for a ratio to the floor of the same run.
- * @param base          value before.
- * @param now           value after.
- * @param lowerIsBetter whether a rise is for the worse.
- * @param negligible    difference that is the noise of counting, however small the base.
+ * @param what          the metric's name.
+ * @param unit          the unit of both values; "x floor" is a ratio to the floor of the same run.
+ * @param base          the value in the base run.
+ * @param now           the value in the new run.
+ * @param lowerIsBetter whether an increase is a regression.
+ * @param negligible    the absolute difference that counts as noise, however small the base value is.
  */
 record Change(String what, String unit, double base, double now, boolean lowerIsBetter, double negligible)
 {
@@ -17,7 +17,7 @@ record Change(String what, String unit, double base, double now, boolean lowerIs
         this(what, unit, base, now, lowerIsBetter, 0);
     }
 
-    /** Whether it got worse by more than so large a share of the base. */
+    /** Returns whether the metric got worse by more than the given fraction of the base value. */
     boolean isRegression(final double tolerance)
     {
         final double worsening = lowerIsBetter ? now - base : base - now;

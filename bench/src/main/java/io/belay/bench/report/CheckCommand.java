@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Says whether a run is worse than an older one.
+ * The {@code belay bench check} command: checks a run for regressions against an earlier one.
  */
 @Command(
     name = "check",
@@ -123,7 +123,7 @@ public final class CheckCommand implements Callable<Integer>
         return "ns".equals(change.unit()) || null == change.unit() ? "" : change.unit();
     }
 
-    /** Of the figure, not of its worth: a rate that fell shows a minus, as does a time that fell. */
+    /** Formats the raw change: any decrease is negative, whether it is an improvement or not. */
     private static String percent(final Change change)
     {
         if (0 == change.base())

@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
 /**
- * Latency by percentile, in as few points as the eye needs.
+ * Reduces a latency distribution to the points needed to plot it by percentile.
  */
 final class Curve
 {
@@ -18,13 +18,13 @@ final class Curve
     {
     }
 
-    /** Pairs of percentile and nanoseconds, from the smallest value to the largest. */
+    /** Returns pairs of percentile and nanoseconds, in ascending order. */
     static List<double[]> of(final Series series)
     {
         final Histogram times = series.times();
         if (0 == times.getTotalCount())
         {
-            // A system whose single times are not known, such as a sum of percentiles.
+            // There is no histogram, for example for a sum of percentiles.
             return List.of(
                 new double[]{50, series.median(Measurement::p50Ns)},
                 new double[]{90, series.median(Measurement::p90Ns)},
@@ -40,7 +40,7 @@ final class Curve
             final double height = value.getValueIteratedTo();
             if (last > 0 && points.get(last)[1] == height && points.get(last - 1)[1] == height)
             {
-                points.remove(last); // Of points at one height, the first and the last are enough.
+                points.remove(last); // In a run of points with the same value, only the first and the last are needed.
             }
 
             points.add(new double[]{value.getPercentileLevelIteratedTo(), height});

@@ -8,11 +8,11 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.result.Measurement;
 
 /**
- * A run in one line.
+ * A one-line summary of a run.
  *
- * @param text    for people.
- * @param details what the line has no room for; may be empty.
- * @param isGood  whether nothing was missed.
+ * @param text    the summary.
+ * @param details further information; may be empty.
+ * @param isGood  whether no goal was missed.
  */
 record Headline(String text, String details, boolean isGood)
 {

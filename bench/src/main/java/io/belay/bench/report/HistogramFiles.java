@@ -20,8 +20,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
 /**
- * A run as the files that HdrHistogram's own tools read, for each system under each load: {@code .hlog}, an interval a
- * round with a tag a stage, in nanoseconds, and {@code .hgrm}, the percentiles of all rounds together, in microseconds.
+ * Writes a run in the formats of HdrHistogram's tools, for each system and load. The {@code .hlog} file has one interval per
+ * round and one tag per stage, in nanoseconds. The {@code .hgrm} files have the percentiles of all rounds combined, in
+ * microseconds.
  */
 public final class HistogramFiles
 {
@@ -33,7 +34,7 @@ public final class HistogramFiles
     private final Run run;
 
     /**
-     * @param file to write.
+     * Creates a writer for the given results.
      */
     public HistogramFiles(final BenchFile file)
     {
@@ -41,9 +42,11 @@ public final class HistogramFiles
     }
 
     /**
-     * @param directory made when it is not there; files of the same names are replaced.
-     * @return the files, in the order of the page.
-     * @throws IOException when they cannot be written.
+     * Writes the files, replacing existing ones with the same names.
+     *
+     * @param directory created if it does not exist.
+     * @return the files, in the order of the HTML report.
+     * @throws IOException if a file cannot be written.
      */
     public List<Path> write(final Path directory) throws IOException
     {
@@ -68,7 +71,7 @@ public final class HistogramFiles
         return written;
     }
 
-    /** Plotters take a name apart at "_" and "=": kind of system, what was done, and a setting each. */
+    /** Returns a file name that plotters split at "_" and "=" into system, kind of load and parameters. */
     private static String name(final Series series)
     {
         final var load = series.load();
@@ -85,7 +88,7 @@ public final class HistogramFiles
         return text.replaceAll("[^A-Za-z0-9-]", "-");
     }
 
-    /** The whole request under an empty name, and each stage. */
+    /** Returns the total latency under an empty name, followed by each stage. */
     private static Map<String, Histogram> stages(final Series series)
     {
         final Map<String, Histogram> stages = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package io.belay.bench.report;
 
 /**
- * The systems that the comparison knows, in the order in which they are shown.
+ * The systems that reports can describe, in display order.
  */
 enum KnownSystem
 {
@@ -88,7 +88,7 @@ enum KnownSystem
         return OTHER;
     }
 
-    /** Name for people of a system that may be unknown here. */
+    /** Returns the display name of a system, or its key if the system is unknown. */
     static String labelOf(final String key)
     {
         final KnownSystem system = of(key);
@@ -96,7 +96,7 @@ enum KnownSystem
         return OTHER == system ? key : system.label;
     }
 
-    /** Class of its lines in the style sheet. */
+    /** Returns the CSS class of the system's lines in charts. */
     static String cssClassOf(final String key)
     {
         final KnownSystem system = of(key);
@@ -109,13 +109,13 @@ enum KnownSystem
         return key;
     }
 
-    /** Whether its answer stands for two disks or more, so that its time may be divided by the floor's, which syncs. */
+    /** Returns whether a response means that at least two replicas have fsynced. Only then is a ratio to the floor meaningful. */
     boolean isComparable()
     {
         return isComparable;
     }
 
-    /** What its acknowledgement says. */
+    /** Returns a description of the system and of what its acknowledgement guarantees. */
     String meaning()
     {
         return meaning;

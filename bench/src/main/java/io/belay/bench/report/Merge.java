@@ -22,21 +22,22 @@ import io.belay.bench.result.RecoveryGoals;
 import io.belay.bench.result.Results;
 
 /**
- * Several runs made one: the rounds of the second are numbered on from those of the first. Nothing is averaged, so
- * whatever is computed from the whole is computed from every single measurement.
+ * Several runs merged into one, with their rounds numbered consecutively. Nothing is averaged, so statistics of the merged run
+ * are computed from the individual measurements.
  *
- * @param file    the whole.
- * @param remarks for people: what differs between the runs.
+ * @param file    the merged run.
+ * @param remarks notes for the user on differences between the runs.
  */
 record Merge(BenchFile file, List<String> remarks)
 {
-    /** In the command of a file that was merged from runs of several. */
+    /** Separates the command names when runs of different commands are merged. */
     private static final String AND = " + ";
 
     /**
-     * @param runs by the path they were read from, at least one.
-     * @return the whole, with the goals that its runs have, computed anew.
-     * @throws IllegalArgumentException when two runs hold the same measurement.
+     * Merges runs and recomputes their goals from all measurements.
+     *
+     * @param runs at least one run, keyed by the path of its file.
+     * @throws IllegalArgumentException if two runs contain the same measurement.
      */
     static Merge of(final Map<String, BenchFile> runs)
     {
@@ -89,7 +90,9 @@ record Merge(BenchFile file, List<String> remarks)
             remarks(runs));
     }
 
-    /** The tables that one run has, from what all have measured. Goals of a command that is unknown here stay as they are. */
+    /**
+     * Recomputes one run's goals from the merged results. The goals of other commands than those listed here are kept unchanged.
+     */
     private static List<Goal> goalsOf(final BenchFile run, final Results results)
     {
         if (run.goals().isEmpty())

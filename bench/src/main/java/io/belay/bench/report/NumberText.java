@@ -3,7 +3,7 @@ package io.belay.bench.report;
 import java.util.Locale;
 
 /**
- * Numbers as people read them: three digits that count, and a unit.
+ * Formats numbers for display, with three significant digits and a unit.
  */
 final class NumberText
 {
@@ -15,7 +15,7 @@ final class NumberText
     {
     }
 
-    /** A time: 850 ns, 93.4 µs, 1.52 ms, 12.0 s. */
+    /** Formats a duration: 850 ns, 93.4 µs, 1.52 ms, 12.0 s. */
     static String time(final double ns)
     {
         if (Double.isNaN(ns))
@@ -36,7 +36,7 @@ final class NumberText
         return ns < 0.9995 * S_NS ? digits(ns / MS_NS) + " ms" : digits(ns / S_NS) + " s";
     }
 
-    /** Events a second: 940, 12,300, 1.25 M. */
+    /** Formats a rate per second: 940, 12,300, 1.25 M. */
     static String rate(final double perSecond)
     {
         if (Double.isNaN(perSecond))
@@ -54,19 +54,19 @@ final class NumberText
         return String.format(Locale.ROOT, "%,.0f", Math.round(perSecond / unit) * unit);
     }
 
-    /** A number without a unit, for ratios and such: 0.83, 1.32, 15.4, 3,120. */
+    /** Formats a number without a unit, such as a ratio: 0.83, 1.32, 15.4, 3,120. */
     static String number(final double value)
     {
         return Double.isNaN(value) ? "–" : digits(value);
     }
 
-    /** A number with its unit, of which "x" stands for a ratio. */
+    /** Formats a number with its unit. The unit "x" denotes a ratio. */
     static String withUnit(final double value, final String unit)
     {
         return number(value) + ("x".equals(unit) ? " ×" : null == unit || unit.isEmpty() ? "" : " " + unit);
     }
 
-    /** A share as a percentage: 8 %. */
+    /** Formats a fraction as a percentage: 8 %. */
     static String percent(final double share)
     {
         if (Double.isNaN(share))
@@ -77,7 +77,7 @@ final class NumberText
         return String.format(Locale.ROOT, Math.abs(share) < 0.0995 && 0 != share ? "%.1f %%" : "%.0f %%", share * 100);
     }
 
-    /** Without the zeros that end a fraction, before the unit. */
+    /** Removes trailing zeros from the fractional part, keeping the unit. */
     static String trimmed(final String figure)
     {
         return figure.replaceFirst("(\\.\\d*?)0+(?=\\D|$)", "$1").replaceFirst("\\.(?=\\D|$)", "");

@@ -24,8 +24,8 @@ import io.belay.journal.OutputFile;
 import org.HdrHistogram.Histogram;
 
 /**
- * A benchmark as one page that needs nothing else: no network, no font, no file beside it. The page is a resource whose
- * script draws the figures that are put into it here.
+ * The HTML report: a single self-contained page that needs no network, fonts or other files. This class embeds the results in the
+ * resource {@code page.html}, whose script renders them.
  */
 public final class Page
 {
@@ -35,8 +35,10 @@ public final class Page
     private final List<String> remarks;
 
     /**
-     * @param file    to show.
-     * @param remarks about it, for people, such as that runs of different machines were merged.
+     * Creates a report.
+     *
+     * @param file    the results to show.
+     * @param remarks notes for the user, for example that runs from different machines were merged.
      */
     public Page(final BenchFile file, final List<String> remarks)
     {
@@ -45,8 +47,9 @@ public final class Page
     }
 
     /**
-     * @param path that is replaced as a whole, or where {@link OutputFile} leads.
-     * @throws IOException when it cannot be written.
+     * Writes the report through {@link OutputFile}, replacing an existing file.
+     *
+     * @throws IOException if the file cannot be written.
      */
     public void write(final Path path) throws IOException
     {
@@ -54,7 +57,7 @@ public final class Page
     }
 
     /**
-     * @return the whole page.
+     * Returns the complete page.
      */
     public String html()
     {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Merges the files of runs and shows them.
+ * The {@code belay bench report} command: merges result files and writes reports.
  */
 @Command(
     name = "report",

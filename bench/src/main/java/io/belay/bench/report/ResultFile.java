@@ -11,7 +11,7 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.StageFigures;
 
 /**
- * Reads the files of benchmarks that anybody may hand in, and says which one is wrong and how.
+ * Reads and validates result files supplied by the user. Errors name the file and the problem.
  */
 final class ResultFile
 {
@@ -20,9 +20,9 @@ final class ResultFile
     }
 
     /**
-     * @param path of the file.
-     * @return what it holds, no list missing.
-     * @throws IOException with a message for people, which names the file.
+     * Reads a result file. Lists that the file omits are returned as empty.
+     *
+     * @throws IOException with a message for the user that names the file.
      */
     static BenchFile read(final Path path) throws IOException
     {

@@ -12,7 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /**
- * The options that say where results go, of every benchmark and of {@code bench report}.
+ * The output options shared by all benchmarks and {@code bench report}.
  */
 public final class ResultOptions
 {
@@ -27,9 +27,10 @@ public final class ResultOptions
     private Path hgrm;
 
     /**
-     * @param commandLine of the command that has these options.
-     * @return where its words go: to standard error when a result goes to standard output.
-     * @throws IOException when a result cannot be written where it is wanted.
+     * Returns the writer for messages: standard output, or standard error if a result goes to standard output.
+     *
+     * @param commandLine the command that has these options.
+     * @throws IOException if a result cannot be written to the requested path.
      */
     public PrintWriter words(final CommandLine commandLine) throws IOException
     {
@@ -46,11 +47,11 @@ public final class ResultOptions
     }
 
     /**
-     * Writes what was asked for.
+     * Writes the requested output files.
      *
-     * @param file    of a run, or of several that were merged.
-     * @param remarks for the report.
-     * @throws IOException when a file cannot be written.
+     * @param file    the results of one run or of several merged runs.
+     * @param remarks notes for the HTML report.
+     * @throws IOException if a file cannot be written.
      */
     public void write(final BenchFile file, final List<String> remarks) throws IOException
     {

@@ -13,8 +13,8 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
 
 /**
- * A benchmark's file, sorted for showing: measurements of one system under one load together, Belay before its peers
- * and the floors last.
+ * A result file arranged for display. Measurements are grouped by system and load, with Belay first, then the peers, and the
+ * floors last.
  */
 final class Run
 {
@@ -55,7 +55,7 @@ final class Run
         return series;
     }
 
-    /** The loads that something other than a floor was put under. */
+    /** Returns the loads applied to systems other than the floors, or the floors' loads if there are no others. */
     List<Series.Group> groups()
     {
         final List<Series.Group> groups = series.stream().filter((each) -> !each.isFloor()).map(Series::group)
@@ -64,7 +64,9 @@ final class Run
         return groups.isEmpty() ? series.stream().map(Series::group).distinct().sorted(BY_LOAD).toList() : groups;
     }
 
-    /** What runs under a load; the parts of the floor stand beside 1 in flight, as they are measured so. */
+    /**
+     * Returns the series of one load. The floors are listed with the closed loop of 1 in flight, which is how they are measured.
+     */
     List<Series> under(final Series.Group group)
     {
         return series.stream()
@@ -74,7 +76,7 @@ final class Run
             .toList();
     }
 
-    /** The floor's sum for frames of one size; null when it was not measured. */
+    /** Returns the total floor for the given frame size, or null if it was not measured. */
     Series floor(final int bytes)
     {
         return series.stream()
@@ -83,7 +85,7 @@ final class Run
             .findFirst().orElse(null);
     }
 
-    /** How many times as long as the floor of the same round something takes; NaN when no round has both. */
+    /** Returns the median ratio of a latency to the floor's in the same round, or NaN if no round has both. */
     double timePerFloor(final Series each, final ToDoubleFunction<Measurement> value)
     {
         final Series floor = floor(each.load().bytes());
@@ -92,7 +94,7 @@ final class Run
             PerRound.of(each.counted(), value).dividedBy(PerRound.of(floor.counted(), value)).median();
     }
 
-    /** How many answers come in the time of one pass of the floor; NaN when no round has both. */
+    /** Returns the median number of responses per p50 of the floor, or NaN if no round has both. */
     double ratePerFloor(final Series each)
     {
         final Series floor = floor(each.load().bytes());
@@ -101,7 +103,7 @@ final class Run
             .times(PerRound.of(floor.counted(), (pass) -> pass.p50Ns() / 1e9)).median();
     }
 
-    /** What the run is about: Belay, or whatever else was measured when it was not. */
+    /** Returns Belay's series, or all series if Belay was not measured. */
     List<Series> subjects()
     {
         final List<Series> belay = series.stream().filter((each) -> each.system().startsWith("belay")).toList();
@@ -109,7 +111,7 @@ final class Run
         return belay.isEmpty() ? series : belay;
     }
 
-    /** Name of a load for people. */
+    /** Returns the display name of a load. */
     String text(final Series.Group group)
     {
         return series.stream().filter((each) -> each.group().equals(group))

@@ -14,13 +14,13 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
 
 /**
- * Belay's figures in a new run beside those of an older one. Where both runs measured the floor, a figure is its
- * ratio to the floor of the same round: the machine may have been another, or slower. Peers are not compared: they
- * are not ours. Rounds that were disturbed count only where no other is left.
+ * Compares Belay's results in a new run with those of a base run. If both runs measured the floor, each result is compared as a
+ * ratio to the floor of its own round, which compensates for a different or slower machine. Peer systems are not compared.
+ * Disturbed rounds count only if there are no undisturbed ones.
  */
 final class RunDifference
 {
-    /** Bytes an append: the smallest object takes 16, so less than this is one in many appends. */
+    /** Bytes per append. The smallest object takes 16 bytes, so a smaller difference means one allocation in many appends. */
     private static final double ALLOCATED_NEGLIGIBLE = 0.5;
 
     private final Run base;
@@ -47,32 +47,37 @@ final class RunDifference
         addRemarks();
     }
 
-    /** Every figure that both runs have. */
+    /** Returns the changes of all metrics that both runs have. */
     List<Change> changes()
     {
         return changes;
     }
 
-    /** Whether no load of Belay's was measured in both runs, though the base has some. */
+    /** Returns whether the base run measured Belay but the runs have no such load in common. */
     boolean isApart()
     {
         return 0 == comparedLoads && losses.isEmpty() &&
             base.series().stream().anyMatch((each) -> each.system().startsWith("belay"));
     }
 
-    /** What differs between the machines, where figures of Belay alone say nothing about Belay then. */
+    /**
+     * Returns the CPU differences that make absolute results incomparable; empty if results are compared relative to the floor.
+     */
     List<String> foreignness()
     {
         return isRelative ? List.of() : otherProcessors();
     }
 
-    /** What was valid before and is no longer: a regression whatever the tolerance. */
+    /**
+     * Returns the measurements that were valid in the base run and are invalid in the new one. They are regressions at any
+     * tolerance.
+     */
     List<String> losses()
     {
         return losses;
     }
 
-    /** What the reader has to know about the figures. */
+    /** Returns notes that help the user interpret the results. */
     List<String> remarks()
     {
         return remarks;
@@ -124,7 +129,8 @@ final class RunDifference
     }
 
     /**
-     * An open loop's rate is a condition, not a result. A rate times the floor's time is a rate in units of the floor.
+     * Compares the rates of a closed loop; an open loop's rate is an input. Multiplying a rate by the floor's latency normalises
+     * it.
      */
     private void compareRates(final Series before, final Series after, final String what)
     {
@@ -192,7 +198,7 @@ final class RunDifference
         }
     }
 
-    /** Without the disturbed rounds of a system under a load that has undisturbed ones. */
+    /** Returns the results without disturbed rounds, except for series that have no undisturbed round. */
     private static BenchFile quiet(final BenchFile file)
     {
         final List<Measurement> kept = new Run(file).series().stream()

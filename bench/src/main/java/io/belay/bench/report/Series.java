@@ -15,11 +15,11 @@ import io.belay.bench.result.StageFigures;
 import org.HdrHistogram.Histogram;
 
 /**
- * One system under one load, in all rounds. Figures come from valid rounds, or from all of them when none is valid.
+ * All rounds of one system under one load. Statistics use the valid rounds, or all rounds if none is valid.
  *
- * @param system that was measured.
- * @param load   put on it.
- * @param rounds in order, at least one.
+ * @param system the measured system.
+ * @param load   the load applied.
+ * @param rounds at least one measurement, in round order.
  */
 record Series(String system, Load load, List<Measurement> rounds)
 {
@@ -43,20 +43,20 @@ record Series(String system, Load load, List<Measurement> rounds)
         return PerRound.spread(counted().stream().mapToDouble(value).toArray());
     }
 
-    /** Every request of the counted rounds in one histogram, nothing lost; empty where there are no histograms. */
+    /** Returns one histogram of all requests in the counted rounds; empty if the rounds have no histograms. */
     Histogram times()
     {
         return sum(counted().stream().map(Measurement::histogram));
     }
 
-    /** The figures of each stage that requests of the counted rounds have passed, a list a stage. */
+    /** Returns the statistics of the counted rounds as one list per stage, omitting stages without values. */
     Collection<List<StageFigures>> stages()
     {
         return counted().stream().flatMap((each) -> each.stages().stream()).filter((stage) -> stage.count() > 0)
             .collect(Collectors.groupingBy(StageFigures::key, LinkedHashMap::new, Collectors.toList())).values();
     }
 
-    /** All histograms in one; those that are missing are left out. */
+    /** Merges encoded histograms, skipping missing ones. */
     static Histogram sum(final Stream<String> histograms)
     {
         final Histogram sum = HistogramText.empty();
@@ -65,13 +65,13 @@ record Series(String system, Load load, List<Measurement> rounds)
         return sum;
     }
 
-    /** What two loads must share to be drawn together; the number of markets is told by the system's name. */
+    /** Returns the key by which series share a chart. It omits the number of markets, which is part of the system's name. */
     Group group()
     {
         return new Group(load.kind(), load.inFlight(), load.rate(), load.burst(), load.bytes());
     }
 
-    /** What was measured, for people; a system that is known by its number of markets says it once. */
+    /** Returns the display name. The number of markets appears only once, even if the system's name includes it. */
     String title()
     {
         final String label = KnownSystem.labelOf(system);
@@ -91,7 +91,7 @@ record Series(String system, Load load, List<Measurement> rounds)
         return null != text && !text.isEmpty();
     }
 
-    /** A load, whatever the number of markets. */
+    /** A load without its number of markets. */
     record Group(String kind, int inFlight, double rate, int burst, int bytes)
     {
         boolean isClosed()

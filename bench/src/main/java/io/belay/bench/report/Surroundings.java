@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 import io.belay.bench.result.Environment;
 
-/** What figures depend on beside the product: two runs may differ there. */
+/** Finds the differences in hardware and software environment between two runs. */
 final class Surroundings
 {
     static final List<Aspect> PROCESSORS = List.of(
@@ -30,7 +30,7 @@ final class Surroundings
     {
     }
 
-    /** A sentence for each difference; none where one of them is not known. */
+    /** Returns one sentence per difference, or none if either environment is unknown. */
     static List<String> differences(
         final List<Aspect> aspects, final String firstName, final Environment first, final String name, final Environment other)
     {

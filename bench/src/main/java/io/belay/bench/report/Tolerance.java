@@ -4,7 +4,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A share as people write it on a command line: 10%.
+ * Converts a percentage on the command line, such as 10%, to a fraction.
  */
 final class Tolerance implements ITypeConverter<Double>
 {

@@ -1,2 +1,2 @@
-/** Measurements shown and judged: the page, the histogram files, the merged run, and what became slower. */
+/** Presents and compares results: the HTML report, histogram files, merging of runs, and regression checks. */
 package io.belay.bench.report;

@@ -5,19 +5,19 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * All that a run of a benchmark found: what {@code --json} writes.
+ * The complete results of a benchmark run, as written by {@code --json}.
  *
  * @param schema       {@link #SCHEMA}.
- * @param command      that ran.
- * @param startedAt    ISO 8601.
- * @param profile      of Belay.
- * @param rounds       of the run.
- * @param quick        whether windows were short, for a look only.
- * @param environment  of the run.
- * @param settings     of each system, as it was run.
- * @param measurements in the order in which they were made.
- * @param figures      that are not times of requests: bytes allocated, CPU, memory.
- * @param goals        the table of goals, where the command has one.
+ * @param command      the benchmark command.
+ * @param startedAt    the start time, in ISO 8601.
+ * @param profile      Belay's profile.
+ * @param rounds       the number of rounds.
+ * @param quick        whether this was a quick run, whose measurements are too short to quote.
+ * @param environment  the hardware and software of the run.
+ * @param settings     the settings with which each system ran.
+ * @param measurements the measurements, in chronological order.
+ * @param figures      metrics other than request latencies, such as allocation, CPU and memory.
+ * @param goals        the table of goals, if the command has one.
  */
 public record BenchFile(
     String schema,
@@ -32,10 +32,10 @@ public record BenchFile(
     List<Figure> figures,
     List<Goal> goals)
 {
-    /** Name of the layout; a change that a reader would trip over gets another number. */
+    /** Identifies the file format. An incompatible change increments the number. */
     public static final String SCHEMA = "belay.bench/1";
 
-    /** A file may leave out its command and its lists. */
+    /** Supplies defaults for a file that omits its command or lists. */
     public BenchFile
     {
         command = Objects.requireNonNullElse(command, "run");
@@ -46,13 +46,13 @@ public record BenchFile(
     }
 
     /**
-     * One number that is not a time of requests.
+     * One value of a metric other than request latency.
      *
-     * @param name   for machines, such as "allocated.owner".
-     * @param round  of the run, from 1.
-     * @param value  of the figure.
-     * @param unit   of the value.
-     * @param label  for people.
+     * @param name  the metric's key, such as "allocated.owner".
+     * @param round the round number, starting at 1.
+     * @param value the measured value.
+     * @param unit  the unit of the value.
+     * @param label a human-readable description.
      */
     public record Figure(String name, int round, double value, String unit, String label)
     {

@@ -24,8 +24,8 @@ import com.google.gson.JsonSerializer;
 import io.belay.journal.OutputFile;
 
 /**
- * Writes and reads the files of benchmarks, and the messages between their processes. Gson maps these to records in both
- * directions, so that the keys are defined once. Output that is only written, on one line, uses {@code JsonLine}.
+ * Writes and reads result files and the messages between benchmark processes. Gson maps them to records in both directions, so
+ * that the keys are defined once. One-line output that is never read back uses {@code JsonLine}.
  */
 public final class BenchJson
 {
@@ -43,8 +43,7 @@ public final class BenchJson
     }
 
     /**
-     * @param namesAndValues a name, its value, the next name and so on.
-     * @return an object that keeps their order.
+     * Returns an object with the given alternating names and values, in that order.
      */
     public static Map<String, Object> object(final Object... namesAndValues)
     {
@@ -58,27 +57,26 @@ public final class BenchJson
     }
 
     /**
-     * @param value for a program that reads standard output.
-     * @return lines of ASCII, so that no character set of a terminal or a pipe can harm them.
+     * Returns JSON for standard output. It is pure ASCII, so the character set of a terminal or pipe cannot corrupt it.
      */
     public static String text(final Object value)
     {
         return ascii(PLAIN.toJson(value)) + "\n";
     }
 
-    /** Escapes all that markup is made of: no text of a run can end the script that holds it. */
+    /** Returns JSON for embedding in HTML. Markup characters are escaped, so no value can close the enclosing script element. */
     public static String script(final Object value)
     {
         return SCRIPT.toJson(value);
     }
 
-    /** A value, or null, as one process tells it another: in one line of ASCII. */
+    /** Encodes a value, or null, as one line of ASCII for another process. */
     public static String line(final Object value)
     {
         return ascii(GSON.toJson(value)).replaceAll("\n *", "");
     }
 
-    /** What a {@link #line} was made of. */
+    /** Decodes the result of {@link #line}. */
     public static <T> T ofLine(final String line, final Class<T> type)
     {
         return GSON.fromJson(line, type);
@@ -92,9 +90,9 @@ public final class BenchJson
     }
 
     /**
-     * @param value to write.
-     * @param file  that is replaced as a whole, or where {@link OutputFile} leads.
-     * @throws IOException when it cannot be written.
+     * Writes a value as JSON through {@link OutputFile}, replacing an existing file.
+     *
+     * @throws IOException if the file cannot be written.
      */
     public static void write(final Object value, final Path file) throws IOException
     {
@@ -107,9 +105,9 @@ public final class BenchJson
     }
 
     /**
-     * @param file of a benchmark.
-     * @return what it found.
-     * @throws IOException when it cannot be read, is damaged, or is of another layout.
+     * Reads a result file.
+     *
+     * @throws IOException if the file cannot be read, is malformed, or has a different schema.
      */
     public static BenchFile readBench(final Path file) throws IOException
     {

@@ -1,10 +1,10 @@
 package io.belay.bench.result;
 
 /**
- * The limits of one goal.
+ * The thresholds of one goal.
  *
- * @param must          what has to be reached.
- * @param aim           what would be good.
+ * @param must          the target, which has to be reached.
+ * @param aim           the stretch goal.
  * @param lowerIsBetter whether both are upper bounds.
  */
 record Bounds(double must, double aim, boolean lowerIsBetter)

@@ -6,38 +6,38 @@ import static io.belay.bench.result.Bounds.atMost;
 import static io.belay.bench.result.Results.NOT_MEASURED;
 
 /**
- * The table of goals for a market that comes to another owner.
+ * The goals for changes of a market's owner.
  */
 public final class ChangeGoals
 {
-    /** Name of the figures of a planned change: the time between the acknowledgements of the two owners. */
+    /** Metric name: the gap between the old and the new owner's acknowledgements in a planned hand-over. */
     public static final String HAND_OVER = "hand-over";
-    /** Name of the figures of a promotion, before W: the time from the command to the first acknowledgement. */
+    /** Metric name prefix, followed by W: the time from a promote command to the first acknowledgement. */
     public static final String PROMOTION = "promotion.w";
-    /** Name of the figures of a change that nobody commands: the time between the acknowledgements of the two owners. */
+    /** Metric name: the gap between the old and the new owner's acknowledgements in an automatic failover. */
     public static final String FAILOVER = "failover";
-    /** Name of the figures of a node that is stopped and started again: the longest pause between two terms. */
+    /** Metric name: the longest pause between two terms while a node is restarted. */
     public static final String RESTART = "restart";
-    /** Name of the figure that counts acknowledged appends which a disk lacks after failovers. */
+    /** Metric name: the number of acknowledged appends missing from a replica after failovers. */
     public static final String LOST = "failover.lost";
-    /** Name of the figure that counts appends which stand on a disk twice after failovers. */
+    /** Metric name: the number of appends duplicated in a replica after failovers. */
     public static final String DOUBLED = "failover.doubled";
-    /** Name of the figure that counts failovers from an owner that was alive and in time. */
+    /** Metric name: the number of failovers away from an owner that was alive and responsive. */
     public static final String FALSE_FAILOVERS = "failover.false";
-    /** Name of the figures of Aeron Cluster: the time between the answers of two leaders. */
+    /** Metric name: the gap between the old and the new leader's responses in Aeron Cluster. */
     public static final String CLUSTER = Goals.CLUSTER_PREFIX + "failover";
-    /** End of the name of a figure that is a median. */
+    /** Metric name suffix for the median. */
     public static final String P50 = ".p50";
-    /** End of the name of a figure that is a 99th percentile. */
+    /** Metric name suffix for the 99th percentile. */
     public static final String P99 = ".p99";
-    /** End of the name of a figure that is the largest value. */
+    /** Metric name suffix for the maximum. */
     public static final String MAX = ".max";
 
     private ChangeGoals()
     {
     }
 
-    /** Returns every row, in the order of the table. The times of the figures are in milliseconds. */
+    /** Returns all rows in display order. Times are in milliseconds. */
     public static List<Goal> rows(final Results results)
     {
         final PerRound failovers = results.figure(FAILOVER + P50);

@@ -3,22 +3,22 @@ package io.belay.bench.result;
 import java.util.List;
 
 /**
- * The machine and software of a run.
+ * The hardware and software of a run.
  *
- * @param cores       that the process may use.
- * @param cpuModel    as the kernel names it.
- * @param memoryBytes of the machine.
- * @param kernel      release.
- * @param governor    of the first core's frequency; "none" where the machine has none.
- * @param virtual     hypervisor, or "none".
- * @param jvm         name and version.
- * @param jvmFlags    of the process.
- * @param directory   on the disk that was measured.
- * @param fileSystem  type and device of that.
- * @param disk        write cache and queue of the device.
- * @param profile     of Belay.
- * @param gitRevision of the sources, with "+" when they were changed; "unknown" outside a checkout.
- * @param aeron       version.
+ * @param cores       the number of CPUs available to the process.
+ * @param cpuModel    the CPU model that the kernel reports.
+ * @param memoryBytes the machine's total memory.
+ * @param kernel      the kernel release.
+ * @param governor    the first CPU's frequency governor, or "none".
+ * @param virtual     the hypervisor, or "none".
+ * @param jvm         the JVM's name and version.
+ * @param jvmFlags    the process's JVM flags.
+ * @param directory   a directory on the measured disk.
+ * @param fileSystem  the type and device of that directory's file system.
+ * @param disk        the device's write cache and queue settings.
+ * @param profile     Belay's profile.
+ * @param gitRevision the source revision, with "+" if there were local changes; "unknown" outside a checkout.
+ * @param aeron       the Aeron version.
  */
 public record Environment(
     int cores,

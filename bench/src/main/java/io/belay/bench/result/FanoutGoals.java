@@ -6,47 +6,47 @@ import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals for readers: what they cost the node that they read, and how fast they are.
+ * The goals for readers: their overhead on the node, their latency and their throughput.
  */
 public final class FanoutGoals
 {
-    /** Name of the system that nobody reads. */
+    /** System name: Belay without readers. */
     public static final String CALM = "belay";
-    /** Name of the system with 16 live readers, and one that has stopped polling. */
+    /** System name: Belay with 16 live readers and one that has stopped polling. */
     public static final String CROWD = "belay-16-readers";
-    /** Name of the system with four live readers. */
+    /** System name: Belay with four live readers. */
     public static final String FEW = "belay-4-readers";
-    /** Name of the system with one live reader. */
+    /** System name: Belay with one live reader. */
     public static final String ONE = "belay-1-reader";
-    /** Name of the way from the commit at the owner to that reader. */
+    /** System name: the latency from commit at the owner to delivery at that single reader. */
     public static final String TRIP = "belay-commit-to-reader";
-    /** Name of the round trip through shared memory, under the same waiting. */
+    /** System name: a shared memory round trip with the same idle strategy as the readers. */
     public static final String ECHO = "floor-ipc";
-    /** Name of the figure that holds the frames a second which a reader gets from files. */
+    /** Metric name: frames per second that a reader reads from journal files. */
     public static final String CATCH_UP = "reader.catch-up.rate";
-    /** Name of the figure that holds the frames a second which a replay of the same files reads. */
+    /** Metric name: frames per second that {@code belay replay} reads from the same files. */
     public static final String REPLAY = "replay.rate";
-    /** Name of the figure with the frames per second of the first reader, whose files are not in the page cache. */
+    /** Metric name: frames per second of the first reader, whose files are not in the page cache. */
     public static final String FIRST_READ = "reader.first.rate";
 
-    /** Name of Aeron's archive with a reader. */
+    /** System name: Aeron Archive with one reader. */
     public static final String ARCHIVE = "aeron-archive";
-    /** Name of the figure that holds the median way from that archive's disk to its reader, in nanoseconds. */
+    /** Metric name: the median latency from Aeron Archive's fsync to its reader, in nanoseconds. */
     public static final String ARCHIVE_TRIP = "archive.trip";
     /** The minimum number of frames that a late reader reads. A new process speeds up as it compiles, so the number matters. */
     public static final long LATE_FRAMES = 2_000_000;
-    /** Name of the figure that holds the frames a second which a late reader gets. */
+    /** Metric name: frames per second of a late reader, which starts after the frames were written. */
     public static final String LATE = "reader.late.rate";
-    /** Name of the figure that holds the frames a second which a late reader of that archive gets. */
+    /** Metric name: frames per second of a late reader of Aeron Archive. */
     public static final String ARCHIVE_LATE = "archive.late.rate";
-    /** Name of the figure that holds what a reader's thread allocates for a frame. */
+    /** Metric name: bytes allocated per frame on a reader's thread. */
     public static final String ALLOCATED = Goals.ALLOCATED_PREFIX + "reader";
 
     private FanoutGoals()
     {
     }
 
-    /** Returns every row, in the order of the table. All figures of allocation in the results count. */
+    /** Returns all rows in display order. The allocation row covers every allocation metric in the results. */
     public static List<Goal> rows(final Results results)
     {
         final PerRound trips = results.loop(TRIP, true, Measurement::p50Ns);

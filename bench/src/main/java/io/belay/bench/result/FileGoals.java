@@ -7,40 +7,40 @@ import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals for files and the cold tier.
+ * The goals for file distribution and the cold tier.
  */
 public final class FileGoals
 {
-    /** Name of the pair while files are packed, pulled and uploaded beside it. */
+    /** System name: a pair of nodes while files are packed, downloaded and uploaded on the same host. */
     public static final String BUSY = "belay-files";
-    /** Figure: seconds of a pull. */
+    /** Metric name: seconds to download a file. */
     public static final String PULL = "pull.time";
-    /** Figure: seconds of the system's tools for the same file. */
+    /** Metric name: seconds for cp, sync and sha256sum of the same file. */
     public static final String PULL_FLOOR = "pull.floor";
-    /** Figure: announced files that the other machine lacks, or has with other bytes. */
+    /** Metric name: the number of published files that are missing or different at the other node. */
     public static final String MISSING = "many.missing";
-    /** Figure: seconds of a rebuild. */
+    /** Metric name: seconds for a rebuild. */
     public static final String REBUILD = "rebuild.time";
-    /** Figure: seconds of a copy of its objects, and of a verification of its journal. */
+    /** Metric name: seconds to copy the rebuild's objects and to verify its journal. */
     public static final String REBUILD_FLOOR = "rebuild.floor";
-    /** Figure: files per second of {@code files add}. */
+    /** Metric name: files per second of {@code files add}. */
     public static final String ADD = "add.rate";
-    /** Figure: the same for the baseline. */
+    /** Metric name: files per second of the baseline's {@code files add}. */
     public static final String ADD_BASELINE = "add.baseline";
-    /** Figure: seconds of {@code files check} of the large cold tier. */
+    /** Metric name: seconds for {@code files check} of the large cold tier. */
     public static final String CHECK = "check.time";
-    /** Figure: the same for the small one. */
+    /** Metric name: seconds for {@code files check} of the small cold tier. */
     public static final String CHECK_SMALL = "check.time.small";
-    /** Figure: the least heap, in MiB, with which the large cold tier can be checked. */
+    /** Metric name: the minimum heap, in MiB, for checking the large cold tier. */
     public static final String CHECK_HEAP = "check.heap";
-    /** Figure: the same for the small one. */
+    /** Metric name: the minimum heap, in MiB, for checking the small cold tier. */
     public static final String CHECK_HEAP_SMALL = "check.heap.small";
 
     private FileGoals()
     {
     }
 
-    /** The row of a pull of so many MiB. */
+    /** Returns the row for downloading a file of the given size. */
     public static Goal pull(final Results results, final int mebibytes)
     {
         return results.ratio(
@@ -48,7 +48,7 @@ public final class FileGoals
             atLeast(0.4, 0.8), PULL_FLOOR, PULL);
     }
 
-    /** The rows of acknowledgements: the median round, and the worst one. */
+    /** Returns the rows for acknowledgement latency in the median round and in the worst round. */
     public static List<Goal> acks(final Results results)
     {
         final PerRound ratios = results.latencyRatio(BUSY, Goals.BELAY, Measurement::p99Ns);
@@ -58,7 +58,7 @@ public final class FileGoals
             results.ratio("the same, in the worst round", atMost(2, 1.1), ratios.largestOnly()));
     }
 
-    /** The row of so many announced files. */
+    /** Returns the row for distributing the given number of files. */
     public static Goal many(final Results results, final int count, final int heapMebibytes)
     {
         return results.none(
@@ -66,14 +66,17 @@ public final class FileGoals
             "", MISSING, Results.NOT_MEASURED);
     }
 
-    /** The row of adding this many small files. */
+    /** Returns the row for adding the given number of small files. */
     public static Goal add(final Results results, final int count)
     {
         return results.ratio(String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
             atLeast(3, 10), ADD, ADD_BASELINE);
     }
 
-    /** The rows of checking this many objects, against a cold tier that is smaller by a factor. The time must be linear. */
+    /**
+     * Returns the rows that compare checking {@code count} objects with a cold tier that is smaller by {@code factor}. The time
+     * may grow at most linearly.
+     */
     public static List<Goal> check(final Results results, final int count, final int factor)
     {
         final String what = String.format(Locale.ROOT, " of files check, %,d objects against %,d", count, count / factor);
@@ -83,7 +86,7 @@ public final class FileGoals
             results.ratio("heap" + what, atMost(2, 2), CHECK_HEAP, CHECK_HEAP_SMALL));
     }
 
-    /** The row of a rebuild from that kind of store. */
+    /** Returns the row for a rebuild from the given kind of object store. */
     public static Goal rebuild(final Results results, final int frames, final String kind)
     {
         return results.ratio(String.format(Locale.ROOT, "rebuild of %,d frames from %s, against copy + verify", frames, kind),

@@ -3,16 +3,16 @@ package io.belay.bench.result;
 /**
  * One row of the table of goals.
  *
- * @param name          what is compared with what.
- * @param value         median over the rounds.
+ * @param name          describes what is measured and what it is compared with.
+ * @param value         the median over the rounds.
  * @param spread        (largest - smallest) / median over the rounds.
- * @param unit          of the value: "x" for a ratio.
- * @param rounds        that count.
- * @param must          what has to be reached.
- * @param aim           what would be good.
- * @param lowerIsBetter whether must and aim are upper bounds.
- * @param met           "aim", "must", "missed", or "unknown" when nothing could be measured or the run was a quick one.
- * @param note          why a row is missed or unknown, or what its value leaves out; null for none.
+ * @param unit          the unit of the value; "x" for a ratio.
+ * @param rounds        the number of rounds that contributed a value.
+ * @param must          the target, which has to be reached.
+ * @param aim           the stretch goal.
+ * @param lowerIsBetter whether {@code must} and {@code aim} are upper bounds.
+ * @param met           "aim", "must", "missed", or "unknown" if nothing could be measured or the run was a quick one.
+ * @param note          explains why the row is missed or unknown, or what its value excludes; may be null.
  */
 public record Goal(
     String name,
@@ -33,14 +33,14 @@ public record Goal(
     public static final String UNKNOWN = "unknown";
 
     /**
-     * @return whether what has to be reached was reached.
+     * Returns whether the target was reached.
      */
     public boolean isMet()
     {
         return MUST.equals(met) || AIM.equals(met);
     }
 
-    /** Returns this row with another outcome, and with a text added to its note. */
+    /** Returns this row with a different outcome and with the text added to its note. */
     Goal noted(final String outcome, final String text)
     {
         return new Goal(name, value, spread, unit, rounds, must, aim, lowerIsBetter, outcome,

@@ -8,56 +8,56 @@ import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals of {@code bench compare}.
+ * The goals of {@code bench compare}.
  */
 public final class Goals
 {
-    /** Figures whose names begin so are bytes allocated per append on one thread. */
+    /** Prefix of the metrics for bytes allocated per append on one thread. */
     public static final String ALLOCATED_PREFIX = "allocated.";
-    /** Name of the figure that holds what an idle node takes of a core: a share, 0 to 1. */
+    /** Metric name: an idle node's CPU usage, as a fraction of one core. */
     public static final String IDLE_CPU = "idle.cpu";
-    /** Name of the figure that holds what memory an idle node keeps resident, in bytes. */
+    /** Metric name: an idle node's resident memory, in bytes. */
     public static final String IDLE_MEMORY = "idle.memory";
-    /** Systems and figures of Aeron Cluster have names that begin so. */
+    /** Prefix of Aeron Cluster's system and metric names. */
     public static final String CLUSTER_PREFIX = "aeron-cluster-";
 
-    /** Name of the system that the goals are about. */
+    /** System name: Belay in its default configuration, to which the goals apply. */
     public static final String BELAY = "belay";
-    /** Name of the system whose client asks for the early word. */
+    /** System name: Belay with a client that requests early acknowledgements. */
     public static final String HELD_SYSTEM = "belay-held";
-    /** Name of the figure that holds the median time until that word, in nanoseconds. */
+    /** Metric name: the median latency of early acknowledgements, in nanoseconds. */
     public static final String HELD_P50 = "held.p50";
-    /** Name of the figure that holds the context switches of driver, nodes and client for an append, at 1 in flight. */
+    /** Metric name: context switches of driver, nodes and client per append, with 1 in flight. */
     public static final String SWITCHES = "switches";
-    /** Name of Belay with other settings, which no goal is about. */
+    /** System name: Belay with the settings of {@code --variant}. No goal applies to it. */
     public static final String VARIANT = "belay-variant";
-    /** Of the frames that the goals are about. */
+    /** The payload size to which the goals apply. */
     public static final int BYTES = 256;
-    /** So many markets, or more, have nodes whose idle time is measured. */
+    /** With at least this many markets, the resource usage of idle nodes is measured. */
     public static final int MANY_MARKETS = 1000;
 
-    /** Belay with {@link #MANY_MARKETS}. The names of its allocation figures begin with this and a dot. */
+    /** System name: Belay with {@link #MANY_MARKETS}. Its allocation metrics have this name and a dot as their prefix. */
     public static final String BELAY_MARKETS = "belay-1000-markets";
 
-    /** Client, driver and nodes of another build. */
+    /** System name: the client, driver and nodes of another build. */
     public static final String BASELINE = "baseline";
 
-    /** The baseline with {@link #MANY_MARKETS}. */
+    /** System name: the baseline with {@link #MANY_MARKETS}. */
     public static final String BASELINE_MARKETS = "baseline-1000-markets";
 
-    /** The baseline's client library with the driver and nodes of this build. */
+    /** System name: the baseline's client library with this build's driver and nodes. */
     public static final String RELEASED_CLIENT = "belay-released-client";
 
-    /** Two bare Java processes that each overwrite one file. */
+    /** System name: the NIO pair, two minimal Java processes that each overwrite one file. Goal names call it the "bare pair". */
     public static final String PAIR = "nio-pair";
 
-    /** The bare pair that writes each record to new blocks. */
+    /** System name: the NIO pair that writes each record to new blocks. */
     public static final String KEEPING_PAIR = "nio-pair-keeping";
 
-    /** Figure: the mean of the bytes allocated per append, which shows the bursts that a median hides. */
+    /** Metric name: mean bytes allocated per append, which reveals the bursts that a median hides. */
     public static final String ALLOCATION_MEAN = "allocation.mean";
 
-    /** Figure: bytes that a replica reads from and writes to its device, per byte of payload. */
+    /** Metric name: bytes that a replica reads from and writes to its device, per byte of payload. */
     public static final String DEVICE_BYTES = "device.bytes";
 
     private static final String CLUSTER = CLUSTER_PREFIX + 1;
@@ -123,8 +123,8 @@ public final class Goals
     }
 
     /**
-     * The p99 at a fixed rate; a missed rate misses the goal. Disturbed rounds count too: on a capped host Belay's own CPU
-     * use causes steal time, so leaving them out would drop its worst rounds.
+     * Returns the row for the p99 at a fixed rate. Failing to sustain the rate misses the goal. Disturbed rounds count too: on a
+     * CPU-capped host Belay's own CPU usage causes steal time, so excluding them would drop its worst rounds.
      */
     private Goal openLoopTailAgainstPair()
     {
@@ -147,7 +147,7 @@ public final class Goals
         return load.isClosed() && inFlight == load.inFlight() && BYTES == load.bytes();
     }
 
-    /** Of a system with one market, and so many in flight. */
+    /** Returns the values of a system in the closed loop with one market and the given number of requests in flight. */
     private PerRound closed(final String system, final int inFlight, final ToDoubleFunction<Measurement> value)
     {
         return PerRound.of(results.of(system, (load) -> isClosed(load, inFlight) && load.markets() <= 1), value);

@@ -3,21 +3,21 @@ package io.belay.bench.result;
 import java.util.List;
 
 /**
- * The platform's own hiccups during a window: by how much a thread that did nothing but park woke up late.
+ * The platform's scheduling jitter during a measurement window: how late an otherwise idle thread woke up from parking.
  *
- * @param p50Ns     median.
- * @param p99Ns     of the delays.
- * @param maxNs     of the delays.
- * @param histogram all of them, see {@link HistogramText}.
- * @param intervals the longest of each stretch.
+ * @param p50Ns     the median delay.
+ * @param p99Ns     the 99th percentile of the delays.
+ * @param maxNs     the longest delay.
+ * @param histogram all delays; see {@link HistogramText}.
+ * @param intervals the longest delay of each interval.
  */
 public record HiccupFigures(long p50Ns, long p99Ns, long maxNs, String histogram, List<Interval> intervals)
 {
     /**
-     * The longest hiccup of a stretch.
+     * The longest delay in one interval.
      *
-     * @param startNs since the window began.
-     * @param maxNs   of the delays.
+     * @param startNs the interval's offset from the start of the window.
+     * @param maxNs   the longest delay.
      */
     public record Interval(long startNs, long maxNs)
     {

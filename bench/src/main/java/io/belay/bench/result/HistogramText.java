@@ -11,13 +11,13 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
 /**
- * A whole histogram as text: HdrHistogram's compressed form in Base64, as in its interval logs.
+ * Converts histograms to and from text: HdrHistogram's compressed format in Base64, as in its interval logs.
  */
 public final class HistogramText
 {
-    /** Longer times count as this one: a minute. */
+    /** The largest recordable latency, one minute. Longer latencies are clamped to it. */
     public static final long VALUE_NS_MAX = 60_000_000_000L;
-    /** Digits that a value keeps. */
+    /** The number of significant digits. */
     public static final int DIGITS = 3;
 
     private HistogramText()
@@ -25,7 +25,7 @@ public final class HistogramText
     }
 
     /**
-     * @return an empty histogram of nanoseconds.
+     * Returns an empty histogram of nanoseconds.
      */
     public static Histogram empty()
     {
@@ -33,8 +33,7 @@ public final class HistogramText
     }
 
     /**
-     * @param histogram to write.
-     * @return its text.
+     * Encodes a histogram as text.
      */
     public static String of(final Histogram histogram)
     {
@@ -45,11 +44,11 @@ public final class HistogramText
     }
 
     /**
-     * Writes percentiles as plotters of HdrHistogram read them.
+     * Writes the percentile distribution in the format of HdrHistogram's plotters.
      *
-     * @param histogram to write.
-     * @param unit      of the values, in that of the histogram.
-     * @param out       to write to.
+     * @param histogram the histogram to write.
+     * @param unit      the output unit, as a multiple of the histogram's unit.
+     * @param out       the destination.
      */
     public static void print(final Histogram histogram, final double unit, final OutputStream out)
     {
@@ -57,9 +56,9 @@ public final class HistogramText
     }
 
     /**
-     * @param text of a histogram.
-     * @return the histogram.
-     * @throws IllegalArgumentException when the text is none.
+     * Decodes a histogram from text.
+     *
+     * @throws IllegalArgumentException if the text is not a valid histogram.
      */
     public static Histogram parse(final String text)
     {

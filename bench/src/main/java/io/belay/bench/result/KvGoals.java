@@ -7,22 +7,22 @@ import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals for the key-value store. Each row divides two figures of the same round. A figure is named by its part and
- * its side, as in {@code put.belay}.
+ * The goals for the key-value store. Each row is the ratio of two metrics of the same round. A metric's name consists of the part
+ * and a suffix for the side, as in {@code put.belay}.
  */
 public final class KvGoals
 {
-    /** Side: the store. */
+    /** Suffix for Belay's key-value store. */
     public static final String BELAY = ".belay";
-    /** Side: the same without the store. */
+    /** Suffix for the equivalent operation without the store. */
     public static final String FLOOR = ".floor";
-    /** Side: etcd; the number of its members follows. */
+    /** Suffix for etcd, followed by the number of members. */
     public static final String ETCD = ".etcd-";
-    /** Side: the store with ten times the versions. */
+    /** Suffix for the store with ten times as many versions. */
     public static final String LARGE = ".large";
-    /** Side: the store that it is compared with. */
+    /** Suffix for the smaller store. */
     public static final String SMALL = ".small";
-    /** Of each cluster of etcd. */
+    /** The sizes of the etcd clusters. */
     public static final List<Integer> MEMBERS = List.of(1, 3);
 
     private KvGoals()
@@ -49,7 +49,7 @@ public final class KvGoals
         return againstFloor(results, "keys/s of a scan of the present, against a raw LMDB cursor", atLeast(0.7, 0.9), "scan");
     }
 
-    /** The rows of a store of so many versions. */
+    /** Returns the rows for a store with the given number of versions. */
     public static List<Goal> size(final Results results, final long versions)
     {
         final String against = String.format(Locale.ROOT, ", %,d versions against a tenth", versions);
@@ -66,7 +66,7 @@ public final class KvGoals
         return againstFloor(results, "p50 of plain appends, idle store beside them against none", atMost(1.05, 1), "idle");
     }
 
-    /** For people. */
+    /** Returns the display name of an etcd cluster. */
     public static String etcd(final int members)
     {
         return "etcd with " + members + (1 == members ? " member" : " members");

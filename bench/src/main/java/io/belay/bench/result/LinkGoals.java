@@ -8,21 +8,21 @@ import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals for sealed links: what they cost, and what strangers can make them cost.
+ * The goals for encrypted links: the cost of encryption, and the cost that unauthenticated peers can cause.
  */
 public final class LinkGoals
 {
-    /** Name of the system whose drivers seal. */
+    /** System name: Belay with encrypted links. */
     public static final String SEALED = "belay-sealed";
-    /** Name of the same system, run by another build. */
+    /** System name: the baseline with encrypted links. */
     public static final String BASELINE_SEALED = "baseline-sealed";
-    /** Name of such a system while foreign datagrams come to its owner. */
+    /** System name: the encrypted system while its owner receives unauthenticated datagrams. */
     public static final String FLOODED = "belay-flooded";
 
-    /** The encrypted system while the same datagrams go to an unrelated socket. */
+    /** System name: the encrypted system while the same datagrams go to an unrelated socket. */
     public static final String BESIDE_FLOOD = "belay-beside-flood";
 
-    /** Follows a system's name in the figure for the foreign datagrams sent per second. */
+    /** Appended to a system's name to form the metric for unauthenticated datagrams sent per second. */
     public static final String FLOOD_RATE = ".flood.rate";
 
     /** A sender that gets too little CPU time would make the flood look harmless. */
@@ -32,7 +32,7 @@ public final class LinkGoals
     {
     }
 
-    /** Returns every row, in the order of the table. */
+    /** Returns all rows in display order. */
     public static List<Goal> rows(final Results results)
     {
         final double sent = results.figure(FLOODED + FLOOD_RATE).median();

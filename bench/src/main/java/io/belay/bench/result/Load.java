@@ -3,25 +3,25 @@ package io.belay.bench.result;
 import java.util.Locale;
 
 /**
- * The load that was put on a system.
+ * The load that was applied to a system.
  *
  * @param kind     closed, open, open-bursts or open-file.
- * @param inFlight requests that awaited their answer in a closed loop; 0 in an open one.
- * @param rate     asked for, a second; 0 in a closed loop.
- * @param burst    requests due at one moment.
- * @param bytes    of a request.
- * @param markets  that they were spread over.
- * @param text     the same for people.
+ * @param inFlight the number of requests in flight in a closed loop; 0 in an open loop.
+ * @param rate     the scheduled requests per second; 0 in a closed loop.
+ * @param burst    the number of requests scheduled together.
+ * @param bytes    the request length.
+ * @param markets  the number of markets over which the requests were distributed.
+ * @param text     a human-readable description.
  */
 public record Load(String kind, int inFlight, double rate, int burst, int bytes, int markets, String text)
 {
-    /** A file may leave out the text. */
+    /** Supplies a default for a file that omits the text. */
     public Load
     {
         text = null == text ? key(kind, inFlight, rate, burst) : text;
     }
 
-    /** The load in a word: closed-64, open-5000. */
+    /** Returns a short key for the load, such as closed-64 or open-5000. */
     public String key()
     {
         return key(kind, inFlight, rate, burst);
@@ -36,7 +36,7 @@ public record Load(String kind, int inFlight, double rate, int burst, int bytes,
     }
 
     /**
-     * @return whether a number of requests await their answer always, in place of a rate.
+     * Returns whether the load is a closed loop, with a fixed number of requests in flight instead of a fixed rate.
      */
     public boolean isClosed()
     {

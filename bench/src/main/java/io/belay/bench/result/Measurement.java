@@ -6,31 +6,32 @@ import java.util.Objects;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one system did in one window under one load. Times are nanoseconds; latencies count from when a request was due.
+ * The result of one system under one load in one measurement window. Times are in nanoseconds, and latency is measured from a
+ * request's scheduled send time.
  *
- * @param system        that was measured.
- * @param load          put on it.
- * @param round         of the run, from 1.
- * @param startedAt     ISO 8601, when the window began.
- * @param windowNs      its length.
- * @param count         requests due in the window that were answered.
- * @param failed        requests that failed.
- * @param rate          answers a second within the window.
- * @param valid         false when the figures must not be used.
- * @param invalidReason why not, for people; null when valid.
- * @param disturbed     whether something outside took part of the machine, or the round's floor was out of the ordinary.
- * @param foreignCpu    share of all cores that others took during the window, 0 to 1; negative when not known.
- * @param cpu           cores that the system and what loads it took, on the average; 0 when not known.
- * @param loadCpu       of these what the process took that loads it.
- * @param p50Ns         median latency.
- * @param p90Ns         of latency.
- * @param p99Ns         of latency.
- * @param p999Ns        of latency.
- * @param maxNs         of latency.
- * @param histogram     of all latencies, see {@link HistogramText}.
- * @param intervals     the window in stretches.
- * @param stages        where the time went; empty where the system does not tell.
- * @param hiccups       of the platform; null when they were not watched.
+ * @param system        the measured system.
+ * @param load          the load applied.
+ * @param round         the round number, starting at 1.
+ * @param startedAt     the start of the window, in ISO 8601.
+ * @param windowNs      the duration of the window.
+ * @param count         the number of completed requests that were scheduled in the window.
+ * @param failed        the number of failed requests.
+ * @param rate          responses per second within the window.
+ * @param valid         false if the results must not be used.
+ * @param invalidReason a human-readable reason; null if valid.
+ * @param disturbed     whether other processes used too much CPU time, or the round's floor was unusually slow.
+ * @param foreignCpu    the share of all cores used by others, from 0 to 1; negative if unknown.
+ * @param cpu           the average number of cores used by the system and its load generator; 0 if unknown.
+ * @param loadCpu       the part of {@code cpu} used by the load generator.
+ * @param p50Ns         the median latency.
+ * @param p90Ns         the 90th percentile latency.
+ * @param p99Ns         the 99th percentile latency.
+ * @param p999Ns        the 99.9th percentile latency.
+ * @param maxNs         the maximum latency.
+ * @param histogram     all latencies; see {@link HistogramText}.
+ * @param intervals     the latencies by interval of the window.
+ * @param stages        the latencies by stage; empty if the system does not report stages.
+ * @param hiccups       the platform's scheduling jitter; null if it was not measured.
  */
 public record Measurement(
     String system,
@@ -57,7 +58,7 @@ public record Measurement(
     List<StageFigures> stages,
     HiccupFigures hiccups)
 {
-    /** A file may leave out the lists. */
+    /** Supplies defaults for a file that omits the lists. */
     public Measurement
     {
         intervals = Objects.requireNonNullElse(intervals, List.of());
@@ -65,21 +66,20 @@ public record Measurement(
     }
 
     /**
-     * @param isDisturbed whether the figures were disturbed.
-     * @return the same measurement, marked so.
+     * Returns this measurement with the given value of {@code disturbed}.
      */
     public Measurement markedDisturbed(final boolean isDisturbed)
     {
         return as(system, round, isDisturbed);
     }
 
-    /** The same measurement in another round. */
+    /** Returns this measurement with a different round number. */
     public Measurement inRound(final int number)
     {
         return as(system, number, disturbed);
     }
 
-    /** The same measurement under another name. */
+    /** Returns this measurement with a different system name. */
     public Measurement ofSystem(final String name)
     {
         return as(name, round, disturbed);
@@ -93,13 +93,8 @@ public record Measurement(
     }
 
     /**
-     * @param system    that was measured.
-     * @param load      put on it.
-     * @param round     of the run, from 1.
-     * @param startedAt ISO 8601.
-     * @param windowNs  its length.
-     * @param times     of the requests.
-     * @return a valid measurement of nothing but a histogram: for floors that are not loops of requests.
+     * Returns a valid measurement derived only from a histogram, for latencies that do not come from a single load run. The other
+     * parameters are as for the record's components.
      */
     public static Measurement of(
         final String system,

@@ -9,17 +9,18 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * One value a round. Values of the same round were measured within seconds of each other, so their ratio says more than
+ * One value per round. Values of the same round were measured within seconds of each other, so their ratio is more reliable than
  * the ratio of two medians.
  *
- * @param values by round, in order.
+ * @param values the values by round, in round order.
  */
 public record PerRound(Map<Integer, Double> values)
 {
     /**
-     * @param measurements of one kind.
-     * @param value        of one of them.
-     * @return the mean of each round's valid measurements, for a round may have several.
+     * Returns the mean value of each round's valid measurements. A round may have several.
+     *
+     * @param measurements measurements of one kind.
+     * @param value        extracts the value from a measurement.
      */
     public static PerRound of(final Collection<Measurement> measurements, final ToDoubleFunction<Measurement> value)
     {
@@ -28,8 +29,7 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @param bases to divide by.
-     * @return the ratios of the rounds that have both, and a base above 0.
+     * Returns the ratios for the rounds that have both values and a positive base.
      */
     public PerRound dividedBy(final PerRound bases)
     {
@@ -37,22 +37,21 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @param factors to multiply by.
-     * @return the products of the rounds that have both, and a factor above 0.
+     * Returns the products for the rounds that have both values and a positive factor.
      */
     public PerRound times(final PerRound factors)
     {
         return combine(factors, (value, factor) -> value * factor);
     }
 
-    /** Returns the round with the largest value; no round if there is none. */
+    /** Returns only the round with the largest value, or an empty result if there are no rounds. */
     PerRound largestOnly()
     {
         return new PerRound(values.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map::ofEntries).orElse(Map.of()));
     }
 
     /**
-     * @return how many rounds there are.
+     * Returns the number of rounds.
      */
     public int count()
     {
@@ -60,7 +59,7 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @return whether there is no round.
+     * Returns whether there are no rounds.
      */
     public boolean isEmpty()
     {
@@ -68,7 +67,7 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @return the median over the rounds; NaN when there are none.
+     * Returns the median over the rounds, or NaN if there are none.
      */
     public double median()
     {
@@ -76,7 +75,7 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @return (largest - smallest) / median over the rounds; NaN when there are none.
+     * Returns (largest - smallest) / median over the rounds, or NaN if there are none.
      */
     public double spread()
     {
@@ -84,8 +83,7 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @param values in any order.
-     * @return the one in the middle, or the mean of the two there; NaN when there are none.
+     * Returns the median of unsorted values, or NaN if there are none. For an even count it is the mean of the middle two.
      */
     public static double median(final double... values)
     {
@@ -108,8 +106,7 @@ public record PerRound(Map<Integer, Double> values)
     }
 
     /**
-     * @param values in any order.
-     * @return (largest - smallest) / median; 0 when all are 0, NaN when there are none.
+     * Returns (largest - smallest) / median of unsorted values: 0 if all are equal, NaN if there are none.
      */
     public static double spread(final double... values)
     {

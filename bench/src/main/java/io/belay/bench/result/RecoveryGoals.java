@@ -6,28 +6,28 @@ import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals for nodes that come back.
+ * The goals for restarting nodes and for catching up a standby.
  */
 public final class RecoveryGoals
 {
-    /** Name of the system in its calm: the market is alone, its standby away. */
+    /** System name: Belay running degraded (W=1) while its standby is down. */
     public static final String CALM = "belay-alone";
-    /** Name of the system while its standby is caught up. */
+    /** System name: Belay while its standby is catching up. */
     public static final String BUSY = "belay-catch-up";
-    /** Name of the figure that holds the frames caught up a second. */
+    /** Metric name: frames per second of the standby's catch-up. */
     public static final String CATCH_UP = "catch-up.rate";
-    /** Name of the figure that holds the frames replayed a second to nowhere. */
+    /** Metric name: frames per second of a replay that only reads and validates. */
     public static final String REPLAY = "replay.rate";
-    /** Name of the figure that holds the frames replayed a second to an Aeron channel. */
+    /** Metric name: frames per second of a replay to an Aeron channel. */
     public static final String REPLAY_AERON = "replay-aeron.rate";
-    /** Name of the figure that holds the seconds of a restart. */
+    /** Metric name: the duration of a restart, in seconds. */
     public static final String RESTART = "restart";
 
     private RecoveryGoals()
     {
     }
 
-    /** Returns every row, in the order of the table. */
+    /** Returns all rows in display order. */
     public static List<Goal> rows(final Results results)
     {
         return List.of(

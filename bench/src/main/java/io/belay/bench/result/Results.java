@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
 import io.belay.bench.result.BenchFile.Figure;
 
 /**
- * What a run has measured, and the rows that every table of goals makes of it. Ratios are taken round by round, because the
- * machine's own speed changes between rounds, and the median over the rounds is what counts.
+ * The results of a run, with helpers that turn them into rows of a table of goals. Ratios are computed per round, because the
+ * machine's speed changes between rounds, and a row's value is the median over the rounds.
  * <p>
- * A row that cannot be computed has the value 0, no rounds, and is "unknown", with a note that says what is missing.
+ * A row that cannot be computed is "unknown". It has the value 0, no rounds, and a note that explains what is missing.
  *
- * @param measurements of all rounds.
- * @param figures      of all rounds.
- * @param isQuick      whether the run was too short for the JIT compilers. Its rows then have values, but are "unknown",
- *                     except for those of {@link #none}.
+ * @param measurements the measurements of all rounds.
+ * @param figures      the other metrics of all rounds.
+ * @param isQuick      whether the run was too short for JIT warm-up. Its rows then have values but are "unknown", except for
+ *                     those from {@link #none}.
  */
 public record Results(List<Measurement> measurements, List<Figure> figures, boolean isQuick)
 {
@@ -28,20 +28,23 @@ public record Results(List<Measurement> measurements, List<Figure> figures, bool
         return largest(name::equals);
     }
 
-    /** The largest of each round, of the figures whose name is meant. */
+    /** Returns each round's largest value among the metrics whose name matches. */
     PerRound largest(final Predicate<String> isMeant)
     {
         return new PerRound(figures.stream().filter((each) -> isMeant.test(each.name()))
             .collect(Collectors.toMap(Figure::round, Figure::value, Math::max, TreeMap::new)));
     }
 
-    /** Returns the measurements of one system under the loads that are meant, whether they are valid or not. */
+    /** Returns the valid and invalid measurements of one system under the matching loads. */
     public List<Measurement> of(final String system, final Predicate<Load> isMeant)
     {
         return measurements.stream().filter((each) -> system.equals(each.system()) && isMeant.test(each.load())).toList();
     }
 
-    /** Of one system. An open loop that was late counts, too: its times begin when appends were due, so that they tell of it. */
+    /**
+     * Returns one system's values in its closed or open loops. An open loop that missed its rate counts too: latency is measured
+     * from the scheduled send time, so it includes the delay.
+     */
     PerRound loop(final String system, final boolean isClosed, final ToDoubleFunction<Measurement> value)
     {
         return new PerRound(of(system, (load) -> isClosed == load.isClosed()).stream()
@@ -61,7 +64,7 @@ public record Results(List<Measurement> measurements, List<Figure> figures, bool
         return loop(system, true, Measurement::rate).dividedBy(loop(base, true, Measurement::rate));
     }
 
-    /** Returns the row of one figure divided by another. */
+    /** Returns the row for the ratio of two metrics. */
     Goal ratio(final String name, final Bounds bounds, final String figure, final String base)
     {
         return ratio(name, bounds, figure(figure).dividedBy(figure(base)));
@@ -72,7 +75,7 @@ public record Results(List<Measurement> measurements, List<Figure> figures, bool
         return goal(name, "x", bounds, ratios, NOT_MEASURED);
     }
 
-    /** Returns the row of one figure. */
+    /** Returns the row for one metric. */
     Goal goal(final String name, final String unit, final Bounds bounds, final String figure)
     {
         return goal(name, unit, bounds, figure(figure), NOT_MEASURED);
@@ -86,7 +89,7 @@ public record Results(List<Measurement> measurements, List<Figure> figures, bool
         return isQuick && !values.isEmpty() ? goal.noted(Goal.UNKNOWN, "not evaluated in a quick run") : goal;
     }
 
-    /** Returns a row about correctness: the figure counts what must never happen, however short the run. */
+    /** Returns a correctness row, whose metric counts events that must never happen. It is evaluated even in a quick run. */
     Goal none(final String name, final String unit, final String figure, final String missing)
     {
         return evaluate(name, unit, Bounds.ZERO, figure(figure), missing);

@@ -3,24 +3,21 @@ package io.belay.bench.result;
 import org.HdrHistogram.Histogram;
 
 /**
- * The times of one stage of the requests of a window.
+ * The latency statistics of one stage in a measurement window.
  *
- * @param key       name for machines.
- * @param label     name for people.
- * @param count     of requests that passed it.
- * @param p50Ns     median.
- * @param p99Ns     of the times.
- * @param maxNs     of the times.
- * @param histogram all of them, see {@link HistogramText}.
+ * @param key       the stage's name in JSON and logs.
+ * @param label     the stage's display name.
+ * @param count     the number of requests with a value for this stage.
+ * @param p50Ns     the median latency.
+ * @param p99Ns     the 99th percentile latency.
+ * @param maxNs     the maximum latency.
+ * @param histogram all latencies; see {@link HistogramText}.
  */
 public record StageFigures(
     String key, String label, long count, long p50Ns, long p99Ns, long maxNs, String histogram)
 {
     /**
-     * @param key   name for machines.
-     * @param label name for people.
-     * @param times of the stage.
-     * @return its figures.
+     * Returns the statistics of a stage's histogram.
      */
     public static StageFigures of(final String key, final String label, final Histogram times)
     {

@@ -6,24 +6,24 @@ import java.util.Locale;
 import static io.belay.bench.result.Bounds.atMost;
 
 /**
- * The table of goals for watching a cluster.
+ * The goals for monitoring a cluster.
  */
 public final class WatchGoals
 {
-    /** Name of the pair while its owner's metrics are scraped. */
+    /** System name: a pair of nodes while the owner's metrics are scraped. */
     public static final String SCRAPED = "belay-scraped";
-    /** Figure: milliseconds of a scrape under load. */
+    /** Metric name: the duration of a scrape under load, in milliseconds. */
     public static final String SCRAPE = "metrics.time";
-    /** Figure: resident megabytes of the process that answers. */
+    /** Metric name: the resident memory of the metrics server, in megabytes. */
     public static final String MEMORY = "metrics.memory";
-    /** Figure: seconds from the kill of a node to its row. */
+    /** Metric name: seconds from killing a node until {@code cluster status --watch} reports it. */
     public static final String ROW = "kill.row";
 
     private WatchGoals()
     {
     }
 
-    /** The rows of {@code belay metrics} with so many markets. */
+    /** Returns the rows for {@code belay metrics} with the given number of markets. */
     public static List<Goal> metrics(final Results results, final int markets)
     {
         final String with = String.format(Locale.ROOT, " with %,d markets", markets);
@@ -38,7 +38,7 @@ public final class WatchGoals
             results.goal("resident memory of belay metrics" + with, "MB", atMost(100, 60), MEMORY));
     }
 
-    /** The row of a node's death. */
+    /** Returns the row for detecting a killed node. */
     public static Goal kill(final Results results)
     {
         return results.goal("from kill -9 of a node to its row in cluster status --watch", "s", atMost(2, 1), ROW);

@@ -1,2 +1,2 @@
-/** What a benchmark found, as it is written to JSON and read again. */
+/** Benchmark results as they are stored in JSON, and the goals that are evaluated from them. */
 package io.belay.bench.result;

@@ -10,7 +10,7 @@ import io.belay.bench.result.StageFigures;
 import io.belay.support.text.TextTable;
 
 /**
- * What a benchmark shows of itself while it runs.
+ * Prints a benchmark's progress and results to the console.
  */
 public final class BenchScreen
 {
@@ -20,8 +20,10 @@ public final class BenchScreen
     private final boolean showsStages;
 
     /**
-     * @param out         to print to.
-     * @param showsStages whether the stages of each measurement are shown.
+     * Creates the output.
+     *
+     * @param out         the destination.
+     * @param showsStages whether to print the stages of each measurement.
      */
     public BenchScreen(final PrintWriter out, final boolean showsStages)
     {
@@ -30,7 +32,7 @@ public final class BenchScreen
     }
 
     /**
-     * @param text to show.
+     * Prints one line.
      */
     public void line(final String text)
     {
@@ -39,7 +41,7 @@ public final class BenchScreen
     }
 
     /**
-     * @param measurement to show.
+     * Prints a measurement.
      */
     public void measurement(final Measurement measurement)
     {
@@ -63,10 +65,10 @@ public final class BenchScreen
     }
 
     /**
-     * Ends the run with its table of goals.
+     * Prints the final table of goals.
      *
-     * @param goals    in their order.
-     * @param failures what could not be measured, in words.
+     * @param goals    the rows, in display order.
+     * @param failures descriptions of what could not be measured.
      */
     public void goals(final List<Goal> goals, final List<String> failures)
     {

@@ -21,8 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * A command that measures. It has the options of all benchmarks: whether the run is a quick one, where it works, and where its
- * results go.
+ * Base class of the benchmark commands, with their common options: {@code --quick}, the working directory and the output files.
  */
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 public abstract class Benchmark implements Callable<Integer>
@@ -40,7 +39,9 @@ public abstract class Benchmark implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** Adds to what was found, and answers the exit code. A {@link LoadException} is a wrong command line. */
+    /**
+     * Runs the benchmark, adds its results, and returns the exit status. A {@link LoadException} is reported as a usage error.
+     */
     protected abstract int measure(Findings found) throws RunException, IOException, InterruptedException;
 
     /** Returns whether the stages of each measurement are shown. */
@@ -50,8 +51,9 @@ public abstract class Benchmark implements Callable<Integer>
     }
 
     /**
-     * @return the exit code.
-     * @throws IOException when a result cannot be written where it is wanted: that is seen before anything is measured.
+     * Runs the command and returns its exit status.
+     *
+     * @throws IOException if an output file cannot be written. The paths are checked before anything is measured.
      */
     @Override
     public final Integer call() throws IOException, InterruptedException
@@ -89,7 +91,7 @@ public abstract class Benchmark implements Callable<Integer>
         return Path.of("belay-out", "bench-" + spec.name() + "-" + time + "-" + ProcessHandle.current().pid());
     }
 
-    /** Writes the files that were asked for. */
+    /** Writes the requested output files. */
     protected final void write(final BenchFile file) throws IOException
     {
         output.write(file, List.of());

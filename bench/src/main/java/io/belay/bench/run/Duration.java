@@ -8,7 +8,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A time on the command line: 500ms, 10s, 2m.
+ * A duration on the command line, such as 500ms, 10s or 2m.
  */
 public final class Duration implements ITypeConverter<Duration>
 {
@@ -16,7 +16,7 @@ public final class Duration implements ITypeConverter<Duration>
 
     private final long ns;
 
-    /** The converter; its own value means nothing. */
+    /** Creates an instance for use as a picocli converter. Its own value is unused. */
     public Duration()
     {
         this(0);
@@ -28,7 +28,7 @@ public final class Duration implements ITypeConverter<Duration>
     }
 
     /**
-     * @return nanoseconds.
+     * Returns the duration in nanoseconds.
      */
     public long ns()
     {

@@ -15,7 +15,7 @@ import io.belay.bench.floor.FloorMain;
 import io.belay.bench.result.Environment;
 
 /**
- * Looks at the machine. What cannot be told is "unknown".
+ * Detects the machine's hardware and software. Anything that cannot be determined is reported as "unknown".
  */
 public final class Environments
 {
@@ -26,9 +26,10 @@ public final class Environments
     }
 
     /**
-     * @param directory on the disk that is measured.
-     * @param profile   of Belay.
-     * @return what this is.
+     * Returns the environment of this process.
+     *
+     * @param directory a directory on the measured disk.
+     * @param profile   Belay's profile.
      */
     public static Environment here(final Path directory, final String profile)
     {
@@ -67,7 +68,7 @@ public final class Environments
         return field("/proc/cpuinfo", "flags").contains("hypervisor") ? "virtual machine" : "none";
     }
 
-    /** The mount whose point is the longest that begins the path: type and device. */
+    /** Returns the type, device and options of the mount whose mount point is the longest prefix of the path. */
     private static String fileSystem(final Path directory)
     {
         final String[] mount = mount(directory);
@@ -131,7 +132,7 @@ public final class Environments
             revision + (git(sources, "status", "--porcelain", "--untracked-files=no").isEmpty() ? "" : "+");
     }
 
-    /** The checkout that this was built in: the jar lies in bench/target/belay. */
+    /** Returns the git checkout that contains this build (the jar is in bench/target/belay), or null. */
     private static Path sources()
     {
         final StringTokenizer entries =

@@ -22,7 +22,7 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.Results;
 
 /**
- * What a benchmark has found so far. A measurement is shown as soon as it is added.
+ * Collects the results of a benchmark. Each measurement is printed as soon as it is added.
  */
 public final class Findings
 {
@@ -37,7 +37,7 @@ public final class Findings
     private final List<String> failures = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /** What may fail without ending the run. */
+    /** A step whose failure does not abort the run. */
     @FunctionalInterface
     public interface Step
     {
@@ -52,7 +52,7 @@ public final class Findings
         this.quick = quick;
     }
 
-    /** Where the benchmark works, on the disk that is measured; it may not be there yet. */
+    /** Returns the working directory on the measured disk, which may not exist yet. */
     public Path directory()
     {
         return directory;
@@ -68,26 +68,26 @@ public final class Findings
         return quick.isQuick();
     }
 
-    /** Says how long the run will take. Call it once, after the options are checked and before anything is started. */
+    /** Prints the estimated duration. Call it once, after validating the options and before starting any process. */
     public void announce(final double seconds)
     {
         screen.line(quick.announcement(seconds));
     }
 
-    /** Notes how a system was run, and what came before its figures counted. */
+    /** Records a system's settings and a description of its warm-up. */
     public void describe(final String system, final Map<String, String> how, final String warmUp)
     {
         describe(system, new TreeMap<>(how));
         settings.get(system).put(LoadPlan.WARM_UP, warmUp);
     }
 
-    /** Notes how a system was run. */
+    /** Records a system's settings. */
     public void describe(final String system, final Map<String, String> how)
     {
         settings.put(system, how);
     }
 
-    /** Runs loads one after the other, and adds what they have measured. */
+    /** Runs the loads in sequence and adds their measurements. */
     public void measure(final LoadedSystem system, final List<LoadPlan> plans)
         throws RunException, IOException, InterruptedException
     {
@@ -108,14 +108,14 @@ public final class Findings
         figures.add(figure);
     }
 
-    /** Adds a figure, and shows it. */
+    /** Adds and prints a metric. */
     public void figure(final String name, final int round, final double value, final String unit, final String label)
     {
         add(new Figure(name, round, value, unit, label));
         screen.line(String.format(Locale.ROOT, "round %d  %-70s %,14.2f %s", round, label, value, unit));
     }
 
-    /** Answers whether the step has succeeded. If not, its failure is shown and kept, after the words that say where it was. */
+    /** Runs a step and returns whether it succeeded. A failure is printed and recorded, with {@code where} as its prefix. */
     public boolean attempt(final String where, final Step step) throws IOException, InterruptedException
     {
         try
@@ -133,13 +133,13 @@ public final class Findings
         }
     }
 
-    /** What could not be measured, in words. */
+    /** Returns descriptions of what could not be measured. */
     public List<String> failures()
     {
         return failures;
     }
 
-    /** Lines that are repeated below the table of goals. */
+    /** Returns the warnings that are repeated below the table of goals. */
     public List<String> warnings()
     {
         return warnings;
@@ -160,7 +160,7 @@ public final class Findings
         return failures.isEmpty() && goals.stream().allMatch(Goal::isMet);
     }
 
-    /** Replaces all measurements by what can be said of them only at the end. Nothing is shown. */
+    /** Replaces all measurements with a version that can be computed only at the end of the run. Prints nothing. */
     public void revise(final UnaryOperator<List<Measurement>> revision)
     {
         final List<Measurement> revised = revision.apply(List.copyOf(measurements));
@@ -178,7 +178,7 @@ public final class Findings
         return new Results(measurements, figures, isQuick());
     }
 
-    /** All of it, with a look at the machine. */
+    /** Returns the complete results, including the machine's environment. */
     public BenchFile file(final String profile, final int rounds, final List<Goal> goals)
     {
         return new BenchFile(BenchFile.SCHEMA, command, startedAt, profile, rounds, isQuick(),

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * A benchmark that ends with a table of goals, which decides its exit code.
+ * A benchmark that ends with a table of goals, which determines its exit status.
  */
 @Command(
     footerHeading = "%nExit codes:%n",
@@ -23,7 +23,7 @@ public abstract class GoalBenchmark extends Benchmark
     @Mixin
     protected SystemOptions system;
 
-    /** Writes the results, shows the goals, and returns the exit code. */
+    /** Writes the results, prints the goals, and returns the exit status. */
     protected final int conclude(final Findings found, final int rounds, final List<Goal> goals) throws IOException
     {
         write(found.file(system.profile(), rounds, goals));

@@ -3,10 +3,10 @@ package io.belay.bench.run;
 import java.util.List;
 
 /**
- * Where a part puts what it finds.
+ * Collects the results of one {@link Part}.
  *
- * @param found    figures and measurements.
- * @param failures what could not be measured, in words.
+ * @param found    receives metrics and measurements.
+ * @param failures receives descriptions of what could not be measured.
  */
 public record Notes(Findings found, List<String> failures)
 {

@@ -7,18 +7,21 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 
 /**
- * What is measured for one goal, on a site of its own.
+ * One independently selectable part of a benchmark, which runs in its own cluster.
  *
- * @param <M> the machines that it has there.
+ * @param <M> the fixture through which the part uses that cluster.
  */
 public interface Part<M>
 {
     String name();
 
-    /** Estimates how long {@link #measure} takes on two idle cores, apart from the start of the nodes. */
+    /** Estimates how long {@link #measure} takes on two idle cores, excluding node startup. */
     double seconds(int rounds);
 
-    /** The two sides of a ratio take turns at being first, so that a drift of the machine meets both alike. */
+    /**
+     * Runs the measurements. The two sides of a ratio alternate in going first, so that drift in the machine's speed affects both
+     * equally.
+     */
     void measure(M machines, Notes notes, int rounds) throws RunException, IOException, InterruptedException;
 
     List<Goal> goals(Findings found);

@@ -12,11 +12,11 @@ import io.belay.bench.system.BelaySettings;
 import picocli.CommandLine.Option;
 
 /**
- * A benchmark that is made of parts. One that fails does not keep the others from being measured.
+ * A benchmark that consists of parts. If one part fails, the others still run.
  */
 public abstract class PartsBenchmark extends GoalBenchmark
 {
-    /** For starting and stopping the processes of a part. */
+    /** Estimated time to start and stop the processes of one part. */
     private static final int START_SECONDS = 7;
 
     @Option(names = "--only", split = ",", paramLabel = "PART",
@@ -33,7 +33,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
         return null != only && only.contains(part);
     }
 
-    /** Measures one after the other, shows the table of goals, and answers the exit code. Nodes have two markets. */
+    /** Runs the parts in sequence, prints the table of goals, and returns the exit status. The nodes have two markets. */
     protected final <M> int measureParts(
         final Findings found, final List<Part<M>> all, final BiFunction<LocalCluster, BelaySettings, M> machines)
         throws RunException, IOException, InterruptedException
@@ -54,7 +54,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
         return conclude(found, rounds, parts.stream().flatMap((part) -> part.goals(found).stream()).toList());
     }
 
-    /** Those that {@code --only} names, in the order of the benchmark. */
+    /** Returns the parts that {@code --only} selects, in the benchmark's order. */
     private <M> List<Part<M>> chosen(final List<Part<M>> all)
     {
         final List<String> known = all.stream().map(Part::name).toList();
@@ -74,7 +74,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
         try (LocalCluster site = new LocalCluster(found.directory().resolve(part.name()), false))
         {
             part.measure(machines.apply(site, system.settings("wait", 2)), new Notes(found, found.failures()), rounds);
-            if (found.failures().size() == failureCount) // Else its logs may tell why.
+            if (found.failures().size() == failureCount) // After a failure, keep the logs for diagnosis.
             {
                 site.discard();
             }

@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The name of a media driver's profile, refused before anything is started when there is none of that name.
+ * Converts the name of a media driver profile, so that an unknown name is rejected before any process starts.
  */
 public final class ProfileOption implements ITypeConverter<String>
 {

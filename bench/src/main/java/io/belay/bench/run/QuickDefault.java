@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives an option another default under {@code --quick}. The field must be an {@code int}, a {@code long}, a list of integers, a
- * {@code String} or a {@link Duration}.
+ * Gives an option a different default with {@code --quick}. The field must be an {@code int}, a {@code long}, a list of integers,
+ * a {@code String} or a {@link Duration}.
  */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /**
- * The option {@code --quick} of all benchmarks, and the lines that say how long a run takes and that it was a quick one.
+ * The {@code --quick} option of all benchmarks, and the messages that announce a run's duration and mark a quick run.
  */
 public final class QuickOption
 {

@@ -8,7 +8,7 @@ import io.belay.driver.DriverProfile;
 import picocli.CommandLine.Option;
 
 /**
- * How Belay's own processes are configured, in all benchmarks.
+ * The options that configure Belay's own processes in all benchmarks.
  */
 public final class SystemOptions
 {
@@ -21,13 +21,13 @@ public final class SystemOptions
         description = "A line of the configuration of all nodes and their driver; may be repeated.")
     private List<String> nodeOptions = new ArrayList<>();
 
-    /** @return name of the media driver's profile. */
+    /** Returns the name of the media driver's profile. */
     public String profile()
     {
         return profile;
     }
 
-    /** @return lines of each node's configuration. */
+    /** Returns the additional lines for each node's configuration. */
     public List<String> nodeOptions()
     {
         final List<String> all = new ArrayList<>(nodeOptions);
@@ -37,9 +37,10 @@ public final class SystemOptions
     }
 
     /**
-     * @param clientIdle what the client does while it waits.
-     * @param markets    how many there are.
-     * @return all this for a run, and for its result file.
+     * Returns the settings for a run and its result file.
+     *
+     * @param clientIdle the client's idle strategy.
+     * @param markets    the number of markets.
      */
     public BelaySettings settings(final String clientIdle, final int markets)
     {

@@ -1,2 +1,5 @@
-/** What all commands of {@code belay bench} share: options, the screen, and the file of what they found. */
+/**
+ * Infrastructure shared by all {@code belay bench} commands: options, console output, and the collection of results. Start
+ * reading at {@link io.belay.bench.run.Benchmark}.
+ */
 package io.belay.bench.run;

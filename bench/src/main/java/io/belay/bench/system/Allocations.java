@@ -20,9 +20,10 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * What the threads of two nodes allocate during a load, for each append. The nodes tell, ten times a second. What comes
- * before and after the load, such as a client's coming and going, is no part of it, nor is the change to another file. What
- * grows once, such as room for more appends in flight, is seen in one look of many: the median is what goes on.
+ * Measures the bytes per append that the threads of two nodes allocate during a load, from counters that the nodes publish ten
+ * times per second. Allocation before and after the load, such as for a client's connection, is excluded, as is the roll to a new
+ * journal file. One-time growth, such as a larger buffer for appends in flight, affects only one sample of many, so the median
+ * reflects the steady state.
  */
 final class Allocations
 {
@@ -34,7 +35,7 @@ final class Allocations
     private boolean hasRolled;
     private final List<Seen> stretches = new ArrayList<>();
 
-    /** What the nodes said at one moment. */
+    /** The nodes' counters at one moment, or the difference between two such samples. */
     private record Seen(long files, long appends, long owner, long ownerJournal, long standbyJournal)
     {
     }
@@ -46,14 +47,17 @@ final class Allocations
         standby = null == cluster.process(STANDBY) ? null : cluster.directories().node(STANDBY);
     }
 
-    /** A load begins, which may be a warm-up. */
+    /** Starts a load. A warm-up load is not counted. */
     void begin(final boolean isCounted)
     {
         isMeasured = isCounted;
         last = null;
     }
 
-    /** Counts what came since the last look; what a new file took may be told in the stretch behind it. */
+    /**
+     * Records the allocation since the last sample. Skips an interval with a file roll and the interval after it, in which the
+     * nodes may report the roll's allocation.
+     */
     void look() throws IOException
     {
         if (!isMeasured)
@@ -73,7 +77,7 @@ final class Allocations
         last = seen;
     }
 
-    /** What was allocated while no file was begun; nothing when there was no append. */
+    /** Returns the allocation in the intervals without a file roll; empty if there were no appends. */
     List<BenchFile.Figure> figures()
     {
         stretches.removeIf((stretch) -> 0 == stretch.appends);
@@ -94,7 +98,10 @@ final class Allocations
                 stretches.size(), stretches.stream().mapToLong(bytes).sum(), stretches.stream().mapToLong(Seen::appends).sum()));
     }
 
-    /** Starts a count that leaves nothing out. The result gives the bytes per append since now, of the worst node thread. */
+    /**
+     * Starts a count that excludes nothing. The result returns the bytes per append since this call, for the node thread that
+     * allocated most.
+     */
     Total total() throws IOException
     {
         final Seen from = see();
@@ -121,7 +128,7 @@ final class Allocations
         }
         catch (final UncheckedIOException ex)
         {
-            return -1; // One was moved meanwhile.
+            return -1; // A file was moved during the walk.
         }
     }
 

@@ -12,38 +12,40 @@ import io.belay.driver.LinkConfig;
 import static io.belay.bench.process.LocalCluster.EMBEDDED;
 
 /**
- * How Belay is set up for a run.
+ * Belay's configuration for a benchmark run.
  *
- * @param profile    of the media driver.
- * @param clientIdle idle strategy of the loading thread: yield, adaptive, spin, or wait as the nodes do.
- * @param markets    that the nodes have.
- * @param nodeLines  of the nodes' configuration, beyond what every run needs.
+ * @param profile    the media driver's profile.
+ * @param clientIdle the load thread's idle strategy: yield, adaptive, spin, or wait (same as the nodes).
+ * @param markets    the number of markets.
+ * @param nodeLines  additional lines for the nodes' configuration.
  */
 public record BelaySettings(String profile, String clientIdle, int markets, List<String> nodeLines)
 {
-    /** Keeps a copy. */
+    /** Makes a defensive copy of the lines. */
     public BelaySettings
     {
         nodeLines = List.copyOf(nodeLines);
     }
 
     /**
-     * @param count of markets.
-     * @return the same settings with so many.
+     * Returns these settings with the given number of markets.
      */
     public BelaySettings withMarkets(final int count)
     {
         return new BelaySettings(profile, clientIdle, count, nodeLines);
     }
 
-    /** As the manual advises for the profile: on few cores each node has its driver inside, unless a line says otherwise. */
+    /**
+     * Applies the manual's recommendation: with the frugal profile each node embeds its media driver, unless a line overrides
+     * that.
+     */
     public BelaySettings advised()
     {
         return DriverProfile.FRUGAL.profileName().equals(profile) ?
             new BelaySettings(profile, clientIdle, markets, List.of(EMBEDDED)).with(nodeLines) : this;
     }
 
-    /** The same settings with more lines, which take the place of those with the same key. */
+    /** Returns these settings with additional lines, which replace existing lines with the same key. */
     public BelaySettings with(final List<String> lines)
     {
         final Stream<String> kept = nodeLines.stream()
@@ -53,7 +55,7 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
     }
 
     /**
-     * @return the settings by name, for people.
+     * Returns the settings by name, for the report.
      */
     public Map<String, String> describe()
     {

@@ -25,7 +25,7 @@ import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
- * A media driver, an owner and a standby on this machine, as separate processes with an empty journal each.
+ * A media driver, an owner and a standby, running as separate processes on this machine. The nodes start with empty journals.
  */
 public final class BelaySystem
 {
@@ -36,7 +36,7 @@ public final class BelaySystem
     private final RunDirectories directories;
     private final BelaySettings settings;
 
-    /** Starts it in an empty cluster, with which it ends. Its markets are live a moment later. */
+    /** Starts the system in an empty cluster, which stops it when closed. The markets become live shortly afterwards. */
     public BelaySystem(final LocalCluster cluster, final BelaySettings settings) throws RunException, InterruptedException
     {
         this(cluster, settings, STANDBY, OWNER);
@@ -56,12 +56,12 @@ public final class BelaySystem
     }
 
     /**
-     * Starts a process that loads it.
+     * Starts a load generator process.
      *
-     * @param name    of the system in the results.
-     * @param round   of the run, from 1.
-     * @param plans   that it will be given.
-     * @param readers that begin with the plan that is measured, and hear when frames were committed; null for none.
+     * @param name    the system's name in the results.
+     * @param round   the round number, starting at 1.
+     * @param plans   the loads that it will run.
+     * @param readers readers that connect before the first measured load and need the commit times; null for none.
      */
     public LoadedSystem load(final String name, final int round, final List<LoadPlan> plans, final Readers readers)
         throws RunException
@@ -108,11 +108,11 @@ public final class BelaySystem
     }
 
     /**
-     * Starts readers of its first market, in a process of their own, for a load.
+     * Starts a process with readers of the first market.
      *
-     * @param live    how many take each frame as soon as it is committed.
-     * @param stopped how many more take some frames, and then poll no more.
-     * @return the readers; closed by the caller.
+     * @param live    number of readers that consume each frame as soon as it is committed.
+     * @param stopped number of additional readers that consume a few frames and then stop polling.
+     * @return the readers, which the caller must close.
      */
     public Readers follow(final int live, final int stopped) throws RunException
     {
@@ -120,12 +120,12 @@ public final class BelaySystem
     }
 
     /**
-     * Lets a new reader read its first market from the first frame on, while nobody appends.
+     * Measures a new reader that reads the first market from its first frame, with no concurrent appends.
      *
-     * @return frames a second.
-     * @throws RunException         when it fails.
-     * @throws IOException          when a file cannot be written or read.
-     * @throws InterruptedException when this thread is told to stop.
+     * @return frames per second.
+     * @throws RunException if the reader fails.
+     * @throws IOException if a file cannot be written or read.
+     * @throws InterruptedException if this thread is interrupted.
      */
     public double catchUp() throws RunException, IOException, InterruptedException
     {
@@ -152,7 +152,7 @@ public final class BelaySystem
             .mapToLong(NodeStatus.Market::committedTxid).findFirst().orElse(0);
     }
 
-    /** Of its markets, from 0. */
+    /** Returns the name of the market with the given index, starting at 0. */
     public static String marketName(final int index)
     {
         return String.format(Locale.ROOT, "BENCH-%05d", index);

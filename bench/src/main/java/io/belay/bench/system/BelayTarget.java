@@ -33,7 +33,8 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Belay's client: a request is an append, its answer a DURABLE outcome. Anything else is a failure.
+ * Belay's client as a load target: a request is an append, which completes with a DURABLE outcome. Any other outcome is a
+ * failure.
  */
 public final class BelayTarget implements Target, OutcomeHandler
 {
@@ -41,14 +42,17 @@ public final class BelayTarget implements Target, OutcomeHandler
     public static final String BATCH_SETTING = "client batchAppends";
 
     static final String OPTION_MARKETS = "markets";
-    /** The client keeps at most so many in flight. */
+    /** Option: the maximum number of appends in flight. */
     static final String OPTION_IN_FLIGHT = "inFlight";
-    /** 1 if the client is to batch its appends. */
+    /** Option: 1 if the client should batch its appends. */
     static final String OPTION_BATCH = "batch";
 
-    /** File for the times at which the owner committed the frames of a window. */
+    /** Option: the file for the times at which the owner committed the measured frames. */
     static final String OPTION_COMMITTED = "committedTimes";
-    /** File of the readers, who connect before a measured load: at the rate of a warm-up they would fall behind. */
+    /**
+     * Option: the readers' file. Readers connect just before a measured load, because they would fall behind at the warm-up's
+     * rate.
+     */
     static final String OPTION_READ = "readTimes";
 
     private static final long LIVE_TIMEOUT_NS = 60_000_000_000L;
@@ -112,7 +116,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         goLive();
     }
 
-    /** The process that loads Belay. */
+    /** Runs Belay's load generator process. */
     public static void main(final String[] args) throws InterruptedException
     {
         LoadProcess.run(args, BelayTarget::new);
@@ -158,7 +162,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         }
     }
 
-    /** Requests go to so many of the markets in turn. */
+    /** Appends to the load's markets in round-robin order. */
     @Override
     public boolean send(final long id)
     {

@@ -19,8 +19,8 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 
 /**
- * Belay under the loads of a comparison. Reading a node's counters takes CPU time that no peer loses, so nothing is read
- * during a timed load. Allocation and device I/O are counted in additional loads after the last round.
+ * Runs the loads of a comparison against Belay. Reading a node's counters costs CPU time that no peer system pays, so nothing is
+ * read during a timed load. Allocation and device I/O are counted in additional loads after the last round.
  */
 final class ComparedLoad implements LoadedSystem
 {
@@ -58,7 +58,7 @@ final class ComparedLoad implements LoadedSystem
         }
         finally
         {
-            cluster.requireAlive(); // A dead node explains more than the client's timeout does.
+            cluster.requireAlive(); // A dead node is a more useful error than the client's timeout.
         }
     }
 
@@ -124,7 +124,7 @@ final class ComparedLoad implements LoadedSystem
         {
             if (!Goals.HELD_P50.equals(each.name()))
             {
-                // One figure covers all loads of the client. In one round only, the median of the rounds would hide it.
+                // One value covers all of the client's loads. It is repeated for every round, or the median would hide it.
                 allocationRounds.forEach((round) -> add(each, round));
             }
             else if (each.round() > warmUpLoads)
@@ -141,7 +141,7 @@ final class ComparedLoad implements LoadedSystem
         return new ChildResult(settings.describe(client), figures);
     }
 
-    /** Figures of every system but {@link Goals#BELAY} carry the system's name. */
+    /** Adds a metric, prefixed with the system's name unless the system is {@link Goals#BELAY}. */
     private void add(final Figure figure, final int round)
     {
         final boolean isBelay = Goals.BELAY.equals(name);

@@ -12,7 +12,7 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 
 /**
- * How often the threads of some processes have left their processors. Linux only.
+ * Counts the context switches of a set of processes. Linux only.
  */
 final class ContextSwitches
 {
@@ -20,14 +20,14 @@ final class ContextSwitches
     {
     }
 
-    /** Since their start, of the threads that live; 0 where the kernel does not tell. */
+    /** Returns the total of all live threads since they started, or 0 if the kernel does not report it. */
     static long of(final List<Long> pids)
     {
         return pids.stream().map((pid) -> new File("/proc/" + pid + "/task").listFiles())
             .filter(Objects::nonNull).flatMap(Stream::of).mapToLong(ContextSwitches::ofThread).sum();
     }
 
-    /** Returns whether the goal for context switches is about this load. */
+    /** Returns whether context switches are reported for this load. */
     static boolean areCountedIn(final LoadPlan plan)
     {
         return plan.windowNs() > 0 && 1 == plan.inFlight() && Goals.BYTES == plan.bytes();

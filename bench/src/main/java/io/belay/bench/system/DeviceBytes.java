@@ -51,7 +51,7 @@ final class DeviceBytes
         counted = perReplica();
     }
 
-    /** Records a load that appended so many bytes of payload. */
+    /** Records a load that appended the given number of payload bytes. */
     void endRound(final long bytes)
     {
         final long now = perReplica();
@@ -60,7 +60,7 @@ final class DeviceBytes
         payloadBytes += bytes;
     }
 
-    /** Returns a figure for each round; none if the kernel counted no I/O, as on tmpfs. */
+    /** Returns one value per round, or none if the kernel counted no I/O, as on tmpfs. */
     List<Figure> figures()
     {
         final double deferred = (perReplica() - counted) / (double)payloadBytes;
@@ -68,7 +68,7 @@ final class DeviceBytes
         return IntStream.range(0, ratios.size())
             .mapToObj((i) -> new Figure(Goals.DEVICE_BYTES, i + 1, ratios.get(i) + deferred, "B/B", String.format(Locale.ROOT,
                 "device reads and writes of a replica per byte of payload, of which %.2f after the load", deferred)))
-            .filter((figure) -> figure.value() >= 1) // Each byte was fsynced, so less means that some were not counted.
+            .filter((figure) -> figure.value() >= 1) // Every byte was fsynced, so a ratio below 1 means incomplete accounting.
             .toList();
     }
 
@@ -77,7 +77,7 @@ final class DeviceBytes
         return pids.stream().mapToLong(this::bytesOf).sum() / pids.size();
     }
 
-    /** Without I/O accounting this is 0, and there are no figures. */
+    /** Returns a process's device I/O in bytes, or 0 without I/O accounting. */
     private long bytesOf(final long pid)
     {
         return ProcFiles.values(proc.resolve(pid + "/io"), "read_bytes:", "write_bytes:").sum();

@@ -11,7 +11,7 @@ import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
 
 /**
- * What idle nodes take: of each figure the most.
+ * Measures the CPU and memory usage of idle nodes, and reports the maximum over the nodes.
  */
 final class IdleNodes
 {
@@ -25,7 +25,10 @@ final class IdleNodes
     {
     }
 
-    /** Waits until what was begun has ended, such as the next file and a summary, then looks for some seconds. */
+    /**
+     * Waits for background work to finish, such as preparing the next file and writing a summary, and then samples for a few
+     * seconds.
+     */
     static List<Figure> measure(final int round, final int memorySamples, final List<Long> pids) throws InterruptedException
     {
         int quiet = 0;
@@ -49,7 +52,7 @@ final class IdleNodes
         return figures;
     }
 
-    /** Share of a core of the process that takes most, over some time. */
+    /** Returns the highest CPU usage among the processes during the window, as a fraction of one core. */
     private static double cpu(final List<Long> pids, final long windowMs) throws InterruptedException
     {
         final long startNs = System.nanoTime();
@@ -64,7 +67,7 @@ final class IdleNodes
         return cpu;
     }
 
-    /** User and system time of a process; 0 where the kernel does not tell. */
+    /** Returns a process's user and system CPU time, or 0 if it is unavailable. */
     private static long cpuNs(final long pid)
     {
         return ProcessHandle.of(pid).flatMap((process) -> process.info().totalCpuDuration()).map(Duration::toNanos).orElse(0L);

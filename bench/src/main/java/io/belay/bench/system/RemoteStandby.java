@@ -19,7 +19,7 @@ import org.agrona.CloseHelper;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
-/** A standby that a {@link StandbyServer} on another host runs until this is closed. */
+/** A standby on another host, which a {@link StandbyServer} runs until this object is closed. */
 public final class RemoteStandby implements AutoCloseable
 {
     private static final int CONNECT_TIMEOUT_MS = 10_000;
@@ -30,7 +30,7 @@ public final class RemoteStandby implements AutoCloseable
     private final String standbyEndpoint;
     private final String host;
 
-    /** Requests a standby for so many markets, and waits until it is ready. */
+    /** Requests a standby with the given number of markets, and waits until it is ready. */
     public RemoteStandby(final InetSocketAddress address, final int ownerPort, final int markets) throws RunException
     {
         standbyEndpoint = ClusterConfig.endpoint(address);

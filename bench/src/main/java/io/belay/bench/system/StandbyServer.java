@@ -38,7 +38,7 @@ public final class StandbyServer implements AutoCloseable
     private final ServerSocket listener;
     private final InetAddress owner;
 
-    /** Listens at an address, for one owner's host. */
+    /** Listens on the given address, and serves only the given owner host. */
     public StandbyServer(final InetSocketAddress address, final InetAddress owner) throws RunException
     {
         this.owner = owner;
@@ -54,10 +54,10 @@ public final class StandbyServer implements AutoCloseable
     }
 
     /**
-     * Serves one connection after another, until this server is closed.
+     * Serves connections one at a time until this server is closed.
      *
-     * @param directory for the journals, on the disk to measure.
-     * @param host      description of this host for the owner's report.
+     * @param directory the directory for the journals, on the disk to measure.
+     * @param host      a description of this host for the owner's report.
      */
     public void serve(final Path directory, final BelaySettings settings, final String host, final Consumer<String> log)
         throws InterruptedException

@@ -16,17 +16,23 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 
 /**
- * A load of Belay. While it runs, this process sees that driver and nodes live, and what the appends cost them.
+ * Runs loads against Belay while checking that the driver and nodes are alive, and sampling their resource usage.
  */
 final class WatchedLoad implements LoadedSystem
 {
-    /** Many, for each of 16 readers costs the owner a connection when it first wakes it, at any time. */
+    /**
+     * Many samples are needed, because the owner allocates a connection for each of 16 readers when it first wakes that reader,
+     * which can happen at any time.
+     */
     private static final int LOOKS_A_WINDOW = 20;
-    /** A look takes milliseconds of the processors that are measured. */
+    /** Each sample takes milliseconds of CPU time from the measured system. */
     private static final long LOOK_INTERVAL_NS_MIN = 100_000_000;
 
     private final boolean isCompared;
-    /** Then allocations are counted there: in an open loop the looks would be the tail, and no peer is looked at. */
+    /**
+     * If true, allocation is sampled only in the closed loop. In an open loop, sampling would dominate the tail latency, and peer
+     * systems are not sampled.
+     */
     private final boolean hasClosedLoop;
     private final int round;
     private final Loader loader;

@@ -1,2 +1,5 @@
-/** Belay as a system under load: its processes, and the client that loads it. */
+/**
+ * Belay as a system under test: its processes, its load generator, and the measurement of its resource usage. Start reading at
+ * {@link io.belay.bench.system.BelaySystem}.
+ */
 package io.belay.bench.system;

@@ -16,12 +16,12 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A real journal in a folder of its own, with its housekeeping on another thread as in a node. What it holds is limited
- * by retention, and the folder is removed in the end.
+ * A real journal in a temporary directory, with housekeeping on a separate thread as in a node. Retention bounds its size, and
+ * closing it deletes the directory.
  */
 final class BenchJournal implements AutoCloseable
 {
-    /** The directory whose disk is measured; the system's temporary one when it is not set. */
+    /** System property that names a directory on the disk to measure. Defaults to the system's temporary directory. */
     static final String DIRECTORY_PROPERTY = "belay.bench.dir";
 
     private static final long MARKET_ID = MarketId.of("BTC-USD");
@@ -61,7 +61,7 @@ final class BenchJournal implements AutoCloseable
     }
 
     /**
-     * @return sequence of the frame appended.
+     * Appends one frame and returns its sequence number.
      */
     long append()
     {
@@ -69,7 +69,7 @@ final class BenchJournal implements AutoCloseable
     }
 
     /**
-     * @return sequence up to which all is on the disk.
+     * Fsyncs the journal and returns its durable sequence number.
      */
     long sync()
     {

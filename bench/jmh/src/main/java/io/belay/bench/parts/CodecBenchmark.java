@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * Writes and reads the three messages that each append costs, with the checks that a receiver makes.
+ * Measures encoding and decoding of the three messages that every append needs, including the receiver's validation.
  */
 public class CodecBenchmark extends PartBenchmark
 {
@@ -30,7 +30,7 @@ public class CodecBenchmark extends PartBenchmark
     private static final int OUTCOME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeEncoder.BLOCK_LENGTH;
     private static final int ROOM = 4096;
 
-    /** Bytes of an event. */
+    /** Payload size in bytes. */
     @Param({"64", "256", "1024"})
     public int bytes;
 
@@ -48,7 +48,7 @@ public class CodecBenchmark extends PartBenchmark
     private final OutcomeDecoder outcomeDecoder = new OutcomeDecoder();
     private long number;
 
-    /** Each message is there before one is read. */
+    /** Encodes each message once, so that the decoding benchmarks have valid input. */
     @Setup
     public void encodeAll()
     {
@@ -63,9 +63,9 @@ public class CodecBenchmark extends PartBenchmark
     }
 
     /**
-     * The owner's 0xA020, checksum included.
+     * Encodes the owner's WalFrame (0xA020), including its checksum.
      *
-     * @return its length.
+     * @return the encoded length.
      */
     @Benchmark
     public int encodeFrame()
@@ -74,9 +74,9 @@ public class CodecBenchmark extends PartBenchmark
     }
 
     /**
-     * A replica's checks of one, and the fields that it looks at.
+     * Validates a frame as a replica does, and reads the fields that a replica uses.
      *
-     * @return what cannot be left out.
+     * @return a value that prevents dead code elimination.
      */
     @Benchmark
     public long decodeFrame()
@@ -91,9 +91,9 @@ public class CodecBenchmark extends PartBenchmark
     }
 
     /**
-     * What a client writes.
+     * Encodes the client's Append message.
      *
-     * @return its length.
+     * @return the encoded length.
      */
     @Benchmark
     public int encodeAppend()
@@ -112,9 +112,9 @@ public class CodecBenchmark extends PartBenchmark
     }
 
     /**
-     * What an owner reads of it; the event is not copied here.
+     * Validates and decodes an Append message as the owner does, without copying the payload.
      *
-     * @return what cannot be left out.
+     * @return a value that prevents dead code elimination.
      */
     @Benchmark
     public long decodeAppend()
@@ -130,9 +130,9 @@ public class CodecBenchmark extends PartBenchmark
     }
 
     /**
-     * What an owner answers; the event's length has no part in it.
+     * Encodes the owner's Outcome message, whose cost does not depend on the payload size.
      *
-     * @return its length.
+     * @return the encoded length.
      */
     @Benchmark
     public int encodeOutcome()
@@ -157,9 +157,9 @@ public class CodecBenchmark extends PartBenchmark
     }
 
     /**
-     * What a client reads of it.
+     * Decodes an Outcome message as the client does.
      *
-     * @return what cannot be left out.
+     * @return a value that prevents dead code elimination.
      */
     @Benchmark
     public long decodeOutcome()

@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes frames as an owner does. Of one thread.
+ * Encodes frames as an owner does. Not thread-safe.
  */
 final class Frames
 {
@@ -17,7 +17,7 @@ final class Frames
     private final Crc32c crc = new Crc32c();
 
     /**
-     * @return its length in bytes.
+     * Encodes one frame at the start of the buffer and returns its length in bytes.
      */
     int encode(
         final MutableDirectBuffer buffer, final long marketId, final long position, final DirectBuffer source,

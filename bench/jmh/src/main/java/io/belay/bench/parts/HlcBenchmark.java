@@ -5,7 +5,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.openjdk.jmh.annotations.Benchmark;
 
 /**
- * What stamping a frame costs, the look at this machine's clock included.
+ * Measures the cost of timestamping a frame, including the read of the system clock.
  */
 public class HlcBenchmark extends PartBenchmark
 {
@@ -13,7 +13,7 @@ public class HlcBenchmark extends PartBenchmark
     private long last;
 
     /**
-     * @return a stamp above all before it.
+     * Returns a timestamp that is greater than all previous ones.
      */
     @Benchmark
     public long next()
@@ -30,9 +30,9 @@ public class HlcBenchmark extends PartBenchmark
     }
 
     /**
-     * Takes in what another node has said, as an owner does when a replica states what it holds.
+     * Merges a timestamp from another node, as an owner does when a replica reports its status.
      *
-     * @return whether it was taken.
+     * @return whether the clock accepted the timestamp.
      */
     @Benchmark
     public boolean observe()

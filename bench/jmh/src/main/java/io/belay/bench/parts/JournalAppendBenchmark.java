@@ -8,20 +8,20 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Encodes and appends frames to a journal on this disk, 1,000 between two forces; the forces are not counted, the waits
- * for a next file are.
+ * Measures encoding and appending frames to a journal on the local disk, with an fsync after every 1,000. The time excludes the
+ * fsyncs but includes waits for the next journal file.
  */
 public class JournalAppendBenchmark extends PartBenchmark
 {
     private static final int APPENDS = 1000;
 
-    /** Bytes of an event. */
+    /** Payload size in bytes. */
     @Param("256")
     public int bytes;
 
     private BenchJournal journal;
 
-    /** Opens it. */
+    /** Opens the journal. */
     @Setup
     public void open()
     {
@@ -29,7 +29,7 @@ public class JournalAppendBenchmark extends PartBenchmark
     }
 
     /**
-     * @return the last sequence.
+     * Appends the frames of one invocation and returns the last sequence number.
      */
     @Benchmark
     @OperationsPerInvocation(APPENDS)
@@ -44,14 +44,14 @@ public class JournalAppendBenchmark extends PartBenchmark
         return sequence;
     }
 
-    /** What is not durable cannot be retired: without this the disk would fill. */
+    /** Fsyncs the journal. Retention deletes only durable data, so the disk would otherwise fill up. */
     @TearDown(Level.Invocation)
     public void force()
     {
         journal.sync();
     }
 
-    /** Closes and removes it. */
+    /** Closes and deletes the journal. */
     @TearDown
     public void close()
     {

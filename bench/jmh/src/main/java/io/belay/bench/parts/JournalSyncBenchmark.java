@@ -11,24 +11,24 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Appends a batch of frames to a journal on this disk and forces it, as a replica does with what one poll has brought.
- * One operation is the whole batch.
+ * Measures appending a batch of frames to a journal on the local disk and fsyncing it, as a replica does with the frames of one
+ * poll. One operation is the whole batch.
  */
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class JournalSyncBenchmark extends PartBenchmark
 {
-    /** Frames before each force. */
+    /** Number of frames per fsync. */
     @Param({"1", "8", "64"})
     public int batch;
 
-    /** Bytes of an event. */
+    /** Payload size in bytes. */
     @Param("256")
     public int bytes;
 
     private BenchJournal journal;
 
-    /** Opens it. */
+    /** Opens the journal. */
     @Setup
     public void open()
     {
@@ -36,7 +36,7 @@ public class JournalSyncBenchmark extends PartBenchmark
     }
 
     /**
-     * @return sequence up to which all is on the disk.
+     * Appends and fsyncs one batch, and returns the durable sequence number.
      */
     @Benchmark
     public long appendAndSync()
@@ -49,7 +49,7 @@ public class JournalSyncBenchmark extends PartBenchmark
         return journal.sync();
     }
 
-    /** Closes and removes it. */
+    /** Closes and deletes the journal. */
     @TearDown
     public void close()
     {

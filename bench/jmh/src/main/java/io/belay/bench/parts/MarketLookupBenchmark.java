@@ -10,14 +10,14 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * Finds a market by the id that each message carries, in an order that no cache foresees.
+ * Measures looking up a market by the id that every message carries. The order is random, to defeat prefetching.
  */
 public class MarketLookupBenchmark extends PartBenchmark
 {
     private static final int ASKED = 1 << 16;
     private static final long SEED = 42;
 
-    /** How many markets there are. */
+    /** Number of markets. */
     @Param({"1", "1000", "100000"})
     public int markets;
 
@@ -25,7 +25,7 @@ public class MarketLookupBenchmark extends PartBenchmark
     private final long[] asked = new long[ASKED];
     private int next;
 
-    /** Fills them in. */
+    /** Creates the markets and the random sequence of ids to look up. */
     @Setup
     public void fill()
     {
@@ -44,7 +44,7 @@ public class MarketLookupBenchmark extends PartBenchmark
     }
 
     /**
-     * @return position of the market found, so that it is touched as well.
+     * Looks up a market and returns its last position, so that the market's state is accessed too.
      */
     @Benchmark
     public long find()

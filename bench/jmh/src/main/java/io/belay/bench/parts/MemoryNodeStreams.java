@@ -7,7 +7,7 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 
 /**
- * The streams of one node of a pair in one thread.
+ * The in-memory streams of one node of a {@link MemoryPair}.
  */
 final class MemoryNodeStreams implements ReplicationStreams
 {

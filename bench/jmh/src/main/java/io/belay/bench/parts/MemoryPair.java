@@ -29,8 +29,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An owner, its own replica, a standby and a client in one thread: the agents of production over streams in memory, with
- * a clock that moves by steps and no disk. One market at W=2.
+ * An owner, its local replica, a standby and a client on one thread, with one market at W=2. The production agents run over
+ * in-memory streams, with a manually advanced clock and no disk.
  */
 final class MemoryPair
 {
@@ -66,7 +66,7 @@ final class MemoryPair
     private long sequence;
     private long durable;
 
-    /** A pair whose market is live. */
+    /** Creates both nodes and runs them until the market is live. */
     MemoryPair()
     {
         alpha = node(OWNER);
@@ -120,7 +120,7 @@ final class MemoryPair
         }
     }
 
-    /** Writes one append; its outcome comes in a later step. */
+    /** Sends one append. Its outcome arrives in a later step. */
     void append(final DirectBuffer event, final int length)
     {
         append.wrapAndApplyHeader(request, 0, header)
@@ -139,9 +139,9 @@ final class MemoryPair
     }
 
     /**
-     * Runs all agents until each append has its outcome.
+     * Runs all agents until every append has its outcome.
      *
-     * @return how many are durable since the beginning.
+     * @return the total number of durable appends.
      */
     long awaitOutcomes()
     {

@@ -7,7 +7,7 @@ import io.belay.replication.FrameSink;
 import org.agrona.DirectBuffer;
 
 /**
- * A replica's storage that keeps no bytes, only what is known of each market: what is left of replication without a disk.
+ * Replica storage that discards the entries and tracks only each market's history, to measure replication without a disk.
  */
 final class MemoryReplica implements FrameSink
 {
@@ -42,7 +42,7 @@ final class MemoryReplica implements FrameSink
     @Override
     public void sync()
     {
-        // Nothing is kept that could be lost.
+        // No data is stored, so there is nothing to fsync.
     }
 
     @Override

@@ -12,7 +12,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The JMH settings that every benchmark of a part inherits.
+ * The JMH settings that all microbenchmarks inherit.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

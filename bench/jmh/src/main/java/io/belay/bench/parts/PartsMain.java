@@ -18,12 +18,12 @@ import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
- * Runs the benchmarks of the parts. It takes JMH's own arguments and adds only what each of its processes needs: the
- * opens that stand in this jar's manifest count for the first process alone.
+ * Runs the microbenchmarks. Accepts JMH's own arguments and adds only the JVM flags that the forked JVMs need, because the
+ * Add-Opens in this jar's manifest apply only to the launching JVM.
  */
 public final class PartsMain
 {
-    /** Where the results go as JSON. */
+    /** System property that names the file for the JSON results. */
     private static final String JSON_PROPERTY = "belay.bench.json";
     private static final int OK = 0;
     private static final int NEGATIVE = 1;
@@ -44,7 +44,9 @@ public final class PartsMain
     }
 
     /**
-     * @param args of JMH: {@code -h} lists them, {@code -l} the benchmarks.
+     * Runs JMH.
+     *
+     * @param args JMH's arguments: {@code -h} lists the options, {@code -l} the benchmarks.
      */
     public static void main(final String[] args)
     {
@@ -52,7 +54,7 @@ public final class PartsMain
         System.exit(StandardOutput.finalExitStatus(run(args), System.err));
     }
 
-    /** JMH itself would not notice that a disk is full. */
+    /** Writes the JSON file here because JMH ignores write errors such as a full disk. */
     private static void write(final Collection<RunResult> results) throws IOException
     {
         final String file = System.getProperty(JSON_PROPERTY);

@@ -6,23 +6,24 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * All that an append costs at W=2 but the disks, the network and the change of threads: the owner numbers it, both
- * replicas take it and acknowledge, the quorum is counted, the client gets its outcome. One operation is the whole batch.
+ * Measures the cost of an append at W=2 without disks, network and thread hand-offs: the owner sequences the append, both
+ * replicas receive and acknowledge it, the owner checks the quorum, and the client receives the outcome. One operation is the
+ * whole batch.
  */
 public class QuorumBenchmark extends PartBenchmark
 {
-    /** Appends that are on their way at once. */
+    /** Number of appends in flight. */
     @Param({"1", "64"})
     public int batch;
 
-    /** Bytes of an event. */
+    /** Payload size in bytes. */
     @Param("256")
     public int bytes;
 
     private UnsafeBuffer event;
     private MemoryPair pair;
 
-    /** Brings the market live. */
+    /** Starts both nodes and waits until the market is live. */
     @Setup
     public void start()
     {
@@ -31,7 +32,7 @@ public class QuorumBenchmark extends PartBenchmark
     }
 
     /**
-     * @return how many are durable.
+     * Appends one batch, waits for its outcomes, and returns the total number of durable appends.
      */
     @Benchmark
     public long appendAckAndAnswer()

@@ -1,2 +1,2 @@
-/** Benchmarks of the parts that an append passes through, with JMH. */
+/** JMH microbenchmarks of the components on the append path. */
 package io.belay.bench.parts;

@@ -28,8 +28,8 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Aeron Cluster with three members, all in this process, each with its driver, archive and files. An answer comes when
- * a majority has recorded the message, which with a sync level above 0 means: has it on disk.
+ * Aeron Cluster with three members in this process, each with its own media driver, archive and files. A response arrives once a
+ * majority has recorded the message. With a file sync level above 0, that majority has also fsynced it.
  */
 public final class AeronClusterPeer implements Target, EgressListener
 {
@@ -50,7 +50,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     private long refusedSinceNs;
     private boolean isRefused;
 
-    /** Starts the members with a level of file sync from 0 to 2, and connects. */
+    /** Starts the members with a file sync level from 0 to 2, and connects the client. */
     AeronClusterPeer(final int syncLevel, final ChildSpec spec, final AnswerListener listener)
     {
         this.listener = listener;
@@ -134,7 +134,10 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
     }
 
-    /** Without fsync a load leaves gigabytes of dirty pages. Deleting them spares this system and the next the writeback. */
+    /**
+     * Deletes a member's full segments. Without fsync a load leaves gigabytes of dirty pages, whose writeback would slow this
+     * system and the next.
+     */
     private void deleteFullSegments(final int member)
     {
         // Names end in the segment's position, without leading zeros.
@@ -168,7 +171,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         return false;
     }
 
-    /** A change of leaders is the cluster's own affair for a while. */
+    /** Tolerates a leader election, and fails only if there is no leader within the timeout. */
     private void awaitLeader()
     {
         final long nowNs = System.nanoTime();
@@ -187,7 +190,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     public int poll()
     {
         int work = 0;
-        for (int polled = client.pollEgress(); polled > 0; polled = client.pollEgress()) // One poll takes 10 at most.
+        for (int polled = client.pollEgress(); polled > 0; polled = client.pollEgress()) // One poll returns at most 10 fragments.
         {
             work += polled;
         }

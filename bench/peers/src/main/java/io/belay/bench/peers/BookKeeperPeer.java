@@ -17,11 +17,11 @@ import org.apache.bookkeeper.client.LedgerHandle;
 import org.apache.bookkeeper.conf.ClientConfiguration;
 
 /**
- * Apache BookKeeper with two bookies and a ledger on both of them: an answer comes when both have the entry in their
- * synced journals.
+ * Apache BookKeeper with two bookies and one ledger written to both. A response arrives once both have fsynced the entry to their
+ * journals.
  * <p>
- * Answers come on a thread of BookKeeper's own, for one ledger always the same one and in the order of the entries. So
- * what passes to the load's thread is a number: how many have ended.
+ * BookKeeper runs the callbacks of a ledger on one of its own threads, in entry order. The only state that needs to be published
+ * to the load thread is therefore the number of completed entries.
  */
 public final class BookKeeperPeer
     implements Target, AsyncCallback.AddCallback
@@ -42,10 +42,10 @@ public final class BookKeeperPeer
 
     private String failure;
     private long failedFrom = Long.MAX_VALUE;
-    /** Written last, and read first: what is above holds for all that have ended. */
+    /** Number of completed entries. Written last and read first, so it publishes the failure fields above. */
     private volatile long ended;
 
-    /** Starts the bookies, connects, and makes the ledger. */
+    /** Starts the bookies, connects the client, and creates the ledger. */
     BookKeeperPeer(final ChildSpec spec, final AnswerListener listener)
     {
         this.listener = listener;
@@ -113,7 +113,7 @@ public final class BookKeeperPeer
         return true;
     }
 
-    /** The ledger numbers its entries as the load does: from 0, in the order of sending. */
+    /** Records a completion. Entry ids equal request ids, because both count from 0 in send order. */
     @Override
     public void addComplete(final int code, final LedgerHandle handle, final long entryId, final Object context)
     {

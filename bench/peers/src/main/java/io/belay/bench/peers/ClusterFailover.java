@@ -25,8 +25,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Aeron Cluster loses its leader again and again: three members, a process each, and a client at a fixed rate in this one.
- * Of one thread.
+ * Measures Aeron Cluster's failover time by repeatedly killing the leader. Each of the three members is a separate process, and a
+ * client in this process sends at a fixed rate. Not thread-safe.
  */
 final class ClusterFailover implements EgressListener, AutoCloseable
 {
@@ -57,7 +57,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         site = new ClusterSite(spec, SYNC_LEVEL);
     }
 
-    /** The spec has the options {@code failovers} and {@code rate}, of requests a second. */
+    /** Runs the benchmark. The spec has the options {@code failovers} and {@code rate} (requests per second). */
     static ChildResult run(final ChildSpec spec) throws InterruptedException
     {
         final long count = spec.number("failovers", 1);
@@ -80,7 +80,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
                 throw ex;
             }
 
-            settings.put("ended early", ex.getMessage()); // What was measured until then is as true as before.
+            settings.put("ended early", ex.getMessage()); // The results so far remain valid.
         }
 
         return new ChildResult(settings, figures);
@@ -155,7 +155,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         term = client.leadershipTermId();
     }
 
-    /** Kills the leader, and answers the time between the answers of the two. The killed member comes back then. */
+    /**
+     * Kills the leader and returns the time between its last response and the new leader's first response. Then restarts the
+     * killed member.
+     */
     private long failOver() throws InterruptedException
     {
         final long startNs = System.nanoTime();
@@ -201,7 +204,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         dueNs = Math.max(dueNs, nowNs - SETTLE_NS) + intervalNs;
         if (client.tryClaim(MESSAGE_BYTES, claim) <= 0)
         {
-            return 0; // Without a leader requests are lost, as at any user's who does not send them again.
+            return 0; // Requests are dropped while there is no leader, as for any client that does not retry.
         }
 
         claim.buffer().putLong(claim.offset() + AeronCluster.SESSION_HEADER_LENGTH, ++sent);
@@ -240,6 +243,6 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     public void close()
     {
         CloseHelper.quietClose(client);
-        site.close(Arrays.asList(members)); // Those that were not started are null.
+        site.close(Arrays.asList(members)); // Members that were never started are null.
     }
 }

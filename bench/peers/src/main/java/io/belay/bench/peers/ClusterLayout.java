@@ -3,12 +3,12 @@ package io.belay.bench.peers;
 import java.nio.file.Path;
 
 /**
- * Where the members of a cluster are, and what they are told alike.
+ * The directories, ports and settings that all members of an Aeron Cluster share.
  *
  * @param data      directory on the disk under test.
- * @param memory    directory for what is shared in memory.
- * @param firstPort of those of all members, {@link #PORTS_PER_MEMBER} each, in a row.
- * @param syncLevel of files: 0 none, 1 data, 2 data and metadata.
+ * @param memory    directory for shared memory files.
+ * @param firstPort start of a consecutive range with {@link #PORTS_PER_MEMBER} ports for each member.
+ * @param syncLevel file sync level: 0 none, 1 data, 2 data and metadata.
  */
 record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
 {
@@ -28,7 +28,7 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
     private static final int INGRESS = 0;
     private static final int ARCHIVE = 4;
 
-    /** The form is {@code id,ingress,consensus,log,catch-up,archive|}, once a member. */
+    /** Returns the member list, with {@code id,ingress,consensus,log,catch-up,archive|} for each member. */
     String members()
     {
         final StringBuilder text = new StringBuilder();
@@ -46,7 +46,7 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
         return text.toString();
     }
 
-    /** What a client is told. */
+    /** Returns the ingress endpoints in the format that clients are configured with. */
     String ingressEndpoints()
     {
         final StringBuilder text = new StringBuilder();

@@ -8,11 +8,11 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * What a cluster is run for.
+ * The tuning of an Aeron Cluster for one kind of benchmark.
  */
 enum ClusterManner
 {
-    /** Many answers a second: threads that yield, and a leader that is appointed and stays. */
+    /** For throughput and latency: yielding threads and a fixed, appointed leader. */
     RATE
     {
         @Override
@@ -30,13 +30,12 @@ enum ClusterManner
         @Override
         File markDirectory(final ClusterLayout layout, final String who)
         {
-            return null; // Where Aeron has it by itself.
+            return null; // Use Aeron's default location.
         }
     },
 
     /**
-     * Short times without a leader, on a machine with other work: threads that park, and timeouts that are as short as
-     * they can be without false elections.
+     * For fast failover on a shared machine: parking threads, and the shortest timeouts that cause no spurious elections.
      */
     FAILOVER
     {
@@ -57,7 +56,7 @@ enum ClusterManner
                 .startupCanvassTimeoutNs(TimeUnit.SECONDS.toNanos(5));
         }
 
-        /** One of its own for each start: a member that was killed would have to wait until its mark is old. */
+        /** Returns a new directory for each start. A killed member would otherwise have to wait for its mark file to time out. */
         @Override
         File markDirectory(final ClusterLayout layout, final String who)
         {
@@ -70,11 +69,11 @@ enum ClusterManner
     static final long ELECTION_TIMEOUT_MS = 150;
     static final long ELECTION_INTERVAL_MS = 20;
 
-    /** For one thread. */
+    /** Returns a new idle strategy for one thread. */
     abstract IdleStrategy idle();
 
     abstract void elect(ConsensusModule.Context context);
 
-    /** Where a member marks that it runs; null for Aeron's own choice. */
+    /** Returns the directory of a member's mark files, or null for Aeron's default. */
     abstract File markDirectory(ClusterLayout layout, String who);
 }

@@ -16,7 +16,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * One member of the cluster: media driver, archive, consensus module and service, four threads in all.
+ * One Aeron Cluster member: media driver, archive, consensus module and service, with one thread each.
  */
 final class ClusterMember implements AutoCloseable
 {
@@ -28,7 +28,7 @@ final class ClusterMember implements AutoCloseable
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
 
-    /** Starts a member under a name that no other one has, nor the same one at an earlier start. */
+    /** Starts a member. Its name must be unique across all members and all restarts. */
     ClusterMember(
         final ClusterLayout layout, final ClusterManner manner, final int id, final String who, final ErrorHandler errors)
     {
@@ -41,7 +41,7 @@ final class ClusterMember implements AutoCloseable
         container = service();
     }
 
-    /** A driver as the members' and the client's: one thread. */
+    /** Returns the context of a single-threaded media driver, as used by the members and the client. */
     static MediaDriver.Context mediaDriver(
         final ClusterLayout layout, final ClusterManner manner, final String who, final ErrorHandler errors)
     {
@@ -65,7 +65,7 @@ final class ClusterMember implements AutoCloseable
             .errorHandler(errors);
     }
 
-    /** Aeron gives notice of what it can live with as an exception too. */
+    /** Returns whether the exception is only a warning. Aeron passes warnings to the error handler too. */
     static boolean isWarning(final Throwable problem)
     {
         return problem instanceof AeronException aeron && AeronException.Category.WARN == aeron.category();
@@ -86,7 +86,7 @@ final class ClusterMember implements AutoCloseable
             .segmentFileLength(ClusterLayout.SEGMENT_BYTES)
             .fileSyncLevel(layout.syncLevel())
             .catalogFileSyncLevel(layout.syncLevel())
-            // Else a last entry across two pages may keep a killed member from starting.
+            // Without checksums, a torn last entry that spans two pages can prevent a killed member from restarting.
             .recordChecksum(ClusterManner.FAILOVER == manner ? Checksums.crc32c() : null)
             .errorHandler(errors);
     }
@@ -149,7 +149,7 @@ final class ClusterMember implements AutoCloseable
         return layout.aeronDirectoryOf(who);
     }
 
-    /** Whether it leads or follows: it has what the others have, and no election goes on. */
+    /** Returns whether the member has caught up and is leader or follower, with no election in progress. */
     boolean isIn()
     {
         return ElectionState.CLOSED == ElectionState.get(driver.consensusModule().context().electionStateCounter());

@@ -8,11 +8,11 @@ import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.Until;
 
 /**
- * One member of a cluster in a process of its own, so that it can be killed.
+ * Runs one Aeron Cluster member in a separate process, so that it can be killed.
  */
 final class ClusterMemberMain
 {
-    /** The line that says that it is one of the cluster. */
+    /** The line printed once the member has joined the cluster. */
     static final String READY = "READY member";
 
     private static final long LOOK_MS = 10;
@@ -21,7 +21,7 @@ final class ClusterMemberMain
     {
     }
 
-    /** What {@link #main} understands. */
+    /** Returns the arguments for {@link #main}. */
     static List<String> arguments(final ClusterLayout layout, final int id, final int start)
     {
         return List.of(layout.data().toString(), layout.memory().toString(), Integer.toString(layout.firstPort()),
@@ -29,10 +29,10 @@ final class ClusterMemberMain
     }
 
     /**
-     * Runs until the process is killed, or the one that started it has ended.
+     * Runs until this process is killed or its parent exits.
      *
-     * @param args as {@link #arguments} makes them.
-     * @throws InterruptedException when it is told to stop.
+     * @param args as returned by {@link #arguments}.
+     * @throws InterruptedException if the main thread is interrupted.
      */
     public static void main(final String[] args) throws InterruptedException
     {

@@ -16,7 +16,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * What a cluster needs beside its members: ports, and the media driver of its client.
+ * The resources that an Aeron Cluster needs in addition to its members: ports and the client's media driver.
  */
 final class ClusterSite
 {

@@ -13,7 +13,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The state machine of the cluster: it has no state, and answers each committed message with its first eight bytes.
+ * A stateless clustered service that responds to each committed message with the message's first eight bytes.
  */
 final class EchoService implements ClusteredService
 {

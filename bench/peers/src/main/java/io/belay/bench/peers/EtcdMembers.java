@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import io.belay.bench.load.LoadException;
 import io.belay.transport.UdpPorts;
 
-/** The members of one etcd, each a process on loopback with etcd's own defaults. They end with this process. */
+/**
+ * The members of an etcd cluster, each a process on the loopback interface with etcd's default settings. A shutdown hook kills
+ * them when this process exits.
+ */
 final class EtcdMembers
 {
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
@@ -38,7 +41,8 @@ final class EtcdMembers
                 "--data-dir", folder.resolve("member-" + i).toString(), "--initial-cluster", cluster,
                 "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
                 "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint);
-            member.environment().keySet().removeIf((name) -> name.startsWith("ETCD_")); // They are of another etcd.
+            // These variables would configure a different etcd.
+            member.environment().keySet().removeIf((name) -> name.startsWith("ETCD_"));
             start(member.redirectErrorStream(true).redirectOutput(log(i).toFile()));
             endpoints.add(endpoint);
         }
@@ -52,7 +56,7 @@ final class EtcdMembers
         }
     }
 
-    /** From this process's own block of ports, which no socket is given by chance. */
+    /** Returns a URL with a port from this process's reserved block, which is outside the ephemeral range. */
     private static String freeUrl()
     {
         IOException refusal = null;
@@ -81,7 +85,11 @@ final class EtcdMembers
         return endpoints;
     }
 
-    /** @throws LoadException with the last words of one that has ended. */
+    /**
+     * Checks that all members are running.
+     *
+     * @throws LoadException with the last log line of a member that has exited.
+     */
     synchronized void requireAlive() throws IOException
     {
         for (int i = 0; i < processes.size(); i++)

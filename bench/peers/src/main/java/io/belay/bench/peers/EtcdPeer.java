@@ -28,8 +28,8 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
 
 /**
- * etcd, by gRPC to its leader, so that no member has to hand a request on. A request is a put, or a transaction with one
- * comparison and two puts.
+ * Drives etcd over gRPC. The client connects to the leader, so that no member has to forward requests. A request is either a put
+ * or a transaction with one comparison and two puts.
  */
 final class EtcdPeer implements Target
 {
@@ -47,12 +47,12 @@ final class EtcdPeer implements Target
     private String leader;
     private String version;
 
-    /** The failure is null for none. */
+    /** A completed request; {@code failure} is null on success. */
     private record End(long id, String failure)
     {
     }
 
-    /** Starts the members, and writes each key once. */
+    /** Starts the members and writes each key once. */
     EtcdPeer(final ChildSpec spec, final AnswerListener listener) throws InterruptedException
     {
         this.listener = listener;
@@ -143,7 +143,7 @@ final class EtcdPeer implements Target
         return count;
     }
 
-    /** Blocks, and so leaves the cores to etcd. */
+    /** Blocks instead of polling, to leave the CPUs to etcd. */
     @Override
     public void await(final long timeoutNs)
     {

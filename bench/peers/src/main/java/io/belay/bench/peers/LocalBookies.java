@@ -17,17 +17,17 @@ import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 
 /**
- * Two bookies and the ZooKeeper that knows them, in this process, with their files in one directory.
+ * Two bookies and their ZooKeeper server, running in this process with their files in one directory.
  */
 final class LocalBookies implements AutoCloseable
 {
     static final int COUNT = 2;
     static final int GROUP_WAIT_MS = 1;
 
-    /** Sessions must outlast the time for which a comparison stops this process. */
+    /** Sessions must survive the periods in which a comparison suspends this process. */
     static final int SESSION_TIMEOUT_MS = 3_600_000;
 
-    /** Held, or its level would be forgotten with it. */
+    /** A strong reference, because the log level is lost if the logger is garbage collected. */
     private static final Logger LOGGER = Logger.getLogger("org.apache");
     private static final String HOST = "127.0.0.1";
     private static final int CONNECTIONS_MAX = 1000;
@@ -45,7 +45,7 @@ final class LocalBookies implements AutoCloseable
         this.bookies = bookies;
     }
 
-    /** To be called before any class of ZooKeeper is loaded. */
+    /** Must be called before any ZooKeeper class is loaded. */
     private static void setProperties()
     {
         System.setProperty("zookeeper.admin.enableServer", "false");
@@ -53,8 +53,7 @@ final class LocalBookies implements AutoCloseable
     }
 
     /**
-     * @param directory that is empty.
-     * @return the bookies, in service.
+     * Starts ZooKeeper and the bookies, with their files in the given empty directory.
      */
     static LocalBookies start(final Path directory) throws Exception
     {
@@ -88,7 +87,10 @@ final class LocalBookies implements AutoCloseable
         return Files.createDirectory(parent.resolve(name));
     }
 
-    /** As for low latency: a journal that is synced at once when nothing waits, and does not wait for company. */
+    /**
+     * Returns a low-latency configuration: the journal is fsynced as soon as its queue is empty, without waiting for a batch to
+     * fill.
+     */
     private static ServerConfiguration configuration(final Path directory, final String metadataServiceUri)
         throws IOException
     {

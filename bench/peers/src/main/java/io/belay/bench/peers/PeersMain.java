@@ -16,9 +16,9 @@ import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.result.Goals;
 
 /**
- * The process that runs and loads one peer. Which one, the {@link ChildSpec} says: {@code aeron-cluster-0},
- * {@code -1} or {@code -2}, where the number is the level of file sync, {@code bookkeeper}, or {@code etcd-1} or
- * {@code -3} with so many members; or it lets Aeron Cluster lose its leaders.
+ * The child process that runs one peer system and generates its load. The {@link ChildSpec} selects the system:
+ * {@code aeron-cluster-0}, {@code -1} or {@code -2} (the file sync level), {@code bookkeeper}, {@code etcd-1} or {@code -3} (the
+ * number of members), or the Aeron Cluster failover benchmark.
  */
 public final class PeersMain
 {
@@ -54,7 +54,7 @@ public final class PeersMain
         };
     }
 
-    /** What every peer's settings begin with. */
+    /** Returns the settings that are reported for every peer. */
     static Map<String, String> commonSettings(final String version)
     {
         final Map<String, String> settings = new LinkedHashMap<>();

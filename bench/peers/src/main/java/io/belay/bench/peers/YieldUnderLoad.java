@@ -6,7 +6,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Yields, but parks between loads, so that the JIT compiler can finish its work.
+ * An idle strategy that yields under load and parks between loads, so that the JIT compiler can finish its work.
  */
 final class YieldUnderLoad implements IdleStrategy
 {

@@ -1,3 +1,3 @@
-/** Systems that Belay is compared with, each as its own experts would run it. */
+/** The systems that Belay is compared with, each configured as an experienced operator of that system would run it. */
 package io.belay.bench.peers;
 
