@@ -34,11 +34,12 @@ import picocli.CommandLine.Option;
  */
 @Command(footer = {
     "",
-    "Times are from when an append was due, or sent in a closed loop, to its",
-    "acknowledgement from two disks. 'cores' is the processor time of driver,",
-    "nodes and load together, 'foreign cpu' what others took of the machine.",
-    "Stages: 'own journal' and 'standby' last until the owner knows that the",
-    "append is on its own disk, and on the other one."
+    "Latency is measured from an append's scheduled send time (in a closed loop, its",
+    "actual send time) until it is acknowledged as fsynced on both nodes.",
+    "'cores' is the combined CPU usage of the media driver, the nodes and the client.",
+    "'foreign cpu' is the share of the machine that other processes used.",
+    "The stages 'own journal' and 'standby' end when the owner learns that the append",
+    "is fsynced in its local journal and in the standby's journal, respectively."
 })
 abstract class BelayBench extends Benchmark
 {
@@ -47,29 +48,29 @@ abstract class BelayBench extends Benchmark
     private static final int START_SECONDS = 8;
 
     @Option(names = "--bytes", paramLabel = "N", defaultValue = "256",
-        description = "Length of each frame's payload. Default: ${DEFAULT-VALUE}.")
+        description = "Payload size of each frame, in bytes. Default: ${DEFAULT-VALUE}.")
     int bytes;
 
     @Option(names = "--markets", paramLabel = "N", defaultValue = "1",
-        description = "Markets, which the frames go to in turn. Default: ${DEFAULT-VALUE}.")
+        description = "Number of markets; frames are distributed round-robin. Default: ${DEFAULT-VALUE}.")
     int markets;
 
     @QuickDefault("4s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
-        description = "Load before each run's measurements, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of the JIT warm-up before each round's measurements. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @QuickDefault("1s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
-        description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     Duration duration;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "1",
-        description = "How often all is done again, with new processes. Default: ${DEFAULT-VALUE}.")
+        description = "Number of rounds, each with new processes. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--client-idle", paramLabel = "NAME", defaultValue = "wait",
-        description = "What the client does while it waits: wait (as the nodes do), yield, adaptive or spin. " +
+        description = "The client's idle strategy: wait (same as the nodes), yield, adaptive or spin. " +
             "Default: ${DEFAULT-VALUE}.")
     private String clientIdle;
 
@@ -81,13 +82,13 @@ abstract class BelayBench extends Benchmark
     private InetSocketAddress standby;
 
     @Option(names = "--owner-port", paramLabel = "PORT",
-        description = "With --standby: the owner's UDP port, which the other host must reach. Default: a free one.")
+        description = "With --standby: the owner's UDP port, which the other host must reach. Default: any free port.")
     private Integer ownerPort;
 
     @Mixin
     private SystemOptions system;
 
-    @Option(names = "--keep", description = "Keeps the journals.")
+    @Option(names = "--keep", description = "Keeps the journal files after the run.")
     private boolean keep;
 
     /** Returns the loads of one round, starting with the warm-up. */

@@ -25,9 +25,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "bench",
-    header = "Measures Belay on this machine.",
+    header = "Runs benchmarks on this machine.",
     mixinStandardHelpOptions = true,
-    description = "Measures Belay on this machine: a media driver, an owner, a standby and a client, each a process.",
+    description = "Runs benchmarks on this machine. The media driver, the owner, the standby and the client each run as a " +
+        "separate process.",
     subcommands = {
         LatencyCommand.class,
         ThroughputCommand.class,
@@ -60,7 +61,7 @@ public final class BenchCommand implements SubCommand, Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "which benchmark? One of " +
+        throw new ParameterException(spec.commandLine(), "missing benchmark name; choose one of " +
             String.join(", ", spec.subcommands().keySet()));
     }
 }

@@ -18,30 +18,30 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "latency",
-    description = "Appends at a fixed rate, in bursts or at the times of a real order file (open loop), and measures " +
-        "from when each was due to when it was acknowledged from two disks.")
+    description = "Measures append latency in an open loop: at a fixed rate, in bursts, or at the arrival times in an order " +
+        "file. Latency runs from the scheduled send time until the append is acknowledged as fsynced on both nodes.")
 final class LatencyCommand extends BelayBench
 {
     private static final long SETTLE_NS = 1_000_000_000L;
 
     @Option(names = "--rate", paramLabel = "N", defaultValue = "5000",
-        description = "Frames a second. Default: ${DEFAULT-VALUE}.")
+        description = "Frames per second. Default: ${DEFAULT-VALUE}.")
     private double rate;
 
     @Option(names = "--burst", paramLabel = "N", defaultValue = "1",
-        description = "Frames that are due at one moment. Default: ${DEFAULT-VALUE}.")
+        description = "Number of frames sent together in each burst. Default: ${DEFAULT-VALUE}.")
     private int burst;
 
     @Option(names = "--orders", paramLabel = "FILE",
-        description = "Order events as a LOBSTER message file, whose times of arrival are used in place of a rate.")
+        description = "A LOBSTER message file whose arrival times are used instead of --rate.")
     private Path orders;
 
     @Option(names = "--speed", paramLabel = "N", defaultValue = "1",
-        description = "How many times faster than the file's own times. Default: ${DEFAULT-VALUE}.")
+        description = "Replay speed for --orders, as a multiple of real time. Default: ${DEFAULT-VALUE}.")
     private double speed;
 
     @Option(names = "--in-flight", paramLabel = "N",
-        description = "A closed loop instead: so many appends await their acknowledgement, always.")
+        description = "Runs a closed loop instead, with N appends in flight at all times.")
     private int inFlight;
 
     @Override

@@ -26,12 +26,12 @@ import picocli.CommandLine.Spec;
     name = "parts",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Measures the parts that an append passes through, each alone, with JMH: codecs, clock, look-up of a " +
-        "market, journal with and without force, quorum.",
-    footerHeading = "%nExit codes:%n",
+    description = "Runs JMH microbenchmarks of the components on the append path: codecs, clock, market lookup, journal with " +
+        "and without fsync, and quorum.",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 measured, 1 a benchmark failed or none has such a name, 2 wrong command",
-        "  line, 6 the benchmarks are not built here, 70 a defect."
+        "  0 success, 1 a benchmark failed or no name matched, 2 usage error,",
+        "  6 the microbenchmarks are not built, 70 internal error."
     })
 final class PartsCommand implements Callable<Integer>
 {
@@ -48,7 +48,7 @@ final class PartsCommand implements Callable<Integer>
     private Path json;
 
     @Option(names = "--dir", paramLabel = "DIR",
-        description = "Directory on the disk that journals are measured on. Default: the system's temporary one.")
+        description = "Directory for the journals, on the disk to measure. Default: the system's temporary directory.")
     private Path directory;
 
     @Mixin
@@ -58,7 +58,7 @@ final class PartsCommand implements Callable<Integer>
     private boolean isList;
 
     @Parameters(arity = "0..*", paramLabel = "REGEX|OPTION",
-        description = "Benchmarks whose names match; after --, JMH's own options, as in: -- -prof gc Codec.")
+        description = "Selects benchmarks by name. JMH's own options follow --, for example: -- -prof gc Codec.")
     private List<String> arguments = new ArrayList<>();
 
     @Spec
@@ -70,8 +70,8 @@ final class PartsCommand implements Callable<Integer>
         final Path jar = jar();
         if (!Files.isRegularFile(jar))
         {
-            spec.commandLine().getErr().println("belay bench parts: there is no " + jar +
-                ": scripts/belay builds it in a source tree when it is asked for, or mvn -pl bench/jmh -am package");
+            spec.commandLine().getErr().println("belay bench parts: " + jar + " does not exist; in a source tree, " +
+                "scripts/belay builds it on demand, or run mvn -pl bench/jmh -am package");
 
             return ExitCodes.PRECONDITION;
         }
@@ -79,7 +79,7 @@ final class PartsCommand implements Callable<Integer>
         if (!isList)
         {
             print(quick.announcement(quick.isQuick() ? QUICK_SECONDS : SECONDS) +
-                (arguments.isEmpty() ? "" : " That is for all benchmarks with their default options."));
+                (arguments.isEmpty() ? "" : " This estimate is for all benchmarks with their default options."));
         }
 
         final Process process = new ProcessBuilder(command(jar)).inheritIO().start();

@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = "Runs the standby for bench latency, throughput or sweep with --standby on another host. Each round gets " +
         "new processes and an empty journal. Runs until it is stopped.",
-    footerHeading = "%nExit codes:%n",
-    footer = "  2 usage, 6 cannot run here, 70 a defect.")
+    footerHeading = "%nExit status:%n",
+    footer = "  2 usage error, 6 cannot run on this machine, 70 internal error.")
 final class StandbyCommand implements Callable<Integer>
 {
     @Option(names = "--listen", paramLabel = "HOST:PORT", required = true, converter = HostAndPort.class,

@@ -12,14 +12,15 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "sweep",
-    description = "Latency at one rate after the other, open loop: where the curve bends is what the machine can do.")
+    description = "Measures open-loop latency at a series of rates. The rate at which latency rises sharply is the machine's " +
+        "capacity.")
 final class SweepCommand extends BelayBench
 {
     private static final long SETTLE_NS = 500_000_000L;
 
     @Option(names = "--rates", paramLabel = "N,N", split = ",",
         defaultValue = "1000,2000,5000,10000,20000,50000,100000,150000",
-        description = "Frames a second. Default: ${DEFAULT-VALUE}.")
+        description = "Rates in frames per second. Default: ${DEFAULT-VALUE}.")
     private double[] rates;
 
     @Override

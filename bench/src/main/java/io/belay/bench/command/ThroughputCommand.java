@@ -12,13 +12,13 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "throughput",
-    description = "Keeps so many appends in flight (closed loop), and measures how many are acknowledged a second.")
+    description = "Measures acknowledged appends per second, with a fixed number of appends in flight (closed loop).")
 final class ThroughputCommand extends BelayBench
 {
     private static final long SETTLE_NS = 500_000_000L;
 
     @Option(names = "--in-flight", paramLabel = "N,N", split = ",", defaultValue = "1,64,256",
-        description = "Appends that await their acknowledgement. Default: ${DEFAULT-VALUE}.")
+        description = "Numbers of appends in flight, one measurement for each. Default: ${DEFAULT-VALUE}.")
     private int[] inFlight;
 
     @Override

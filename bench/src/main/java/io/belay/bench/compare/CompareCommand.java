@@ -25,9 +25,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "compare",
-    description = "Measures Belay in its default configuration beside the floor of this machine (disk, network, shared " +
-        "memory), Aeron's echo, two bare pairs of Java processes, Aeron Cluster, BookKeeper and an earlier build. Each " +
-        "system is warmed until its JIT compilers are idle. They are then loaded in turn, while the others are stopped.")
+    description = "Compares Belay in its default configuration with this machine's floor (raw disk, network and shared memory " +
+        "latency), an Aeron echo, two minimal replicated logs in plain Java, Aeron Cluster, BookKeeper and an earlier build. " +
+        "Each system is warmed up until its JIT compilers are idle. The systems are then measured one at a time, while the " +
+        "others are suspended.")
 public final class CompareCommand extends GoalBenchmark
 {
     private static final int ROUNDS = 10;
@@ -42,7 +43,8 @@ public final class CompareCommand extends GoalBenchmark
     private Path baseline;
 
     @QuickDefault("" + QUICK_ROUNDS)
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "" + ROUNDS, description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "" + ROUNDS, description = "Number of rounds. Default: " +
+        "${DEFAULT-VALUE}.")
     private int rounds;
 
     @QuickDefault("300ms")
@@ -52,7 +54,7 @@ public final class CompareCommand extends GoalBenchmark
 
     @QuickDefault("200ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "800ms", converter = Duration.class,
-        description = "Length of each measurement; at least 1.2s in open loops. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement; at least 1.2s in open loops. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @QuickDefault("5000")
@@ -61,34 +63,34 @@ public final class CompareCommand extends GoalBenchmark
     private List<Integer> rates;
 
     @Option(names = "--in-flight", paramLabel = "N,N", split = ",", defaultValue = "1,64,256",
-        description = "Requests that await their answer in the closed loops. Default: ${DEFAULT-VALUE}.")
+        description = "Numbers of requests in flight in the closed loops. Default: ${DEFAULT-VALUE}.")
     private List<Integer> inFlight;
 
     @Option(names = "--sizes", paramLabel = "N,N", split = ",", defaultValue = "256",
-        description = "Bytes of a frame; the first is for all, further ones for Belay. Default: ${DEFAULT-VALUE}.")
+        description = "Payload sizes in bytes. All systems use the first; only Belay uses the others. Default: ${DEFAULT-VALUE}.")
     private List<Integer> sizes;
 
     @Option(names = "--cluster-levels", paramLabel = "N,N", split = ",", defaultValue = "0,1",
-        description = "Levels of file sync of Aeron Cluster: 0 none, 1 data, 2 data and metadata, which stalls for " +
+        description = "Aeron Cluster's file sync levels: 0 none, 1 data, 2 data and metadata, which stalls for " +
             "seconds on some disks. Default: ${DEFAULT-VALUE}.")
     private List<Integer> clusterLevels;
 
     @Option(names = "--only", paramLabel = "NAME,NAME", split = ",",
-        description = "Measures only these, such as belay,floor-disk,nio-pair. Default: all, but with --quick not " +
+        description = "Measures only these systems, for example belay,floor-disk,nio-pair. Default: all; --quick omits " +
             "belay-held, aeron-echo and bookkeeper.")
     private List<String> only = new ArrayList<>();
 
     @Option(names = "--client-idle", paramLabel = "NAME", defaultValue = "wait",
-        description = "What Belay's client does while it waits: wait (as the nodes do), yield, adaptive or spin. " +
+        description = "Idle strategy of Belay's client: wait (same as the nodes), yield, adaptive or spin. " +
             "Default: ${DEFAULT-VALUE}.")
     private String clientIdle;
 
     @Option(names = "--variant", paramLabel = "KEY=VALUE",
-        description = "Measures a second Belay with this line in its nodes' configuration, and says what that changes; may be " +
-            "repeated.")
+        description = "Also measures Belay with this node setting, and reports the difference. May be repeated.")
     private List<String> variant = new ArrayList<>();
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of the order in the first round. Default: chosen, and printed.")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for the order of the systems in the first round. Default: " +
+        "a random seed, which is printed.")
     private Long seed;
 
     @Override
@@ -147,7 +149,7 @@ public final class CompareCommand extends GoalBenchmark
 
             if (all.stream().noneMatch((each) -> each.name().equals(name)))
             {
-                throw new LoadException("--only: there is no '" + name + "'; there are " +
+                throw new LoadException("--only: unknown system '" + name + "'; choose from " +
                     String.join(", ", all.stream().map(Contender::name).toList()));
             }
         }

@@ -61,7 +61,7 @@ final class Comparison
     {
         if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
         {
-            throw new LoadException("--rounds, --warmup and --duration must be above 0: without one there is no figure");
+            throw new LoadException("--rounds, --warmup and --duration must be greater than 0");
         }
     }
 

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "fanout",
-    description = "Measures what readers cost the node that they follow, how soon they have a frame once it is committed, " +
-        "and how fast they read files, also beside readers of Aeron Archive: in rounds, each in another order.")
+    description = "Measures the overhead that readers add to a node, the latency from commit to delivery, and how fast readers " +
+        "catch up from journal files, also compared with Aeron Archive. The order of the measurements changes every round.")
 public final class FanoutCommand extends GoalBenchmark
 {
     @QuickDefault("1")
@@ -33,12 +33,12 @@ public final class FanoutCommand extends GoalBenchmark
 
     @QuickDefault("2s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "12s", converter = Duration.class,
-        description = "Load before each measurement, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of the JIT warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @QuickDefault("1s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5s", converter = Duration.class,
-        description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(names = "--catch-up",

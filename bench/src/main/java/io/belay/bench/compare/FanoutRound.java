@@ -138,7 +138,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
             final Readers.Found read = readers.end();
             load.figures().stream().filter((each) -> !each.name().endsWith(".client")).forEach(found::add);
             found.add(new Figure(FanoutGoals.ALLOCATED, round, read.result().bytes(), "B/frame", String.format(Locale.ROOT,
-                "reader's thread, %s, the median of %d looks", phase.name, read.result().stretches())));
+                "reader's thread, %s, median of %d samples", phase.name, read.result().stretches())));
             if (FanoutGoals.ONE.equals(phase.name) && read.trips().getTotalCount() > 0)
             {
                 final Measurement acks = found.measurements().get(found.measurements().size() - 1);

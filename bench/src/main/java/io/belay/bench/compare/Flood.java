@@ -95,7 +95,8 @@ final class Flood implements LoadedSystem
         finally
         {
             isOver = true;
-            rates.add(new Figure(name + LinkGoals.FLOOD_RATE, round, await(sending), "/s", name + ": foreign datagrams sent"));
+            rates.add(new Figure(name + LinkGoals.FLOOD_RATE, round, await(sending), "/s", name + ": unauthenticated datagrams " +
+                "sent"));
         }
     }
 
@@ -107,7 +108,7 @@ final class Flood implements LoadedSystem
         }
         catch (final ExecutionException ex)
         {
-            throw new LoadException("the foreign datagrams cannot be sent: " + ex.getCause());
+            throw new LoadException("cannot send the unauthenticated datagrams: " + ex.getCause());
         }
     }
 

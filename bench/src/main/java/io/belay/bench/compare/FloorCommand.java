@@ -17,10 +17,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "floor",
-    description = "Measures what no system on this machine can do without: two processes that write and sync at the " +
-        "same time, a round trip over UDP and one through shared memory, and their sum.",
-    footerHeading = "%nExit codes:%n",
-    footer = "  0 measured, 1 a part could not be measured, 2 usage, 70 a defect.")
+    description = "Measures this machine's floor, the minimum latency of a replicated append: a write and fsync in two " +
+        "concurrent processes, a UDP round trip, a shared memory round trip, and the sum of the three.",
+    footerHeading = "%nExit status:%n",
+    footer = "  0 success, 1 a measurement failed, 2 usage error, 70 internal error.")
 public final class FloorCommand extends Benchmark
 {
     private static final long WINDOW_NS = 2_000_000_000L;
@@ -29,16 +29,17 @@ public final class FloorCommand extends Benchmark
     private static final int RATE = 5000;
 
     @QuickDefault("1")
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Number of rounds. Default: " +
+        "${DEFAULT-VALUE}.")
     private int rounds;
 
     @Option(names = "--bytes", paramLabel = "N", defaultValue = "256",
-        description = "Of a record. Default: ${DEFAULT-VALUE}.")
+        description = "Record size in bytes. Default: ${DEFAULT-VALUE}.")
     private int bytes;
 
     @Option(names = "--profile", paramLabel = "NAME", defaultValue = "dev", converter = ProfileOption.class,
-        description = "Of the media driver: dev, frugal, low-latency or throughput. Default: ${DEFAULT-VALUE}. " +
-            "One for cores to spare is measured on few of them too.")
+        description = "Media driver profile: dev, frugal, low-latency or throughput. Default: ${DEFAULT-VALUE}. " +
+            "A profile that needs spare cores is used even if this machine has too few.")
     private String profile;
 
     @Override

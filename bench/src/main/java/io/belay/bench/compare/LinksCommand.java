@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "links",
-    description = "Measures Belay in its default configuration with plaintext links and with encrypted ones, in turn. " +
-        "The encrypted system is also measured while 50,000 foreign datagrams per second go to its owner, and while the " +
+    description = "Measures Belay in its default configuration with plaintext links and with encrypted links, alternately. The " +
+        "encrypted system is also measured while 50,000 unauthenticated datagrams per second go to its owner, and while the " +
         "same datagrams go to an unrelated socket of the benchmark. All traffic stays on the loopback interface.")
 public final class LinksCommand extends GoalBenchmark
 {
@@ -45,7 +45,8 @@ public final class LinksCommand extends GoalBenchmark
     private static final int CLIENT_COUNT = 50;
 
     @QuickDefault("2")
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "10", description = "Number of rounds. Default: " +
+        "${DEFAULT-VALUE}.")
     private int rounds;
 
     @QuickDefault("8s")
@@ -54,7 +55,7 @@ public final class LinksCommand extends GoalBenchmark
     private Duration warmup;
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1200ms", converter = Duration.class,
-        description = "Of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(names = "--baseline", paramLabel = "DIR",

@@ -101,7 +101,7 @@ public final class Readers implements AutoCloseable
         final ReadResult result = processes.result(child, ReadResult.class, TIMEOUT_NS);
         if (0 == result.frames())
         {
-            throw new RunException(ExitCodes.CORRUPTION, "a reader got no frame");
+            throw new RunException(ExitCodes.CORRUPTION, "a reader received no frames");
         }
 
         return result;

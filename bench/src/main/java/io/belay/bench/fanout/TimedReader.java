@@ -67,8 +67,8 @@ final class TimedReader implements Runnable
         thread.join();
         if (!isWhole)
         {
-            throw new LoadException("a reader failed behind txid " + lastTxid +
-                (null == failure ? ", as its thread has said" : ": " + failure), failure);
+            throw new LoadException("a reader failed after txid " + lastTxid +
+                (null == failure ? "; see the error that its thread printed" : ": " + failure), failure);
         }
     }
 
@@ -123,7 +123,7 @@ final class TimedReader implements Runnable
         }
         else if (lastTxid + 1 != txid)
         {
-            throw new LoadException("txid " + txid + " came behind " + lastTxid);
+            throw new LoadException("txid " + txid + " is out of order; the previous txid was " + lastTxid);
         }
 
         lastTxid = txid;

@@ -101,7 +101,7 @@ final class AcksPart implements Part<Machines>
         {
             machines.add(Contents.noise(machines.scratch(FILE), mebibytes));
             final Path shown = machines.folder(OWNER).resolve(FILE);
-            machines.await("the file is not shown", 20, () -> Files.exists(shown), origin);
+            machines.await("the file has not appeared at the owner", 20, () -> Files.exists(shown), origin);
         }
 
         final LoadedSystem load = system.load(Goals.BELAY, 1, plans, null);
@@ -135,7 +135,7 @@ final class AcksPart implements Part<Machines>
             ChildProcess puller = machines.runFiles(STANDBY, rate, cold.define());
             ChildProcess origin = machines.runFiles(OWNER, rate, cold.define()))
         {
-            machines.await("no pull begins", 20, () -> lengthOf(parts) > 0 || Files.exists(pulled), origin, puller);
+            machines.await("the download has not started", 20, () -> lengthOf(parts) > 0 || Files.exists(pulled), origin, puller);
             final long startNs = System.nanoTime();
             final long lengthBefore = lengthOf(parts);
             final long positionBefore = cold.lastPosition();
@@ -146,14 +146,16 @@ final class AcksPart implements Part<Machines>
             machines.cluster.processes().requireAlive(origin, puller);
             if (length <= lengthBefore || position <= positionBefore || position >= frames)
             {
-                notes.failures().add("acks, round " + round + ": the pull or the upload stood still, or ended before the load");
+                notes.failures().add("acks, round " + round + ": the download or the upload stalled, or finished before the " +
+                    "load did");
             }
             else
             {
                 notes.found().add(busy.inRound(round).ofSystem(FileGoals.BUSY));
-                notes.figure("acks.pulled", round, (length - lengthBefore) / seconds / (1 << 20), "MiB/s", "pulled meanwhile");
+                notes.figure("acks.pulled", round, (length - lengthBefore) / seconds / (1 << 20), "MiB/s", "downloaded during " +
+                    "the load");
                 notes.figure("acks.stored", round, (position - positionBefore) / seconds, "/s",
-                    "entries packed and uploaded to " + places.kind() + " meanwhile");
+                    "entries packed and uploaded to " + places.kind() + " during the load");
             }
         }
 

@@ -77,9 +77,9 @@ record CheckPart(int count) implements Part<Machines>
             }
         }
 
-        notes.figure(FileGoals.CHECK_HEAP, 1, leastHeap(machines, count), "MiB", label("least heap for", count));
+        notes.figure(FileGoals.CHECK_HEAP, 1, leastHeap(machines, count), "MiB", label("minimum heap for", count));
         notes.figure(
-            FileGoals.CHECK_HEAP_SMALL, 1, leastHeap(machines, count / SCALE), "MiB", label("least heap for", count / SCALE));
+            FileGoals.CHECK_HEAP_SMALL, 1, leastHeap(machines, count / SCALE), "MiB", label("minimum heap for", count / SCALE));
     }
 
     private static String label(final String lead, final int objects)

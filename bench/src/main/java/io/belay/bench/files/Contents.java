@@ -90,7 +90,7 @@ final class Contents
 
         if (null != failure)
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, "the market was not filled: " + failure);
+            throw new RunException(ExitCodes.NOT_DURABLE, "an append failed while filling the market: " + failure);
         }
     }
 

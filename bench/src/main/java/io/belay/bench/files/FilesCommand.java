@@ -22,14 +22,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "files",
     description = {
-        "Measures 'belay files' and 'belay rebuild' beside real pairs of nodes.",
-        "pull: one file from a peer, against cp, sync and sha256sum.",
-        "acks: 5,000 appends a second while the pair's journal is packed and uploaded and a file is pulled, against none of it.",
-        "many: small files are announced, and looked for at the other node. Once.",
-        "add: 'belay files add' of small files, against the build that --baseline names. Only with that option.",
-        "rebuild: order events from a cold tier, against a copy of its objects and 'belay verify'.",
-        "check: time and heap of 'belay files check' of a local folder, against one with a tenth of the objects. " +
-            "With --quick, only if --only names it."})
+        "Measures 'belay files' and 'belay rebuild' with real pairs of nodes.",
+        "pull: downloads one file from a peer, compared with cp, sync and sha256sum.",
+        "acks: append latency at 5,000/s while the journal is packed and uploaded and a file is downloaded, compared with no " +
+            "such background work.",
+        "many: publishes many small files and verifies that all reach the other node. Runs once.",
+        "add: 'belay files add' of small files, compared with another build. Runs only with --baseline.",
+        "rebuild: restores order events from a cold tier, compared with copying its objects and running 'belay verify'.",
+        "check: time and heap of 'belay files check' on a local directory, compared with one that has a tenth of the objects. " +
+            "--quick skips it unless --only names it."})
 public final class FilesCommand extends PartsBenchmark
 {
     private static final int HEAP_MEBIBYTES_MIN = 32;
@@ -40,53 +41,53 @@ public final class FilesCommand extends PartsBenchmark
     private Path baseline;
 
     @Option(names = "--cold", paramLabel = "PLACE",
-        description = "s3://bucket/prefix, with keys and endpoint in AWS_* variables, or a folder. A new prefix below it is " +
-            "used, and deleted. Default: a folder in --dir.")
+        description = "Location of the cold tier: a directory, or s3://bucket/prefix with credentials and endpoint in the " +
+            "AWS_* variables. The benchmark creates a new prefix there and deletes it afterwards. Default: a directory in --dir.")
     private String cold;
 
     @QuickDefault("16")
     @Option(names = "--mib", paramLabel = "N", defaultValue = "1024",
-        description = "pull: length of the file. Default: ${DEFAULT-VALUE}.")
+        description = "pull: file size in MiB. Default: ${DEFAULT-VALUE}.")
     private int mebibytes;
 
     @QuickDefault("16m")
     @Option(names = "--rate", paramLabel = "BYTES",
-        description = "acks: belay.files.rate, such as 16m, or 0 for no limit. Default: that key's.")
+        description = "acks: value of belay.files.rate, such as 16m, or 0 for no limit. Default: that setting's default.")
     private String rate;
 
     @QuickDefault("2s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "20s", converter = Duration.class,
-        description = "acks: load at first, so that the JVMs have compiled; half as long before each measurement, " +
-            "for which 'belay files' starts anew. Default: ${DEFAULT-VALUE}.")
+        description = "acks: duration of the initial JIT warm-up. Each measurement restarts 'belay files' and warms up for " +
+            "half as long. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @QuickDefault("1s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "4s", converter = Duration.class,
-        description = "acks: of each measurement. Default: ${DEFAULT-VALUE}.")
+        description = "acks: duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @QuickDefault("200")
     @Option(names = "--files", paramLabel = "N", defaultValue = "100000",
-        description = "many: how many are announced. Default: ${DEFAULT-VALUE}.")
+        description = "many: number of files to publish. Default: ${DEFAULT-VALUE}.")
     private int files;
 
     @Option(names = "--heap-mib", paramLabel = "N", defaultValue = "128",
-        description = "many: the most heap of each 'belay files'. Default: ${DEFAULT-VALUE}.")
+        description = "many: maximum heap of each 'belay files' process, in MiB. Default: ${DEFAULT-VALUE}.")
     private int heapMebibytes;
 
     @QuickDefault("200")
     @Option(names = "--added", paramLabel = "N", defaultValue = "5000",
-        description = "add: how many files are added. Default: ${DEFAULT-VALUE}.")
+        description = "add: number of files to add. Default: ${DEFAULT-VALUE}.")
     private int added;
 
     @QuickDefault("20000")
     @Option(names = "--frames", paramLabel = "N", defaultValue = "10000000",
-        description = "rebuild: how many the market has. Default: ${DEFAULT-VALUE}.")
+        description = "rebuild: number of frames in the market. Default: ${DEFAULT-VALUE}.")
     private int frames;
 
     @QuickDefault("1000")
     @Option(names = "--objects", paramLabel = "N", defaultValue = "100000",
-        description = "check: how many the larger cold tier has; at least 100. Default: ${DEFAULT-VALUE}.")
+        description = "check: number of objects in the larger cold tier; at least 100. Default: ${DEFAULT-VALUE}.")
     private int objects;
 
     @Override
@@ -95,7 +96,7 @@ public final class FilesCommand extends PartsBenchmark
         if (mebibytes < 1 || files < 1 || added < 1 || frames < 1 || 0 == warmup.ns() || 0 == duration.ns() ||
             heapMebibytes < HEAP_MEBIBYTES_MIN || objects < OBJECTS_MIN)
         {
-            throw new LoadException("counts and times must be above 0, --heap-mib at least " + HEAP_MEBIBYTES_MIN +
+            throw new LoadException("counts and durations must be greater than 0, --heap-mib at least " + HEAP_MEBIBYTES_MIN +
                 ", and --objects at least " + OBJECTS_MIN);
         }
 

@@ -133,7 +133,7 @@ final class Machines
         {
             if (!child.awaitExit(TIMEOUT_NS / 1_000_000) || 0 != child.exitCode())
             {
-                throw new RunException(ExitCodes.PRECONDITION, String.join(" ", command) + " has failed: " + child.lastOutput());
+                throw new RunException(ExitCodes.PRECONDITION, String.join(" ", command) + " failed: " + child.lastOutput());
             }
         }
 

@@ -67,11 +67,11 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
             // The standby may learn of the last commit slightly later than the publishing command does.
             Until.holds(20, TimeUnit.SECONDS.toNanos(1), () -> Files.exists(last));
             final long asked = folder.requestScan();
-            machines.await("the puller has not settled", 100,
+            machines.await("the downloads have not finished", 100,
                 () -> folder.state().getOrDefault(FilesDirectory.COMPLETED_SCAN, 0L) >= asked, origin, puller);
-            notes.figure("many.time", 1, Notes.secondsSince(startNs), "s", "from its start until the other puller has settled");
+            notes.figure("many.time", 1, Notes.secondsSince(startNs), "s", "from its start until all downloads are finished");
             notes.figure(FileGoals.MISSING, 1, missing(machines.folder(STANDBY).resolve(FOLDER)), "",
-                "files that are missing there, or have other bytes");
+                "files missing or different at the other node");
             limited.requireAlive(origin, puller);
             noteHeap(machines, notes, origin);
             noteHeap(machines, notes, puller);
@@ -125,7 +125,7 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         if (total.find())
         {
             notes.figure("many.heap." + process.name(), 1, Double.parseDouble(total.group(1)) / (1 << 20), "MiB",
-                "heap of " + process.name() + " after a collection");
+                "heap of " + process.name() + " after a full GC");
         }
     }
 

@@ -50,7 +50,7 @@ record PullPart(int mebibytes) implements Part<Machines>
         final Path source = Contents.noise(machines.scratch(FILE), mebibytes);
         final Path pulled = machines.folder(STANDBY).resolve(FILE);
         machines.add(source);
-        machines.await("the file has not come", 20,
+        machines.await("the file has not arrived", 20,
             () -> Files.exists(pulled) && Files.exists(machines.folder(OWNER).resolve(FILE)), peers);
         for (int round = 1; round <= rounds; round++)
         {
@@ -58,7 +58,8 @@ record PullPart(int mebibytes) implements Part<Machines>
             {
                 if (isPull)
                 {
-                    notes.figure(FileGoals.PULL, round, pull(machines, pulled, peers), "s", "pull, until the file is shown");
+                    notes.figure(FileGoals.PULL, round, pull(machines, pulled, peers), "s", "download, until the file is " +
+                        "visible");
                 }
                 else
                 {
@@ -69,7 +70,7 @@ record PullPart(int mebibytes) implements Part<Machines>
 
         if (-1 != Files.mismatch(source, pulled))
         {
-            throw new RunException(ExitCodes.CORRUPTION, "what was pulled is not what was announced");
+            throw new RunException(ExitCodes.CORRUPTION, "the downloaded file differs from the published file");
         }
     }
 
@@ -80,7 +81,7 @@ record PullPart(int mebibytes) implements Part<Machines>
         machines.awaitQuietDisk();
         final long startNs = System.nanoTime();
         new FilesDirectory(pulled.getParent()).requestScan();
-        machines.await("the file has not come again", 5, () -> Files.exists(pulled), peers);
+        machines.await("the file has not been downloaded again", 5, () -> Files.exists(pulled), peers);
 
         return Notes.secondsSince(startNs);
     }
@@ -97,7 +98,7 @@ record PullPart(int mebibytes) implements Part<Machines>
         final double copied = Notes.secondsSince(startNs);
         machines.tool("sha256sum", copy.toString());
         notes.figure(FileGoals.PULL_FLOOR, round, Notes.secondsSince(startNs), "s", "cp, sync and sha256sum");
-        notes.figure("pull.copy", round, copied, "s", "of that, cp and sync");
+        notes.figure("pull.copy", round, copied, "s", "cp and sync only");
         Files.delete(copy);
     }
 

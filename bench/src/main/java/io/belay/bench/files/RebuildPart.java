@@ -65,8 +65,8 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
                 final double verified = machines.run("verify", List.of("verify", directory.resolve("journal").toString()));
                 IoUtil.delete(directory.toFile(), false);
                 final double copied = 0 == round % 2 ? before : copy(machines, cold.store());
-                notes.figure(FileGoals.REBUILD_FLOOR, round, copied + verified, "s", "a copy of the objects, and belay verify");
-                notes.figure("rebuild.copy", round, copied, "s", "of that, the copy");
+                notes.figure(FileGoals.REBUILD_FLOOR, round, copied + verified, "s", "copying the objects, plus belay verify");
+                notes.figure("rebuild.copy", round, copied, "s", "copying the objects only");
             }
         }
     }
@@ -82,7 +82,8 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
         {
             final long last = machines.cluster.markets(OWNER).stream()
                 .filter((market) -> Machines.ORDERS.equals(market.name())).mapToLong(NodeStatus.Market::position).sum();
-            machines.await("the cold tier is not filled", 500, () -> cold.lastPosition() >= Math.max(last, frames + 1L), writer);
+            machines.await("the upload to the cold tier has not finished", 500, () -> cold.lastPosition() >= Math.max(last,
+                frames + 1L), writer);
         }
 
         notes.figure("rebuild.fill", 1, Notes.secondsSince(startNs), "s", "packing and uploading all frames");

@@ -86,7 +86,7 @@ final class AeronRecording implements Target
         catch (final RuntimeException ex)
         {
             close();
-            throw new LoadException("Aeron Archive did not come up: " + ex.getMessage(), ex);
+            throw new LoadException("Aeron Archive failed to start: " + ex.getMessage(), ex);
         }
 
         settings.put("archive", "Aeron " + AeronVersion.VERSION + ", file sync level " + SYNC_LEVEL +
@@ -185,7 +185,7 @@ final class AeronRecording implements Target
 
         if (System.nanoTime() - deadlineNs > 0)
         {
-            throw new LoadException("Aeron Archive does not come to an end");
+            throw new LoadException("timed out waiting for Aeron Archive");
         }
     }
 
@@ -262,12 +262,12 @@ final class AeronRecording implements Target
         final Histogram trips = recordedTimes.until(readTimes);
         if (0 == trips.getTotalCount())
         {
-            throw new LoadException("the persistent subscription got nothing");
+            throw new LoadException("the persistent subscription received no messages");
         }
 
         return List.of(
             new Figure(FanoutGoals.ARCHIVE_TRIP, spec.round(), trips.getValueAtPercentile(50), "ns", String.format(Locale.ROOT,
-                "p50 from on disk to a persistent subscription of Aeron Archive; p99 %,d", trips.getValueAtPercentile(99))));
+                "p50 from fsync to a persistent subscription of Aeron Archive; p99 %,d", trips.getValueAtPercentile(99))));
     }
 
     /** Records messages as fast as possible, without a live reader. */

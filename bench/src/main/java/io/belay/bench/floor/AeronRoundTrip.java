@@ -96,7 +96,7 @@ final class AeronRoundTrip implements Target, FragmentHandler
 
             if (!Until.holds(1, CONNECT_TIMEOUT_NS, () -> publication.isConnected() && subscription.isConnected()))
             {
-                throw new LoadException("ping and pong have not met within " +
+                throw new LoadException("the echo processes did not connect within " +
                     TimeUnit.NANOSECONDS.toSeconds(CONNECT_TIMEOUT_NS) + " s");
             }
         }
@@ -134,7 +134,7 @@ final class AeronRoundTrip implements Target, FragmentHandler
         }
         if (Publication.BACK_PRESSURED != result)
         {
-            throw new LoadException("the echo was lost: " + Publication.errorString(result));
+            throw new LoadException("the connection to the echo process was lost: " + Publication.errorString(result));
         }
 
         return false;

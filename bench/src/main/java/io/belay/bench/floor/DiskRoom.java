@@ -29,14 +29,14 @@ public final class DiskRoom
         }
         if (!Files.isWritable(directory))
         {
-            throw new LoadException(directory + " cannot be written to");
+            throw new LoadException(directory + " is not writable");
         }
 
         // In a plain chroot, FileStore cannot identify the file system. File.getUsableSpace asks the kernel directly.
         final long usable = directory.toFile().getUsableSpace();
         if (usable < bytes)
         {
-            throw new LoadException(directory + " has room for " + (usable >> 20) + " MiB, and " + (bytes >> 20) +
+            throw new LoadException(directory + " has only " + (usable >> 20) + " MiB of free space, but " + (bytes >> 20) +
                 " MiB are needed");
         }
     }

@@ -41,7 +41,7 @@ public final class FloorMain
             case UDP, ECHO, IPC -> new AeronRoundTrip(!IPC.equals(spec.system()), spec, answers);
             case NIO_PAIR, Goals.KEEPING_PAIR -> new NioPair(spec, answers);
             case FanoutGoals.ARCHIVE -> new AeronRecording(spec, answers::onAnswered);
-            default -> throw new LoadException("there is no floor '" + spec.system() + "'");
+            default -> throw new LoadException("unknown floor benchmark '" + spec.system() + "'");
         });
     }
 }

@@ -79,7 +79,7 @@ final class NioPair implements Target
         try
         {
             DiskRoom.require(directory, 2 * fileBytes);
-            standby = LineProtocol.start("standby of the bare pair", NioStandby.class, List.of(
+            standby = LineProtocol.start("standby of the NIO pair", NioStandby.class, List.of(
                 directory.resolve("pair-standby.dat").toString(),
                 Long.toString(fileBytes),
                 Integer.toString(recordBytes),
@@ -95,7 +95,7 @@ final class NioPair implements Target
         catch (final IOException ex)
         {
             close();
-            throw new LoadException("the bare pair does not come up: " + ex.getMessage(), ex);
+            throw new LoadException("the NIO pair failed to start: " + ex.getMessage(), ex);
         }
         catch (final RuntimeException ex)
         {
@@ -134,7 +134,7 @@ final class NioPair implements Target
         }
         catch (final IOException ex)
         {
-            throw new LoadException("the bare pair broke: " + ex.getMessage(), ex);
+            throw new LoadException("the NIO pair failed: " + ex.getMessage(), ex);
         }
     }
 
@@ -176,7 +176,7 @@ final class NioPair implements Target
         }
         catch (final IOException ex)
         {
-            throw new LoadException("the bare pair broke: " + ex.getMessage(), ex);
+            throw new LoadException("the NIO pair failed: " + ex.getMessage(), ex);
         }
     }
 
@@ -191,7 +191,7 @@ final class NioPair implements Target
         }
         if (read < 0)
         {
-            throw new IOException("the standby has hung up");
+            throw new IOException("the standby closed the connection");
         }
 
         final long durable = Math.min(sent, standbyDurable);

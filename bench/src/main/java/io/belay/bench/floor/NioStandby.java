@@ -80,8 +80,8 @@ public final class NioStandby
         {
             if (arrived.getLong(i * recordBytes) != durable + i)
             {
-                throw new LoadException("record " + arrived.getLong(i * recordBytes) + " came where " +
-                    (durable + i) + " was due");
+                throw new LoadException("record " + arrived.getLong(i * recordBytes) + " is out of order; expected record " +
+                    (durable + i));
             }
         }
 

@@ -65,7 +65,7 @@ public final class PeerCommand
         if (!Files.exists(jar))
         {
             throw new LoadException("the systems to compare with are not built: " + jar +
-                " is missing; scripts/belay bench compare builds it, and so does mvn package");
+                " is missing; build it with scripts/belay bench compare or mvn package");
         }
 
         return jar;

@@ -60,7 +60,7 @@ final class PreparedFile implements RecordStore
     {
         if (lengthBytes < PAGE_BYTES || 0 != lengthBytes % PAGE_BYTES)
         {
-            throw new LoadException("a file of " + lengthBytes + " bytes is no multiple of " + PAGE_BYTES);
+            throw new LoadException("a file length of " + lengthBytes + " bytes is not a multiple of " + PAGE_BYTES);
         }
 
         final Path directory = path.toAbsolutePath().getParent();
@@ -150,7 +150,7 @@ final class PreparedFile implements RecordStore
         }
         catch (final IOException ex)
         {
-            throw new LoadException("cannot sync " + path + ": " + ex, ex);
+            throw new LoadException("cannot fsync " + path + ": " + ex, ex);
         }
     }
 

@@ -131,7 +131,7 @@ public final class RecordingReader implements ControlledFragmentHandler
         }
         else if (id + 1 != next)
         {
-            throw new LoadException("message " + next + " came behind " + id);
+            throw new LoadException("message " + next + " is out of order; the previous message was " + id);
         }
 
         id = next;

@@ -74,6 +74,6 @@ final class Etcd
         return Stream.of(path.split(File.pathSeparator, -1)).filter((folder) -> !folder.isEmpty())
             .map((folder) -> Path.of(folder, Workload.ETCD).toAbsolutePath())
             .filter((file) -> Files.isRegularFile(file) && Files.isExecutable(file)).findFirst()
-            .orElseThrow(() -> new LoadException("there is no etcd on the PATH; on Debian: apt install etcd-server"));
+            .orElseThrow(() -> new LoadException("etcd was not found on the PATH; on Debian: apt install etcd-server"));
     }
 }

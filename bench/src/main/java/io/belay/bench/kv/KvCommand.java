@@ -20,16 +20,20 @@ import picocli.CommandLine.Option;
 @Command(
     name = "kv",
     description = {
-        "Measures the key-value store, with keys of 16 bytes drawn at random and values of 100. Two nodes and two 'belay kv " +
-            "serve' are real processes. The sides of a ratio take turns.",
-        "put: p50 of a put, against a plain append of as many bytes in another market.",
-        "rate: puts a second with 64 in flight, against etcd with one member and with three; plain appends beside them.",
-        "txn: p50 of a transaction with one get and two puts, against etcd's with one comparison and two puts.",
-        "scan: the present of a store with 10 versions a key, against a raw LMDB cursor. No nodes.",
-        "size: time per put and get, and memory, against a store of a tenth of the versions. Both begin with 10 versions a " +
-            "key, so the larger has 10 times the keys. After each round compaction removes as many as were put. No nodes.",
-        "idle: p50 of plain appends, at a pair of nodes with idle store processes against a pair without.",
-        "etcd is the one on the PATH (apt install etcd-server), on loopback; its client is jetcd, by gRPC."})
+        "Measures the key-value store with random 16-byte keys and 100-byte values. Two nodes and two 'belay kv serve' " +
+            "replicas run as separate processes. The systems being compared are measured alternately.",
+        "put: p50 of a put, compared with a plain append of the same size to another market.",
+        "rate: puts per second with 64 in flight, compared with etcd (one and three members) and with plain appends.",
+        "txn: p50 of a transaction with one get and two puts, compared with an etcd transaction with one comparison and two " +
+            "puts.",
+        "scan: scan of the latest values in a store with 10 versions per key, compared with a raw LMDB cursor. Runs without " +
+            "nodes.",
+        "size: time per put and get, and memory use, compared with a store that has a tenth of the versions. Both start with " +
+            "10 versions per key, so the larger has 10 times as many keys. After each round, compaction removes as many " +
+            "versions as were written. Runs without nodes.",
+        "idle: p50 of plain appends on a pair of nodes with idle store replicas, compared with a pair without them.",
+        "etcd must be on the PATH (apt install etcd-server). It runs on the loopback interface, and its client is jetcd over " +
+            "gRPC."})
 public final class KvCommand extends PartsBenchmark
 {
     private static final int VERSIONS_MIN = 1000;
@@ -37,27 +41,30 @@ public final class KvCommand extends PartsBenchmark
 
     @QuickDefault("1s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "15s", converter = Duration.class,
-        description = "64 in flight on each system at first, so that the JVMs have compiled. Default: ${DEFAULT-VALUE}.")
+        description = "Duration of each system's JIT warm-up, with 64 requests in flight. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @QuickDefault("300ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1s", converter = Duration.class,
-        description = "All but rate: of each side in a round, in 10 slices. Default: ${DEFAULT-VALUE}.")
+        description = "All parts except rate: measurement time per system and round, split into 10 slices. Default: " +
+            "${DEFAULT-VALUE}.")
     private Duration duration;
 
     @QuickDefault("1s")
     @Option(names = "--turn", paramLabel = "TIME", defaultValue = "11s", converter = Duration.class,
-        description = "rate: of each side in a round. Below 11s it holds no checkpoint of the store. Default: ${DEFAULT-VALUE}.")
+        description = "rate: measurement time per system and round. Below 11s it may not include a checkpoint of the store. " +
+            "Default: ${DEFAULT-VALUE}.")
     private Duration turn;
 
     @QuickDefault("1000")
     @Option(names = "--keys", paramLabel = "N", defaultValue = "100000",
-        description = "All but size: how many the store has. Default: ${DEFAULT-VALUE}.")
+        description = "All parts except size: number of keys in the store. Default: ${DEFAULT-VALUE}.")
     private int keys;
 
     @QuickDefault("20000")
     @Option(names = "--versions", paramLabel = "N", defaultValue = "10000000",
-        description = "size: of the larger store. Each takes 1.8 KiB of the disk. Default: ${DEFAULT-VALUE}.")
+        description = "size: number of versions in the larger store. Each needs 1.8 KiB of disk space. Default: " +
+            "${DEFAULT-VALUE}.")
     private int versions;
 
     @Override
@@ -65,7 +72,8 @@ public final class KvCommand extends PartsBenchmark
     {
         if (keys < 2 || versions < VERSIONS_MIN || 0 == warmup.ns() || 0 == duration.ns() || 0 == turn.ns())
         {
-            throw new LoadException("times must be above 0, --keys at least 2, and --versions at least " + VERSIONS_MIN);
+            throw new LoadException("durations must be greater than 0, --keys at least 2, and --versions at least " +
+                VERSIONS_MIN);
         }
 
         final Turns turns = new Turns(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);

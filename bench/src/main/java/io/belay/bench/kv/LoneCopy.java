@@ -129,7 +129,7 @@ final class LoneCopy
     {
         if (KvCode.DONE != verdict.code())
         {
-            throw new LoadException("the copy has answered " + verdict.code());
+            throw new LoadException("the replica returned " + verdict.code());
         }
 
         changedCount = verdict.count();
@@ -198,7 +198,7 @@ final class LoneCopy
     {
         if (expected != touchedCount)
         {
-            throw new LoadException("the copy has shown " + touchedCount + " of " + expected + " keys with their values");
+            throw new LoadException("the replica returned " + touchedCount + " of " + expected + " keys with their values");
         }
 
         return touchedCount;

@@ -37,7 +37,7 @@ final class PlainAppends implements AutoCloseable
         final Outcome outcome = market.appendAndAwait(payload, 0, payload.capacity());
         if (!outcome.isDurable())
         {
-            throw new LoadException("a plain append has ended " + outcome);
+            throw new LoadException("a plain append failed: " + outcome);
         }
     }
 
@@ -68,7 +68,7 @@ final class PlainAppends implements AutoCloseable
                 }
                 else
                 {
-                    listener.onFailed(outcome.clientSequence() - sequenceOfIdZero, "a plain append has ended " + outcome);
+                    listener.onFailed(outcome.clientSequence() - sequenceOfIdZero, "a plain append failed: " + outcome);
                 }
             };
         }

@@ -44,7 +44,7 @@ record SizePart(Turns turns, int versions) implements Part<StoreSite>
         final List<Turns.Side> memory = Stream.of(
             sides(copies, "own", "MiB", "anonymous resident memory", CopyProcess.Ask.ANONYMOUS, 0),
             sides(copies, "heap", "MiB", "heap in use", CopyProcess.Ask.HEAP, 0),
-            sides(copies, "mapped", "MiB", "resident of mapped files, not counted", CopyProcess.Ask.MAPPED, 0))
+            sides(copies, "mapped", "MiB", "resident mapped files, not counted", CopyProcess.Ask.MAPPED, 0))
             .flatMap(List::stream).toList();
         for (int round = 0; round <= rounds; round++)
         {

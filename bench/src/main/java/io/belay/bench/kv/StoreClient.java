@@ -108,7 +108,7 @@ final class StoreClient implements AutoCloseable
     {
         if (null == item)
         {
-            throw new LoadException("the store lacks a key that was put");
+            throw new LoadException("a key that was written earlier is missing from the store");
         }
     }
 
@@ -116,7 +116,7 @@ final class StoreClient implements AutoCloseable
     {
         if (!answer.isDone())
         {
-            throw new LoadException("the store has answered " + answer);
+            throw new LoadException("the store returned " + answer);
         }
     }
 
@@ -166,7 +166,7 @@ final class StoreClient implements AutoCloseable
             }
             else
             {
-                listener.onFailed(answer.ticket() - ticketOfIdZero, "the store has answered " + answer);
+                listener.onFailed(answer.ticket() - ticketOfIdZero, "the store returned " + answer);
             }
         }
 

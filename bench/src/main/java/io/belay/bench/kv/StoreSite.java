@@ -78,7 +78,7 @@ final class StoreSite
     /** Waits until the replicas have applied and committed everything, so that this work does not slow another system. */
     void awaitRest(final StoreClient client, final long commitWaitNs) throws RunException, IOException, InterruptedException
     {
-        cluster.await("the copies of the store have not caught up", 20, TIMEOUT_NS, client::areCopiesLevel);
+        cluster.await("the store's replicas have not caught up", 20, TIMEOUT_NS, client::areCopiesLevel);
         TimeUnit.NANOSECONDS.sleep(commitWaitNs); // Replicas do not report their commits.
         awaitQuietDisk();
     }

@@ -99,7 +99,7 @@ public final class LatencyLog implements AutoCloseable
         writer.close();
         if (isLost)
         {
-            throw new IOException("cannot write " + path + ": latencies are missing there; is its disk full?");
+            throw new IOException("cannot write " + path + ": the latency log is incomplete; check whether the disk is full");
         }
     }
 }

@@ -93,7 +93,7 @@ public final class StageTimes
                 final Stage stage = Stage.ofKey(String.valueOf(interval.getTag()));
                 if (null == stage || !(interval instanceof Histogram histogram))
                 {
-                    throw new IOException(path + ": holds an interval of an unknown stage '" + interval.getTag() + "'");
+                    throw new IOException(path + ": contains an interval of an unknown stage '" + interval.getTag() + "'");
                 }
 
                 times.histograms.get(stage).add(histogram);

@@ -36,7 +36,7 @@ public record ChildSpec(
     {
         if (bytes < Long.BYTES || bytes > max)
         {
-            throw new LoadException("requests of " + bytes + " bytes are not from 8 to " + max);
+            throw new LoadException("request size is " + bytes + " bytes, but must be from 8 to " + max);
         }
 
         return bytes;

@@ -27,7 +27,7 @@ public final class Idles
             case "adaptive" -> new YieldThenPark();
             case "spin" -> new BusySpinIdleStrategy();
             case "wait" -> null;
-            default -> throw new LoadException("idle strategy '" + name + "' is none of yield, adaptive, spin, wait");
+            default -> throw new LoadException("unknown idle strategy '" + name + "'; choose from yield, adaptive, spin, wait");
         };
     }
 }

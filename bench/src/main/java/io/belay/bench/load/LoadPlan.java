@@ -57,16 +57,16 @@ public record LoadPlan(
         Objects.requireNonNull(kind, "kind");
         if (inFlight < 1 || inFlight > IN_FLIGHT_MAX)
         {
-            throw new LoadException(inFlight + " in flight is not from 1 to " + IN_FLIGHT_MAX);
+            throw new LoadException("number of requests in flight is " + inFlight + ", but must be from 1 to " + IN_FLIGHT_MAX);
         }
         if (Kind.OPEN == kind && null == orders && !(rate > 0 && rate <= NS_PER_SECOND))
         {
-            throw new LoadException("a rate of " + rate + " a second cannot be kept");
+            throw new LoadException("rate is " + rate + " per second, but must be greater than 0 and at most 1e9");
         }
         if (burst < 1 || bytes < 1 || markets < 1 || warmupNs < 0 || windowNs < 0)
         {
             throw new LoadException("burst " + burst + ", bytes " + bytes + ", markets " + markets + ", warm-up " +
-                warmupNs + " ns, window " + windowNs + " ns: none may be below 1, times not below 0");
+                warmupNs + " ns, window " + windowNs + " ns: counts must be at least 1, and durations must not be negative");
         }
     }
 

@@ -258,7 +258,7 @@ public final class LoadRun implements AnswerListener
         {
             if (clock.nanoTime() - giveUpNs > 0)
             {
-                throw new LoadException(system + ": " + (sent - ended) + " of " + sent + " requests had no answer " +
+                throw new LoadException(system + ": " + (sent - ended) + " of " + sent + " requests still had no response " +
                     DRAIN_NS_MAX / 1_000_000_000 + " s after the load had ended");
             }
             idle(target.poll(), clock.nanoTime() + DRAIN_STEP_NS);
@@ -313,7 +313,7 @@ public final class LoadRun implements AnswerListener
         final int slot = (int)(id & RING_MASK);
         if (ids[slot] != id || id >= sent)
         {
-            throw new LoadException(system + " answered request " + id + ", which was not asked or was answered before");
+            throw new LoadException(system + " responded to request " + id + ", which was never sent or has already completed");
         }
 
         return dueNs[slot];
@@ -372,18 +372,18 @@ public final class LoadRun implements AnswerListener
     {
         if (failed > 0)
         {
-            return failed + " requests failed, the first: " + failure;
+            return failed + " requests failed; first failure: " + failure;
         }
         if (0 == count)
         {
-            return "nothing was answered";
+            return "no request completed";
         }
 
         final long late = Math.min(backlog, count);
         if (LoadPlan.Kind.OPEN == plan.kind() && late > (1 - RATE_TOLERANCE) * count)
         {
             return "the target rate was missed: " + late + " of " + count +
-                " requests that were due could not be sent within the window";
+                " scheduled requests could not be sent within the window";
         }
 
         return null;

@@ -23,19 +23,20 @@ import picocli.CommandLine.Spec;
     name = "check",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Compares Belay's figures in two runs, as ratios to the floor where both have it, and says no when " +
-        "one got worse by more than the tolerance. Merge several runs with report first: few rounds differ by chance.",
-    footerHeading = "%nExit codes:%n",
+    description = "Checks a run for regressions: fails if one of Belay's results is worse than in the base run by more than " +
+        "the tolerance. If both runs measured the floor, results are compared as ratios to it. A few rounds are noisy, so " +
+        "merge several runs with 'belay bench report' first.",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 nothing got worse, 1 something did, 2 usage, a file that is none of belay",
-        "  bench, or nothing to compare."
+        "  0 no regression, 1 regression, 2 usage error, invalid result file, or nothing",
+        "  to compare."
     })
 public final class CheckCommand implements Callable<Integer>
 {
     private static final int WHAT_WIDTH_MIN = 20;
 
     @Parameters(paramLabel = "NEW", converter = InputPath.class,
-        description = "The run to judge, as --json of a benchmark or of report wrote it.")
+        description = "The run to check: a file written by --json of a benchmark or of 'belay bench report'.")
     private Path now;
 
     @Option(names = "--against", paramLabel = "BASE", required = true, converter = InputPath.class,
@@ -43,7 +44,7 @@ public final class CheckCommand implements Callable<Integer>
     private Path base;
 
     @Option(names = "--tolerance", paramLabel = "N%", defaultValue = "10%", converter = Tolerance.class,
-        description = "By how much of the base a figure may be worse. Default: ${DEFAULT-VALUE}.")
+        description = "How much worse a result may be, as a percentage of the base value. Default: ${DEFAULT-VALUE}.")
     private double tolerance;
 
     @Spec
@@ -64,12 +65,12 @@ public final class CheckCommand implements Callable<Integer>
 
         if (difference.isApart() || (difference.changes().isEmpty() && difference.losses().isEmpty()))
         {
-            return refuse("the two runs have nothing of Belay's in common: no load that both measured and that is valid");
+            return refuse("nothing to compare: no load has a valid Belay measurement in both runs");
         }
 
         if (!difference.foreignness().isEmpty())
         {
-            return refuse("the two runs are of different machines, and not both have the floor to compare with: " +
+            return refuse("the two runs are from different machines, and at least one did not measure the floor: " +
                 String.join(" ", difference.foreignness()) + " Measure both on one machine, or with 'belay bench compare'");
         }
 
@@ -92,7 +93,7 @@ public final class CheckCommand implements Callable<Integer>
         difference.remarks().forEach(out::println);
 
         final int count = worse.size() + difference.losses().size();
-        out.println((0 == count ? "ok: nothing is" : count + (1 == count ? " figure is" : " figures are")) +
+        out.println((0 == count ? "ok: nothing is" : count + (1 == count ? " result is" : " results are")) +
             " worse by more than " + NumberText.trimmed(NumberText.number(tolerance * 100)) + "%");
         out.flush();
 

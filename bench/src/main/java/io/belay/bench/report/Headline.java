@@ -72,8 +72,8 @@ record Headline(String text, String details, boolean isGood)
         final Series best = open.stream().filter(Series::isValid)
             .max(Comparator.comparingDouble((each) -> each.load().rate())).orElse(null);
 
-        return new Headline(null == best ? "No rate was held." : (open.size() - invalid.size()) + " of " + open.size() +
-            " rates held; the highest: " + describe(best) + ".", "", null != best);
+        return new Headline(null == best ? "No rate was sustained." : (open.size() - invalid.size()) + " of " + open.size() +
+            " rates sustained; highest: " + describe(best) + ".", "", null != best);
     }
 
     private static String describe(final Series series)
@@ -81,6 +81,6 @@ record Headline(String text, String details, boolean isGood)
         return series.title() + ": p50 " +
             NumberText.time(series.median(Measurement::p50Ns)) + ", p99 " +
             NumberText.time(series.median(Measurement::p99Ns)) +
-            ", " + NumberText.rate(series.median(Measurement::rate)) + " a second";
+            ", " + NumberText.rate(series.median(Measurement::rate)) + " per second";
     }
 }

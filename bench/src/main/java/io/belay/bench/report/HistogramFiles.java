@@ -117,7 +117,7 @@ public final class HistogramFiles
             final HistogramLogWriter writer = new HistogramLogWriter(out);
             final double firstS = startS(series.rounds().get(0), 0);
             writer.outputLogFormatVersion();
-            writer.outputComment("[" + word(series.system()) + ", an interval a round; nanoseconds, maximum in " +
+            writer.outputComment("[" + word(series.system()) + ", one interval per round; nanoseconds, maximum in " +
                 "milliseconds]");
             writer.outputStartTime((long)(firstS * S_MS));
             writer.setBaseTime((long)(firstS * S_MS));

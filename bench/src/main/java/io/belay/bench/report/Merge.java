@@ -57,8 +57,8 @@ record Merge(BenchFile file, List<String> remarks)
                 if (!isNew)
                 {
                     throw new IllegalArgumentException(run.getKey() +
-                        " holds a measurement that another file holds too: " +
-                        each.system() + ", " + each.load().text() + ", of " + each.startedAt());
+                        " contains a measurement that is also in another file: " +
+                        each.system() + ", " + each.load().text() + ", started at " + each.startedAt());
                 }
                 measurements.add(each.inRound(each.round() + rounds));
             }
@@ -151,8 +151,8 @@ record Merge(BenchFile file, List<String> remarks)
             {
                 if (!Objects.equals(settings, first.getValue().settings().getOrDefault(system, settings)))
                 {
-                    remarks.add("Not the same settings of " + KnownSystem.labelOf(system) + " in " + first.getKey() +
-                        " and " + run.getKey() + "; those of the former are shown.");
+                    remarks.add("Different settings of " + KnownSystem.labelOf(system) + " in " + first.getKey() +
+                        " and " + run.getKey() + "; the first file's settings are shown.");
                 }
             });
         }

@@ -103,7 +103,7 @@ public final class Page
         final List<Measurement> measurements = run.file().measurements();
         if (run.file().quick())
         {
-            all.add("Quick run: short windows, for a look, not for figures to quote.");
+            all.add("Quick run: the measurements are too short for the results to be quoted.");
         }
 
         final List<Measurement> invalid = measurements.stream().filter((each) -> !each.valid()).toList();
@@ -119,8 +119,8 @@ public final class Page
             .filter((share) -> share >= FOREIGN_WORTH_A_WORD).sorted().toArray();
         if (foreign.length > 0)
         {
-            all.add(String.format(Locale.ROOT, "Other programs took up to %s of all cores in %d of %d measurements: their " +
-                "figures are those of a busy machine.", NumberText.percent(foreign[foreign.length - 1]), foreign.length,
+            all.add(String.format(Locale.ROOT, "Other programs used up to %s of all cores in %d of %d measurements, so those " +
+                "results reflect a busy machine.", NumberText.percent(foreign[foreign.length - 1]), foreign.length,
                 measurements.size()));
         }
 

@@ -24,17 +24,17 @@ import picocli.CommandLine.Spec;
     name = "report",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Merges the JSON files of one or more runs: rounds are counted together, and goals computed from " +
-        "all of them. Writes what is asked for and prints the verdict.",
-    footerHeading = "%nExit codes:%n",
+    description = "Merges the JSON results of one or more runs and recomputes the goals from all their rounds. Writes the " +
+        "requested output files and prints a summary.",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 done, 2 usage or a file that is none of belay bench, 6 a file could not be",
+        "  0 success, 2 usage error or invalid result file, 6 an output file could not be",
         "  written."
     })
 public final class ReportCommand implements Callable<Integer>
 {
     @Parameters(paramLabel = "FILES", arity = "1..*", converter = InputPath.class,
-        description = "As --json of a benchmark wrote them.")
+        description = "Result files written by a benchmark's --json option.")
     private List<Path> files;
 
     @Mixin
@@ -86,7 +86,7 @@ public final class ReportCommand implements Callable<Integer>
         {
             if (null != runs.put(file.toString(), ResultFile.read(file)))
             {
-                throw new IllegalArgumentException(file + " is given twice");
+                throw new IllegalArgumentException(file + " is specified twice");
             }
         }
 

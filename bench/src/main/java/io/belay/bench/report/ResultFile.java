@@ -28,7 +28,7 @@ final class ResultFile
     {
         if (!Files.exists(path))
         {
-            throw new IOException("there is no " + path);
+            throw new IOException(path + " does not exist");
         }
 
         if (Files.isDirectory(path))
@@ -45,7 +45,7 @@ final class ResultFile
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IOException(path + " is damaged: " + ex.getMessage(), ex);
+            throw new IOException(path + " is malformed: " + ex.getMessage(), ex);
         }
     }
 
@@ -55,7 +55,7 @@ final class ResultFile
         {
             if (null == each || null == each.system() || null == each.load() || null == each.load().kind())
             {
-                throw new IllegalArgumentException("a measurement names no system or no load");
+                throw new IllegalArgumentException("a measurement lacks its system or its load");
             }
 
             checkHistogram(each.histogram(), each);

@@ -19,11 +19,11 @@ public final class ResultOptions
     @Option(names = "--json", paramLabel = "FILE", description = "Writes all results as JSON.")
     private Path json;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Writes the report: one page that needs no network.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Writes a self-contained HTML report.")
     private Path html;
 
     @Option(names = "--hgrm", paramLabel = "DIR", description = "Writes an interval log (.hlog) and percentiles (.hgrm) for " +
-        "each system under each load, as the tools of HdrHistogram read them.")
+        "each system and load, in HdrHistogram's formats.")
     private Path hgrm;
 
     /**

@@ -184,17 +184,17 @@ final class RunDifference
         remarks.addAll(otherProcessors());
         if (isRelative)
         {
-            remarks.add("Times are ratios to the floor of the same round (x floor), rates are answers in the floor's " +
-                "p50 time.");
+            remarks.add("Latencies are ratios to the floor of the same round (x floor). Rates are responses per p50 of the " +
+                "floor (per floor).");
         }
         if (isPlain)
         {
-            remarks.add("The floor is not in both runs: plain figures, which are those of the machine as much as of " +
-                "Belay.");
+            remarks.add("At least one run did not measure the floor, so absolute values are compared. They depend on the " +
+                "machine as much as on Belay.");
         }
         if (base.file().quick() || now.file().quick())
         {
-            remarks.add("A quick run is among them: its windows are short, and its figures uncertain.");
+            remarks.add("At least one run was a quick run: its measurements are short and its results unreliable.");
         }
     }
 

@@ -12,7 +12,7 @@ final class Surroundings
 {
     static final List<Aspect> PROCESSORS = List.of(
         new Aspect("number of cores", Environment::cores),
-        new Aspect("processor", Environment::cpuModel));
+        new Aspect("CPU model", Environment::cpuModel));
     static final List<Aspect> ALL = Stream.concat(PROCESSORS.stream(), Stream.of(
         new Aspect("memory", Environment::memoryBytes),
         new Aspect("kernel", Environment::kernel),
@@ -36,7 +36,7 @@ final class Surroundings
     {
         return null == first || null == other ? List.of() : aspects.stream()
             .filter((each) -> !Objects.equals(each.value.apply(first), each.value.apply(other)))
-            .map((each) -> "Not the same " + each.name + ": " + each.value.apply(first) + " in " + firstName + ", " +
+            .map((each) -> "Different " + each.name + ": " + each.value.apply(first) + " in " + firstName + ", " +
                 each.value.apply(other) + " in " + name + ".")
             .toList();
     }

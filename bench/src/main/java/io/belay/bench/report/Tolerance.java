@@ -13,7 +13,7 @@ final class Tolerance implements ITypeConverter<Double>
     {
         if (!text.matches("\\d{1,4}(\\.\\d{1,3})?%"))
         {
-            throw new TypeConversionException("'" + text + "' is no percentage, as 10% or 2.5%");
+            throw new TypeConversionException("'" + text + "' is not a valid percentage, such as 10% or 2.5%");
         }
 
         return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;

@@ -118,14 +118,14 @@ public final class BenchJson
         }
         catch (final JsonParseException ex)
         {
-            throw new IOException(file + " is no JSON, or was cut short: " + ex.getMessage(), ex);
+            throw new IOException(file + " is not valid JSON, or is truncated: " + ex.getMessage(), ex);
         }
 
         final JsonElement schema = root.isJsonObject() ? root.getAsJsonObject().get("schema") : null;
         if (null == schema || !schema.isJsonPrimitive() || !BenchFile.SCHEMA.equals(schema.getAsString()))
         {
-            throw new IOException(file + (null == schema ? " is not a file of belay bench: it has no schema" :
-                " has the schema " + schema + ", and this belay reads " + BenchFile.SCHEMA));
+            throw new IOException(file + (null == schema ? " is not a result file of belay bench: it has no schema" :
+                " has the schema " + schema + ", but this version reads only " + BenchFile.SCHEMA));
         }
 
         try
@@ -134,7 +134,7 @@ public final class BenchJson
         }
         catch (final JsonParseException ex)
         {
-            throw new IOException(file + " is damaged: " + ex.getMessage(), ex);
+            throw new IOException(file + " is malformed: " + ex.getMessage(), ex);
         }
     }
 }

@@ -54,10 +54,10 @@ public final class ChangeGoals
                 "x", atMost(0.5, 0.3), failovers.dividedBy(results.figure(CLUSTER + P50)),
                 failovers.isEmpty() ? NOT_MEASURED : "Aeron Cluster was not measured"),
             results.goal("rolling restart: longest pause between the acknowledgements of two terms, p99",
-                "ms", atMost(50, 20), results.figure(RESTART + P99), "not measured: --restarts asks for it"),
+                "ms", atMost(50, 20), results.figure(RESTART + P99), "not measured: use --restarts"),
             results.none("appends acknowledged and then missing on a disk", "appends", LOST, NOT_MEASURED),
             results.none("appends that stand on a disk twice", "appends", DOUBLED, NOT_MEASURED),
             results.none("failovers that nobody caused, under full load and short pauses of the owner",
-                "failovers", FALSE_FAILOVERS, "not measured: --pressure asks for it"));
+                "failovers", FALSE_FAILOVERS, "not measured: use --pressure"));
     }
 }

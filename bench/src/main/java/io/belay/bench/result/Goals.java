@@ -163,6 +163,6 @@ public final class Goals
     {
         return results.goal(name, "x", bounds, values.dividedBy(bases),
             values.isEmpty() ? "Belay was not measured under that load" :
-                bases.isEmpty() ? "there is nothing to compare with" : "the two were not measured in the same round");
+                bases.isEmpty() ? "there is nothing to compare with" : "the two systems were not measured in the same round");
     }
 }

@@ -30,7 +30,7 @@ public abstract class Benchmark implements Callable<Integer>
     private QuickOption quick;
 
     @Option(names = "--dir", paramLabel = "DIR",
-        description = "Directory for the journals, on the disk to measure. Default: a new one in ./belay-out.")
+        description = "Directory for the journals, on the disk to measure. Default: a new directory in ./belay-out.")
     private Path directory;
 
     @Mixin

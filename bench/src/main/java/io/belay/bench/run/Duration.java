@@ -46,7 +46,7 @@ public final class Duration implements ITypeConverter<Duration>
         final Matcher matcher = FORM.matcher(text.toLowerCase(Locale.ROOT));
         if (!matcher.matches())
         {
-            throw new TypeConversionException("'" + text + "' is no time such as 500ms, 10s or 2m");
+            throw new TypeConversionException("'" + text + "' is not a valid duration, such as 500ms, 10s or 2m");
         }
 
         final double unitNs = switch (matcher.group(2))

@@ -12,11 +12,12 @@ import picocli.CommandLine.Mixin;
  * A benchmark that ends with a table of goals, which determines its exit status.
  */
 @Command(
-    footerHeading = "%nExit codes:%n",
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 every `must` was met, 1 one was missed or could not be measured, 2 usage,",
-        "  6 cannot run here, 70 a defect. With --quick, goals of speed and resources",
-        "  are not evaluated: 1 means that the run or a check of correctness failed."
+        "  0 every target (the `must` column) was met, 1 a target was missed or could not",
+        "  be measured, 2 usage error, 6 cannot run on this machine, 70 internal error.",
+        "  With --quick, speed and resource targets are not evaluated: 1 means that the",
+        "  run or a correctness check failed."
     })
 public abstract class GoalBenchmark extends Benchmark
 {

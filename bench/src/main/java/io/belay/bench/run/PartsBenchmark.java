@@ -20,11 +20,12 @@ public abstract class PartsBenchmark extends GoalBenchmark
     private static final int START_SECONDS = 7;
 
     @Option(names = "--only", split = ",", paramLabel = "PART",
-        description = "Measures only these of the parts that are described above. Default: all.")
+        description = "Runs only the named parts, which are described above. Default: all.")
     private List<String> only;
 
     @QuickDefault("1")
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Number of rounds. Default: " +
+        "${DEFAULT-VALUE}.")
     private int rounds;
 
     /** Returns whether {@code --only} is given and names this part. */
@@ -41,7 +42,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
         final List<Part<M>> parts = chosen(all);
         if (rounds < 1)
         {
-            throw new LoadException("--rounds must be above 0");
+            throw new LoadException("--rounds must be greater than 0");
         }
 
         found.announce(parts.stream().mapToDouble((part) -> START_SECONDS + part.seconds(rounds)).sum());
@@ -60,7 +61,8 @@ public abstract class PartsBenchmark extends GoalBenchmark
         final List<String> known = all.stream().map(Part::name).toList();
         if (null != only && !known.containsAll(only))
         {
-            throw new LoadException("--only knows " + String.join(", ", known) + ", not " + String.join(",", only));
+            throw new LoadException("--only: unknown part in '" + String.join(",", only) + "'; choose from " + String.join(", ",
+                known));
         }
 
         return all.stream().filter((part) -> null == only || isNamed(part.name())).toList();

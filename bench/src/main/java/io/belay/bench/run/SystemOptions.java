@@ -13,12 +13,13 @@ import picocli.CommandLine.Option;
 public final class SystemOptions
 {
     @Option(names = "--profile", paramLabel = "NAME", converter = ProfileOption.class,
-        description = "Of Belay's media driver and nodes: dev, frugal, low-latency or throughput. Default: what they " +
-            "choose on this machine, ${DEFAULT-VALUE}. One for cores to spare is measured on few of them too.")
+        description = "Profile of Belay's media driver and nodes: dev, frugal, low-latency or throughput. Default: the profile " +
+            "they select on this machine, ${DEFAULT-VALUE}. A profile that needs spare cores is used even if this machine has " +
+            "too few.")
     private String profile = DriverProfile.ofMachine().profileName();
 
     @Option(names = "--node-option", paramLabel = "KEY=VALUE",
-        description = "A line of the configuration of all nodes and their driver; may be repeated.")
+        description = "A setting for all nodes and their media driver. May be repeated.")
     private List<String> nodeOptions = new ArrayList<>();
 
     /** Returns the name of the media driver's profile. */

@@ -94,7 +94,7 @@ final class Allocations
         final double perAppend = PerRound.median(stretches, (stretch) -> bytes.applyAsLong(stretch) / (double)stretch.appends);
 
         return new BenchFile.Figure(name, round, perAppend, "B/append",
-            String.format(Locale.ROOT, "%s, the median of %d looks; %,d bytes in all, for %,d appends", label,
+            String.format(Locale.ROOT, "%s, median of %d samples; %,d bytes in total for %,d appends", label,
                 stretches.size(), stretches.stream().mapToLong(bytes).sum(), stretches.stream().mapToLong(Seen::appends).sum()));
     }
 

@@ -132,7 +132,8 @@ public final class BelaySystem
         final long lastTxid = committedTxid();
         if (0 == lastTxid)
         {
-            throw new RunException(ExitCodes.CORRUPTION, "there is nothing to catch up with: " + marketName(0) + " has no frame");
+            throw new RunException(ExitCodes.CORRUPTION, "there is nothing to catch up with: " + marketName(0) +
+                " has no frames");
         }
 
         try (Readers readers = new Readers(processes, directories, marketName(0), 1, 0, lastTxid))

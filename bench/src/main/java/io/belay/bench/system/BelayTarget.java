@@ -268,7 +268,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         {
             if (System.nanoTime() - startNs > LIVE_TIMEOUT_NS)
             {
-                throw new LoadException("the readers do not connect");
+                throw new LoadException("timed out waiting for the readers to connect");
             }
 
             client.await(LOOK_NS);
@@ -282,7 +282,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         if (heldTimes.getTotalCount() > 0)
         {
             figures.add(new BenchFile.Figure(Goals.HELD_P50, round + figures.size(), heldTimes.getValueAtPercentile(50), "ns",
-                String.format(Locale.ROOT, "p50 until an append is held; p99 %,d", heldTimes.getValueAtPercentile(99))));
+                String.format(Locale.ROOT, "p50 of early acknowledgements; p99 %,d", heldTimes.getValueAtPercentile(99))));
         }
     }
 
@@ -298,7 +298,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         if (allocated.looks() > 0)
         {
             figures.add(new BenchFile.Figure("allocated.client", round, allocated.median(), "B/append",
-                String.format(Locale.ROOT, "client's thread, the median of %d looks", allocated.looks())));
+                String.format(Locale.ROOT, "client's thread, median of %d samples", allocated.looks())));
         }
 
         return figures;

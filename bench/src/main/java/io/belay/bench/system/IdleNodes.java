@@ -38,14 +38,16 @@ final class IdleNodes
         }
 
         final List<Figure> figures = new ArrayList<>();
-        figures.add(new Figure(Goals.IDLE_CPU, round, cpu(pids, WINDOW_MS), "share", "an idle node, of one core"));
+        figures.add(new Figure(Goals.IDLE_CPU, round, cpu(pids, WINDOW_MS), "share", "CPU usage of an idle node, as a fraction " +
+            "of one core"));
         for (int i = 0; i < memorySamples; i++)
         {
             TimeUnit.MILLISECONDS.sleep(SAMPLE_INTERVAL_MS);
             final LongSummaryStatistics bytes = pids.stream().mapToLong(ProcFiles::residentBytes).summaryStatistics();
             if (bytes.getMin() > 0)
             {
-                figures.add(new Figure(Goals.IDLE_MEMORY, round + i, (double)bytes.getMax(), "B", "an idle node, resident"));
+                figures.add(new Figure(Goals.IDLE_MEMORY, round + i, (double)bytes.getMax(), "B", "resident memory of an idle " +
+                    "node"));
             }
         }
 

@@ -41,7 +41,8 @@ class FloorMainTest
     {
         start(FloorMain.NIO_PAIR, 7);
 
-        assertTrue(process.inputReader().lines().anyMatch("FAILED requests of 7 bytes are not from 8 to 1048576"::equals));
+        assertTrue(process.inputReader().lines()
+            .anyMatch("FAILED request size is 7 bytes, but must be from 8 to 1048576"::equals));
         assertEquals(6, process.waitFor());
     }
 

@@ -35,7 +35,7 @@ class NioPairTest
 
         final String message = assertThrows(LoadException.class, () -> open(256).close()).getMessage();
 
-        assertTrue(message.contains("standby of the bare pair: cannot prepare "), message);
+        assertTrue(message.contains("standby of the NIO pair: cannot prepare "), message);
         assertEquals(List.of("pair-standby.dat"), files());
     }
 

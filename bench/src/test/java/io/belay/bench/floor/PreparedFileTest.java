@@ -41,7 +41,7 @@ class PreparedFileTest
     @Test
     void shouldRefuseALengthThatIsNotInPages()
     {
-        assertSays("no multiple of 4096", directory.resolve("file"), LENGTH + 1);
+        assertSays("not a multiple of 4096", directory.resolve("file"), LENGTH + 1);
     }
 
     @Test

@@ -53,7 +53,7 @@ class LoadRunTest
         run.run(LoadPlan.closed(1, 1, 0, MS));
 
         final LoadException ex = assertThrows(LoadException.class, () -> run.onAnswered(0));
-        assertTrue(ex.getMessage().contains("answered before"), ex.getMessage());
+        assertTrue(ex.getMessage().contains("has already completed"), ex.getMessage());
     }
 
     @Test

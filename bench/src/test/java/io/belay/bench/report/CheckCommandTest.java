@@ -46,7 +46,7 @@ class CheckCommandTest
 
         assertEquals(2, check(base, write("now", belay(90_000, 10_000))));
         assertTrue(
-            err.toString().startsWith("belay bench check: " + base + " is no JSON, or was cut short"), err.toString());
+            err.toString().startsWith("belay bench check: " + base + " is not valid JSON, or is truncated"), err.toString());
     }
 
     @Test
@@ -55,7 +55,7 @@ class CheckCommandTest
         final Path file = write("base", belay(90_000, 10_000));
 
         assertEquals(2, run(file, "--against", file.toString(), "--tolerance", "0.1"));
-        assertTrue(err.toString().contains("'0.1' is no percentage, as 10% or 2.5%"), err.toString());
+        assertTrue(err.toString().contains("'0.1' is not a valid percentage, such as 10% or 2.5%"), err.toString());
     }
 
     @Test
@@ -64,7 +64,7 @@ class CheckCommandTest
         final Path other = write("other", run().add("belay", SampleRun.closed(64, 1), 1, 1, 1, true));
 
         assertEquals(2, check(other, write("now", belay(90_000, 10_000))));
-        assertTrue(err.toString().contains("nothing of Belay's in common"), err.toString());
+        assertTrue(err.toString().contains("no load has a valid Belay measurement in both runs"), err.toString());
     }
 
     @Test
@@ -73,7 +73,7 @@ class CheckCommandTest
         final Path base = writeAllocating("base", 0, run().add("belay", SampleRun.closed(64, 1), 1, 1, 1, true));
 
         assertEquals(2, check(base, writeAllocating("now", 0, belay(90_000, 10_000))));
-        assertTrue(err.toString().contains("nothing of Belay's in common"), err.toString());
+        assertTrue(err.toString().contains("no load has a valid Belay measurement in both runs"), err.toString());
     }
 
     @Test
@@ -84,12 +84,12 @@ class CheckCommandTest
         giveMoreCores(write("now", belay(50_000, 20_000)));
 
         assertEquals(2, check(base, now));
-        assertTrue(err.toString().contains("Not the same number of cores: 2 in the base, 64 in the new run."), err.toString());
+        assertTrue(err.toString().contains("Different number of cores: 2 in the base, 64 in the new run."), err.toString());
 
         final Path relative = write("base", belay(90_000, 10_000).add("floor-sum", ONE, 1, 60_000, 16_000, true));
         giveMoreCores(write("now", belay(45_000, 20_000).add("floor-sum", ONE, 1, 30_000, 32_000, true)));
         assertEquals(0, check(relative, now), err.toString());
-        assertTrue(out.toString().contains("Not the same number of cores"), out.toString());
+        assertTrue(out.toString().contains("Different number of cores"), out.toString());
     }
 
     private static void giveMoreCores(final Path file) throws IOException
@@ -110,15 +110,15 @@ class CheckCommandTest
     void shouldSayNoWhenTimesRose() throws IOException
     {
         assertEquals(1, check(write("base", belay(90_000, 10_000)), write("now", belay(101_000, 10_000))));
-        assertTrue(out.toString().contains("2 figures are worse by more than 10%"), out.toString());
-        assertTrue(out.toString().contains("The floor is not in both runs"), out.toString());
+        assertTrue(out.toString().contains("2 results are worse by more than 10%"), out.toString());
+        assertTrue(out.toString().contains("At least one run did not measure the floor"), out.toString());
     }
 
     @Test
     void shouldSayNoWhenTheRateFell() throws IOException
     {
         assertEquals(1, check(write("base", belay(90_000, 10_000)), write("now", belay(90_000, 8900))));
-        assertTrue(out.toString().contains("1 figure is worse by more than 10%"), out.toString());
+        assertTrue(out.toString().contains("1 result is worse by more than 10%"), out.toString());
     }
 
     @Test

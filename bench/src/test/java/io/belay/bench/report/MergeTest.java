@@ -36,7 +36,7 @@ class MergeTest
 
         final IllegalArgumentException refusal = assertThrows(IllegalArgumentException.class, () -> Merge.of(runs));
 
-        assertTrue(refusal.getMessage().startsWith("run-1.json holds a measurement that another file holds too"),
+        assertTrue(refusal.getMessage().startsWith("run-1.json contains a measurement that is also in another file"),
             refusal.getMessage());
     }
 
@@ -138,9 +138,9 @@ class MergeTest
         assertEquals(
             List.of(
                 "Merged from 2 runs: run-0.json, run-1.json.",
-                "Not the same number of cores: 2 in run-0.json, 4 in run-1.json.",
-                "Not the same revision: 0123456789ab in run-0.json, fedcba in run-1.json.",
-                "Not the same settings of Belay in run-0.json and run-1.json; those of the former are shown."),
+                "Different number of cores: 2 in run-0.json, 4 in run-1.json.",
+                "Different revision: 0123456789ab in run-0.json, fedcba in run-1.json.",
+                "Different settings of Belay in run-0.json and run-1.json; the first file's settings are shown."),
             Merge.of(runs(first, elsewhere)).remarks());
     }
 

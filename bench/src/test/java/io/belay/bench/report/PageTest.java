@@ -106,7 +106,7 @@ class PageTest
         final Headline verdict = Headline.of(new Run(SampleRun.sweep(1)));
 
         assertTrue(
-            verdict.text().startsWith("5 of 7 rates held; the highest: Belay, open loop, 100,000/s, 256 bytes: p50 "),
+            verdict.text().startsWith("5 of 7 rates sustained; highest: Belay, open loop, 100,000/s, 256 bytes: p50 "),
             verdict.text());
     }
 
@@ -132,7 +132,7 @@ class PageTest
         final BenchFile run = new BenchFile(quiet.schema(), quiet.command(), quiet.startedAt(), quiet.profile(), 1,
             false, null, Map.of(), List.of(busy, quiet.measurements().get(1)), List.of(), List.of());
 
-        assertFalse(show(new Page(quiet, List.of())).contains("Other programs took"));
+        assertFalse(show(new Page(quiet, List.of())).contains("Other programs used"));
         assertTrue(show(new Page(run, List.of())).contains("up to 42 % of all cores in 1 of 2 measurements"));
     }
 
@@ -201,7 +201,7 @@ class PageTest
     void shouldTickItsAxesAtRoundValues() throws IOException, InterruptedException
     {
         final String sweep = show(new Page(SampleRun.sweep(1), List.of()));
-        final String rates = sweep.substring(sweep.indexOf("Latency against rate, belay"), sweep.indexOf("requests a second"));
+        final String rates = sweep.substring(sweep.indexOf("Latency against rate, belay"), sweep.indexOf("requests per second"));
         final String percentiles = sweep.substring(sweep.indexOf("Latency by percentile, "), sweep.indexOf(">percentile<"));
         final String time = sweep.substring(sweep.indexOf("Latency over time, "), sweep.indexOf("Hiccups of"));
 

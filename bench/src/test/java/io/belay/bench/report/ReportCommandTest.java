@@ -50,7 +50,7 @@ class ReportCommandTest
         final Path foreign = Files.writeString(folder.resolve("foreign.json"), "{\"a\": 1}");
 
         assertEquals(2, run(first, foreign.toString(), "--html", html.toString()));
-        assertEquals("belay bench report: " + foreign + " is not a file of belay bench: it has no schema",
+        assertEquals("belay bench report: " + foreign + " is not a result file of belay bench: it has no schema",
             err.toString().strip());
         assertFalse(Files.exists(html));
     }
@@ -59,7 +59,7 @@ class ReportCommandTest
     void shouldRefuseOneFileTwice() throws IOException
     {
         assertEquals(2, run(first, first));
-        assertEquals("belay bench report: " + first + " is given twice", err.toString().strip());
+        assertEquals("belay bench report: " + first + " is specified twice", err.toString().strip());
     }
 
     @Test
@@ -68,7 +68,7 @@ class ReportCommandTest
         final Path copy = Files.copy(Path.of(first), folder.resolve("copy.json"));
 
         assertEquals(2, run(first, copy.toString()));
-        assertTrue(err.toString().contains("holds a measurement that another file holds too"), err.toString());
+        assertTrue(err.toString().contains("contains a measurement that is also in another file"), err.toString());
     }
 
     @Test

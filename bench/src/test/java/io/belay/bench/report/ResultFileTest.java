@@ -31,7 +31,7 @@ class ResultFileTest
     @Test
     void shouldNameTheFileWhenItIsNotThere()
     {
-        assertRefused("there is no");
+        assertRefused("does not exist");
     }
 
     @Test
@@ -55,7 +55,7 @@ class ResultFileTest
     {
         Files.write(file, new byte[] {(byte)0xC3, 0x28, (byte)0xFF, (byte)0xFE});
 
-        assertRefused("is no JSON");
+        assertRefused("is not valid JSON");
     }
 
     @Test
@@ -95,7 +95,7 @@ class ResultFileTest
     {
         Files.writeString(file, "{\"schema\": \"belay.bench/1\", \"measurements\": [{\"round\": \"one\"}]}");
 
-        assertRefused("damaged");
+        assertRefused("malformed");
     }
 
     @Test
@@ -103,7 +103,7 @@ class ResultFileTest
     {
         Files.writeString(file, "{\"schema\": \"belay.bench/1\", \"measurements\": [{\"round\": 1}]}");
 
-        assertRefused("names no system or no load");
+        assertRefused("lacks its system or its load");
     }
 
     @Test

@@ -150,7 +150,7 @@ final class SampleRun
         add("belay", open(5000), round, 92_000, 5000, true);
         add("belay", open(1000), round, 92_000, 1000, true);
         add(Goals.HELD_SYSTEM, closed(1, 1), round, 82_000, 12_000, true);
-        figures.add(new Figure(Goals.HELD_P50, round, 25_000, "ns", "p50 until an append is held"));
+        figures.add(new Figure(Goals.HELD_P50, round, 25_000, "ns", "p50 of early acknowledgements"));
         figures.add(new Figure(Goals.SWITCHES, round, 5.5, "/append", "context switches"));
         figures.add(new Figure("allocated.client", round, 0, "B", "bytes allocated per append, client"));
         figures.add(new Figure("allocated.owner", round, 0, "B", "bytes allocated per append, owner agent"));

@@ -84,7 +84,7 @@ public class CodecBenchmark extends PartBenchmark
         final int length = Entry.FRAME_BYTES_OFFSET + bytes;
         if (Defect.NONE != Entry.check(frame, 0, length) || !crc.matches(frame, 0, length))
         {
-            throw new IllegalStateException("the frame is damaged");
+            throw new IllegalStateException("the frame is malformed");
         }
 
         return Entry.marketId(frame, 0) + Entry.epoch(frame, 0) + Entry.position(frame, 0) + Entry.txid(frame, 0);
@@ -121,7 +121,7 @@ public class CodecBenchmark extends PartBenchmark
     {
         if (Defect.NONE != MessageGuard.check(append, 0, APPEND_BYTES_OFFSET + bytes))
         {
-            throw new IllegalStateException("the append is damaged");
+            throw new IllegalStateException("the append is malformed");
         }
 
         appendDecoder.wrapAndApplyHeader(append, 0, headerDecoder);
@@ -167,7 +167,7 @@ public class CodecBenchmark extends PartBenchmark
         outcomeDecoder.wrapAndApplyHeader(outcome, 0, headerDecoder);
         if (OutcomeKind.DURABLE != outcomeDecoder.kind())
         {
-            throw new IllegalStateException("the outcome is damaged");
+            throw new IllegalStateException("the outcome is malformed");
         }
 
         return outcomeDecoder.marketId() + outcomeDecoder.clientSequence() + outcomeDecoder.txid() +

@@ -102,7 +102,7 @@ final class MemoryPair
 
     private static void fail(final Throwable error)
     {
-        throw new IllegalStateException("nothing may go wrong here", error);
+        throw new IllegalStateException("unexpected error in a node", error);
     }
 
     private void openSession()
@@ -116,7 +116,7 @@ final class MemoryPair
             .name("bench");
         if (!appends.offer(request, 0, open.limit()))
         {
-            throw new IllegalStateException("nobody takes appends");
+            throw new IllegalStateException("the request to open a session could not be sent");
         }
     }
 
@@ -134,7 +134,7 @@ final class MemoryPair
             .putBytes(event, 0, length);
         if (!appends.offer(request, 0, append.limit()))
         {
-            throw new IllegalStateException("no room for an append");
+            throw new IllegalStateException("the append stream is full");
         }
     }
 

@@ -48,7 +48,7 @@ final class MemoryReplica implements FrameSink
     @Override
     public JournalReader newReader(final long marketId, final long fromPosition)
     {
-        throw new UnsupportedOperationException("nothing is kept");
+        throw new UnsupportedOperationException("this replica stores no entries");
     }
 
     @Override

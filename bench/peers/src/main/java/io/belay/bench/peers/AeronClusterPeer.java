@@ -65,8 +65,8 @@ public final class AeronClusterPeer implements Target, EgressListener
         {
             close();
             final Throwable first = error.get();
-            throw new LoadException("Aeron Cluster did not come up: " + ex.getMessage() +
-                (null == first ? "" : "; its first error: " + first), ex);
+            throw new LoadException("Aeron Cluster failed to start: " + ex.getMessage() +
+                (null == first ? "" : "; first error: " + first), ex);
         }
     }
 
@@ -202,7 +202,7 @@ public final class AeronClusterPeer implements Target, EgressListener
             client.sendKeepAlive();
             if (null != lost || null != error.get() || client.isClosed())
             {
-                throw broken(null == lost ? "see its first error" : lost);
+                throw broken(null == lost ? "the client was closed or a component failed" : lost);
             }
         }
 
@@ -240,8 +240,8 @@ public final class AeronClusterPeer implements Target, EgressListener
     {
         final Throwable first = error.get();
 
-        return new LoadException("Aeron Cluster broke: " + reason +
-            (null == first ? "" : "; its first error: " + first), first);
+        return new LoadException("Aeron Cluster failed: " + reason +
+            (null == first ? "" : "; first error: " + first), first);
     }
 
     @Override

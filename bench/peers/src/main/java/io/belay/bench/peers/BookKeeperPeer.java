@@ -59,12 +59,12 @@ public final class BookKeeperPeer
         {
             Thread.currentThread().interrupt();
             close();
-            throw new LoadException("interrupted while BookKeeper came up", ex);
+            throw new LoadException("interrupted while BookKeeper was starting", ex);
         }
         catch (final Exception ex)
         {
             close();
-            throw new LoadException("BookKeeper did not come up: " + ex, ex);
+            throw new LoadException("BookKeeper failed to start: " + ex, ex);
         }
     }
 
@@ -121,7 +121,7 @@ public final class BookKeeperPeer
         if (Long.MAX_VALUE == failedFrom && (BKException.Code.OK != code || entryId != due))
         {
             failure = BKException.Code.OK != code ? BKException.getMessage(code) :
-                "entry " + entryId + " was answered where " + due + " was due";
+                "entry " + entryId + " completed out of order; expected entry " + due;
             failedFrom = due;
         }
 

@@ -111,7 +111,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         site.startDriver(ClusterManner.FAILOVER, (problem) -> {});
         connect();
         dueNs = System.nanoTime();
-        tradeUntil(this::areAllIn, "not all members are in");
+        tradeUntil(this::areAllIn, "not all members have joined");
     }
 
     private void startMember(final int id)
@@ -136,7 +136,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         {
             if (!member.isAlive())
             {
-                throw new LoadException(member.name() + " of Aeron Cluster has ended: " + member.lastOutput());
+                throw new LoadException(member.name() + " of Aeron Cluster exited: " + member.lastOutput());
             }
 
             areAllIn &= member.isReady();
@@ -166,10 +166,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         final int leader = client.leaderMemberId();
         final long oldTerm = answeredTerm;
         members[leader].kill();
-        tradeUntil(() -> answeredTerm != oldTerm, "nobody has answered since the leader was killed");
+        tradeUntil(() -> answeredTerm != oldTerm, "no response since the leader was killed");
         final long gapNs = betweenLeadersNs;
         startMember(leader);
-        tradeUntil(this::areAllIn, "member " + leader + " does not come back");
+        tradeUntil(this::areAllIn, "member " + leader + " has not rejoined");
 
         return gapNs;
     }
@@ -188,7 +188,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
             if (System.nanoTime() - startNs > TIMEOUT_NS)
             {
                 throw new LoadException(
-                    "Aeron Cluster: " + trouble + ", for " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s");
+                    "Aeron Cluster: " + trouble + "; timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s");
             }
         }
     }

@@ -96,8 +96,8 @@ final class EtcdMembers
         {
             if (!processes.get(i).isAlive())
             {
-                throw new LoadException("etcd has ended with exit code " + processes.get(i).exitValue() + "; it said last: " +
-                    Files.readAllLines(log(i), StandardCharsets.ISO_8859_1).stream().reduce("nothing", (earlier, line) -> line));
+                throw new LoadException("etcd exited with status " + processes.get(i).exitValue() + "; last log line: " +
+                    Files.readAllLines(log(i), StandardCharsets.ISO_8859_1).stream().reduce("(none)", (earlier, line) -> line));
             }
         }
     }

@@ -74,7 +74,7 @@ final class EtcdPeer implements Target
         }
         catch (final IOException | ExecutionException | TimeoutException ex)
         {
-            throw new LoadException("etcd did not come up: " + ex, ex);
+            throw new LoadException("etcd failed to start: " + ex, ex);
         }
     }
 
@@ -126,7 +126,8 @@ final class EtcdPeer implements Target
             kv.txn().If(new Cmp(key(number), Cmp.Op.GREATER, CmpTarget.modRevision(0)))
                 .Then(put(number), put(workload.drawOther(number))).commit().thenApply(TxnResponse::isSucceeded);
         final CompletableFuture<Boolean> unused = isDone.handle((hasHeld, failure) ->
-            ends.add(new End(id, null != failure ? failure.toString() : hasHeld ? null : "a key that was put is missing")));
+            ends.add(new End(id, null != failure ? failure.toString() : hasHeld ? null : "a key that was written earlier is " +
+            "missing")));
 
         return true;
     }

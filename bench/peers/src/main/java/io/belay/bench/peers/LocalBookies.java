@@ -126,7 +126,7 @@ final class LocalBookies implements AutoCloseable
         }
         catch (final Exception ex)
         {
-            throw new LoadException("the bookies did not stop in order: " + ex, ex);
+            throw new LoadException("the bookies did not shut down cleanly: " + ex, ex);
         }
         finally
         {

@@ -50,7 +50,7 @@ public final class PeersMain
                 new AeronClusterPeer(Integer.parseInt(spec.system().substring(CLUSTER.length())), spec, answers);
             case "bookkeeper" -> new BookKeeperPeer(spec, answers);
             case Workload.ETCD + "-1", Workload.ETCD + "-3" -> new EtcdPeer(spec, answers);
-            default -> throw new LoadException("there is no peer '" + spec.system() + "'");
+            default -> throw new LoadException("unknown peer system '" + spec.system() + "'");
         };
     }
 

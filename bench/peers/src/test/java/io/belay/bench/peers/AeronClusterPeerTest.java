@@ -35,7 +35,7 @@ class AeronClusterPeerTest
     {
         final String message = assertThrows(LoadException.class, () -> open(5000).close()).getMessage();
 
-        assertTrue(message.contains("not from 8 to 4096"), message);
+        assertTrue(message.contains("must be from 8 to 4096"), message);
     }
 
     @Test

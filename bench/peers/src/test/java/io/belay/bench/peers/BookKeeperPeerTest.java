@@ -31,7 +31,7 @@ class BookKeeperPeerTest
     {
         final String message = assertThrows(LoadException.class, () -> open(7).close()).getMessage();
 
-        assertTrue(message.contains("not from 8"), message);
+        assertTrue(message.contains("must be from 8"), message);
     }
 
     @Test

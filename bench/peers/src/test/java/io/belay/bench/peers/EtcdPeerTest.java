@@ -36,7 +36,7 @@ class EtcdPeerTest
     {
         final String message = assertThrows(LoadException.class, () -> open("false", "1", "false").close()).getMessage();
 
-        assertTrue(message.startsWith("etcd has ended with exit code 1"), message);
+        assertTrue(message.startsWith("etcd exited with status 1"), message);
     }
 
     @ParameterizedTest

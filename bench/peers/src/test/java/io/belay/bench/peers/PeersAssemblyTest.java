@@ -44,7 +44,7 @@ class PeersAssemblyTest
     {
         final Process process = start("zookeeper");
 
-        assertTrue(process.inputReader().lines().anyMatch("FAILED there is no peer 'zookeeper'"::equals));
+        assertTrue(process.inputReader().lines().anyMatch("FAILED unknown peer system 'zookeeper'"::equals));
         assertEquals(6, process.waitFor());
     }
 
