@@ -71,9 +71,9 @@ final class ComparedLoad implements LoadedSystem
             return Stream.ofNullable(run(plan)).toList();
         }
 
-        final long before = ContextSwitches.of(cluster.processes().pids());
+        final ContextSwitches switches = new ContextSwitches(Path.of("/proc"), cluster.processes().pids());
         final Measurement found = run(plan);
-        add(ContextSwitches.perAppend(ContextSwitches.of(cluster.processes().pids()) - before, round, plan, found), round);
+        add(ContextSwitches.perAppend(switches.count(), round, plan, found), round);
 
         return List.of(found);
     }

@@ -1,8 +1,11 @@
 package io.belay.bench.system;
 
 import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.LoadPlan;
@@ -12,19 +15,29 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 
 /**
- * Counts the context switches of a set of processes. Linux only.
+ * Counts the context switches of a set of processes from the moment this object is created. Linux only.
  */
 final class ContextSwitches
 {
-    private ContextSwitches()
+    private final Path proc;
+    private final List<Long> pids;
+    private final Map<File, Long> initialCounts;
+
+    ContextSwitches(final Path proc, final List<Long> pids)
     {
+        this.proc = proc;
+        this.pids = List.copyOf(pids);
+        initialCounts = countsByThread();
     }
 
-    /** Returns the total of all live threads since they started, or 0 if the kernel does not report it. */
-    static long of(final List<Long> pids)
+    /**
+     * Returns the context switches so far, or 0 if the kernel does not report them. A thread that has exited contributes nothing,
+     * because its counters are gone.
+     */
+    long count()
     {
-        return pids.stream().map((pid) -> new File("/proc/" + pid + "/task").listFiles())
-            .filter(Objects::nonNull).flatMap(Stream::of).mapToLong(ContextSwitches::ofThread).sum();
+        return countsByThread().entrySet().stream()
+            .mapToLong((thread) -> increase(initialCounts.getOrDefault(thread.getKey(), 0L), thread.getValue())).sum();
     }
 
     /** Returns whether context switches are reported for this load. */
@@ -37,6 +50,19 @@ final class ContextSwitches
     {
         return new Figure(Goals.SWITCHES, round, count / Math.max(1, found.rate() * plan.lengthNs() / 1e9), "/append",
             "context switches, " + plan.text());
+    }
+
+    /** A lower count means that the thread exited while it was sampled, or that a new thread has its id. */
+    private static long increase(final long initial, final long current)
+    {
+        return current < initial ? current : current - initial;
+    }
+
+    private Map<File, Long> countsByThread()
+    {
+        return pids.stream().map((pid) -> proc.resolve(pid + "/task").toFile().listFiles())
+            .filter(Objects::nonNull).flatMap(Stream::of)
+            .collect(Collectors.toMap((task) -> task, ContextSwitches::ofThread, Math::max));
     }
 
     private static long ofThread(final File task)

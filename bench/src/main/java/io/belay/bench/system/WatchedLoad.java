@@ -1,6 +1,7 @@
 package io.belay.bench.system;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,7 @@ final class WatchedLoad implements LoadedSystem
     @Override
     public Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
     {
-        final long switchesBefore = ContextSwitches.of(cluster.processes().pids());
+        final ContextSwitches counter = new ContextSwitches(Path.of("/proc"), cluster.processes().pids());
         final long lookNs = Math.max(LOOK_INTERVAL_NS_MIN, plan.windowNs() / LOOKS_A_WINDOW);
         loader.begin(plan);
         allocations.begin(plan.windowNs() > 0 && !(hasClosedLoop && LoadPlan.Kind.OPEN == plan.kind()));
@@ -75,8 +76,7 @@ final class WatchedLoad implements LoadedSystem
         final Measurement found = loader.await(plan);
         if (isCompared && ContextSwitches.areCountedIn(plan))
         {
-            final long count = ContextSwitches.of(cluster.processes().pids()) - switchesBefore;
-            switches.add(ContextSwitches.perAppend(count, round + switches.size(), plan, found));
+            switches.add(ContextSwitches.perAppend(counter.count(), round + switches.size(), plan, found));
         }
 
         return found;
