@@ -162,7 +162,8 @@ final class RunDifference
             {
                 final String unit = figures.get(0).unit();
                 changes.add(new Change(name, unit,
-                    PerRound.median(figures, Figure::value), PerRound.median(after.get(name), Figure::value), !"/s".equals(unit),
+                    PerRound.median(figures, Figure::value), PerRound.median(after.get(name), Figure::value),
+                    !unit.endsWith("/s"),
                     name.contains(Goals.ALLOCATED_PREFIX) || name.endsWith(Goals.ALLOCATION_MEAN) ? ALLOCATED_NEGLIGIBLE : 0));
             }
         });

@@ -224,6 +224,8 @@ class CheckCommandTest
     {
         assertEquals(0, checkFigure("catch-up.rate", "/s", 500_000, 600_000));
         assertEquals(1, checkFigure("catch-up.rate", "/s", 600_000, 500_000));
+        assertEquals(0, checkFigure("scan.rate", "keys/s", 500_000, 600_000));
+        assertEquals(1, checkFigure("scan.rate", "keys/s", 600_000, 500_000));
     }
 
     private Path writeAllocating(final String name, final double bytes) throws IOException
