@@ -75,7 +75,7 @@ final class SimChannel
 
     void carry(final SimStream source, final byte[] message)
     {
-        network.trace().mix(message);
+        network.trace().mix(ReplyText.strip(message));
         for (int i = ears.size() - 1; i >= 0; i--)
         {
             ears.get(i).hear(source, message);

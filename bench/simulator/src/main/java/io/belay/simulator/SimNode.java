@@ -469,9 +469,15 @@ final class SimNode
         world.durable(nodeId).onReplaced(disk.journal());
     }
 
+    /** Returns the name of the node in the messages of its readers and store. Changing it changes the hash of a run. */
+    String name()
+    {
+        return "node " + nodeId;
+    }
+
     @Override
     public String toString()
     {
-        return "node " + nodeId;
+        return name();
     }
 }

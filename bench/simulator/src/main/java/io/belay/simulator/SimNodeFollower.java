@@ -86,7 +86,7 @@ final class SimNodeFollower implements NodeFollower
     @Override
     public String nodeName()
     {
-        return node.isRunning() ? node.toString() : "";
+        return node.isRunning() ? node.name() : "";
     }
 
     @Override

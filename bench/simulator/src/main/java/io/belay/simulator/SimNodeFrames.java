@@ -56,7 +56,7 @@ final class SimNodeFrames implements FrameSource
     @Override
     public String nodeName()
     {
-        return node.toString();
+        return node.name();
     }
 
     @Override

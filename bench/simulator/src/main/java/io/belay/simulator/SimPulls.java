@@ -72,7 +72,7 @@ final class SimPulls implements AutoCloseable
         final Machine at = dice.any(machines);
         final String name = dice.any(NAMES);
         world.advance(1_000_000); // As timestamps of frames rise.
-        final Announcement made = dice.oneIn(5) ? Announcement.removal(name, at.toString()) : stage(at, name);
+        final Announcement made = dice.oneIn(5) ? Announcement.removal(name, at.name()) : stage(at, name);
         final Announcement next =
             new Announcement(name, made.length(), made.sha256(), made.origin(), made.isRemoved(), world.wallMs());
         world.tell(() -> at + (next.isRemoved() ? " removes " : " adds " + next.length() + " bytes as ") + name);
@@ -87,7 +87,7 @@ final class SimPulls implements AutoCloseable
         versions.computeIfAbsent(name, (key) -> new HashSet<>()).add(ByteBuffer.wrap(bytes));
         try
         {
-            return at.shelf.stage(Files.write(source, bytes), name, at.toString());
+            return at.shelf.stage(Files.write(source, bytes), name, at.name());
         }
         catch (final IOException ex)
         {
@@ -163,10 +163,10 @@ final class SimPulls implements AutoCloseable
         {
             world.tell(() -> this + " starts");
             final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
-                new Peer(other.toString(),
+                new Peer(other.name(),
                     new ServerConnection(send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id)))).toList();
             server = new FileServer(listen(endpoint(0)), this::send, shelf::open, RateLimiter.NONE, this::onTrouble);
-            fileDownloader = new FileDownloader(new Manifest(), shelf, toString(),
+            fileDownloader = new FileDownloader(new Manifest(), shelf, name(),
                 new FileDownloader.Sources(DownloadConfig.DEFAULT, () -> peers, null),
                 dice::nextLong, this::onTrouble);
             log.forEach(fileDownloader::onAnnouncement);
@@ -264,10 +264,16 @@ final class SimPulls implements AutoCloseable
             }
         }
 
+        /** Returns the name that identifies the machine in messages. Changing it changes the hash of a run. */
+        String name()
+        {
+            return "m" + id;
+        }
+
         @Override
         public String toString()
         {
-            return "m" + id;
+            return name();
         }
     }
 }

@@ -62,7 +62,7 @@ final class SimStore
     private void start(final SimNode node)
     {
         final StoreConfig config =
-            new StoreConfig("store", shard.market.toString(), dice.oneIn(4) ? dice.any(SIZES) : sizeBytes, historyNs, 0);
+            new StoreConfig("store", shard.market.definition.name(), dice.oneIn(4) ? dice.any(SIZES) : sizeBytes, historyNs, 0);
         final MemoryStore left = files.remove(node);
         copies.put(node, new SimStoreCopy(world, shard, node,
             null == left ? SimStoreCopy.restore(snapshot, shard.market.definition.marketId()) : left, config));

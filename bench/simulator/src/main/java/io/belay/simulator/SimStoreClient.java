@@ -57,7 +57,7 @@ final class SimStoreClient
         session = world.store().nextSession();
         home = dice.any(world.nodes());
         log = new SimShardLog(world, shard.market);
-        final List<String> nodes = world.nodes().stream().map(SimNode::toString).toList();
+        final List<String> nodes = world.nodes().stream().map(SimNode::name).toList();
         final SimulatedStoreClient.Places places = new SimulatedStoreClient.Places(
             nodes, dice.oneIn(3) ? dice.any(nodes) : null, (name) -> dial(world.nodes().get(nodes.indexOf(name))));
         client = new SimulatedStoreClient(session, TIMEOUT_NS, places, log, this::onAnswer);

@@ -50,7 +50,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
         store = new VersionedStore(tables, marketId);
         shard.checkState(this, store.state());
         log = new SimShardLog(world, shard.market);
-        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.toString(), List.of(), -world.store().nextSession()),
+        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.name(), List.of(), -world.store().nextSession()),
             store, log, this, world.nowNs());
         requests = world.network().toStore(node.nodeId).listen(node.nodeId, null, SimEar.ALL_SOURCES);
         world.tell(() -> this + " starts behind txid " + txid());

@@ -88,7 +88,7 @@ final class SimTrader
     {
         final BelayClient.Context context = new BelayClient.Context()
             .clientId(clientId)
-            .clientName(toString())
+            .clientName(name())
             .window(SimNode.CLIENT_WINDOW)
             .resendBufferLength(RESEND_BUFFER_LENGTH)
             .batchAppends(Mix.BATCHES == world.mix())
@@ -334,9 +334,15 @@ final class SimTrader
         }
     }
 
+    /** Returns the name that the client sends in messages. Changing it changes the hash of a run. */
+    String name()
+    {
+        return "trader " + (clientId >> 32) + "." + life;
+    }
+
     @Override
     public String toString()
     {
-        return "trader " + (clientId >> 32) + "." + life;
+        return name();
     }
 }
