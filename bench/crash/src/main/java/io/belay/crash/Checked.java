@@ -11,24 +11,24 @@ import io.belay.bench.audit.Frame;
 import io.belay.bench.audit.JournalFrames;
 
 /**
- * Up to where a pair was checked while trading rested: what is there need not be read again by each check, but is by the
- * last one of a pair.
+ * The point up to which a pair has been checked while trading was paused. Later checks start here, except for the last check of a
+ * pair, which reads everything again.
  *
- * @param appends    how many of each trading process.
- * @param sequences  of each journal, the next one.
- * @param heads      the last frame of each market.
- * @param soleEpochs that need one disk, of both journals.
+ * @param appends    number of checked appends of each trading process.
+ * @param sequences  next sequence of each journal.
+ * @param heads      last frame of each market.
+ * @param soleEpochs epochs with W=1, from both journals.
  */
 record Checked(List<Integer> appends, List<Long> sequences, Map<Long, Frame> heads, Set<Long> soleEpochs)
 {
-    /** Nothing yet. */
+    /** Returns the initial state, in which nothing has been checked. */
     static Checked nothing(final int traders)
     {
         return new Checked(
             Collections.nCopies(traders, 0), List.of(0L, 0L), Map.of(), Set.of());
     }
 
-    /** The same with what was read since, of two journals that are equal. */
+    /** Returns this state extended by the frames read since. The two journals must be equal. */
     Checked and(final List<Integer> counts, final JournalFrames one, final JournalFrames other)
     {
         final Map<Long, Frame> newest = new HashMap<>(heads);

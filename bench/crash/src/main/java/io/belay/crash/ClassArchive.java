@@ -15,11 +15,11 @@ import io.belay.bench.process.JavaCommand;
 import io.belay.support.child.Jvm;
 
 /**
- * The classes of the processes under test, read and laid out once, so that each of the many that are started later takes
- * a third of the processor's time for it. Of one thread.
+ * A class data sharing (CDS) archive for the processes under test, which cuts the CPU time of each later start to a third. Not
+ * thread-safe.
  * <p>
- * The first processes write down what they load. The archive of an assembled jar stays beside it for later runs. What
- * cannot be made here is done without.
+ * The first processes record the classes that they load. The archive of an assembled jar is kept next to the jar for later runs.
+ * If no archive can be created, processes start without one.
  */
 final class ClassArchive
 {
@@ -31,24 +31,24 @@ final class ClassArchive
     private boolean isTried;
 
     /**
-     * @param folder for the archive.
-     * @param java   of this process.
-     * @param flags  of all processes under test.
-     * @throws IOException when it cannot be told how old an archive is that is there.
+     * @param folder directory for the archive.
+     * @param java   command that started this process.
+     * @param flags  JVM flags of all processes under test.
+     * @throws IOException if the modification time of an existing archive cannot be read.
      */
     ClassArchive(final Path folder, final JavaCommand java, final List<String> flags) throws IOException
     {
         this.folder = folder;
         this.java = java.withFlags(flags);
         final Path jar = Path.of(java.classPath().split(File.pathSeparator, -1)[0]).toAbsolutePath();
-        isTried = java.classPath().contains(File.pathSeparator); // A build's tests have one by themselves.
+        isTried = java.classPath().contains(File.pathSeparator); // The tests of a build have their own archive.
         archive = Files.isWritable(jar.getParent()) ?
             jar.resolveSibling(jar.getFileName() + ".jsa") : folder.resolve("classes.jsa");
         isThere = Files.exists(archive) &&
             Files.getLastModifiedTime(archive).compareTo(Files.getLastModifiedTime(jar)) > 0;
     }
 
-    /** The command that starts one more process. */
+    /** Returns the command for starting the next process. */
     JavaCommand java()
     {
         if (isThere)
@@ -66,7 +66,7 @@ final class ClassArchive
         return java.withFlags(List.of("-XX:DumpLoadedClassList=" + lists.get(lists.size() - 1)));
     }
 
-    /** Makes it of all that was loaded by now, the first time that it is called. */
+    /** Creates the archive from the classes loaded so far. Only the first call has an effect. */
     void make() throws IOException, InterruptedException
     {
         if (isThere || isTried)
@@ -84,11 +84,11 @@ final class ClassArchive
         }
         catch (final IOException ignore)
         {
-            // Another Java may know no such archive.
+            // Other JVMs may not support CDS archives.
         }
     }
 
-    /** The last line of a process that was killed may have been cut. */
+    /** Returns the recorded classes, ignoring an incomplete last line, which a killed process may leave. */
     private List<String> loaded() throws IOException
     {
         final List<String> all = new ArrayList<>();

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs rounds of faults against real processes and checks that nothing acknowledged was lost.
+ * The {@code belay crash} command: injects rounds of faults into real processes and checks that no acknowledged append is lost.
  */
 @Command(
     name = "crash",
@@ -119,7 +119,7 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
         {
             Thread.currentThread().interrupt();
 
-            return Order.EXIT_INTERRUPTED; // The sum until then was told.
+            return Order.EXIT_INTERRUPTED; // The summary so far has been printed.
         }
     }
 

@@ -14,15 +14,18 @@ import io.belay.bench.process.ShutdownHook;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * All rounds of a run, on one pair of machines after the other. Of one thread; when the process
- * is told to end, what it has mounted is taken down first.
+ * Runs all rounds, on one pair of machines after another. Not thread-safe. If the process is asked to terminate, its mounts are
+ * removed first.
  */
 final class CrashRun implements AutoCloseable
 {
-    /** To begin a pair takes as long as some faults do, and so does reading its journals from their beginning at its end. */
+    /**
+     * A pair serves several rounds, because starting it and finally reading its complete journals each take as long as several
+     * faults.
+     */
     private static final int ROUNDS_A_PAIR_MIN = 4;
     private static final int ROUNDS_A_PAIR_MAX = 10;
-    /** Rounds: a kind that finds nothing to do in all of them never will. */
+    /** Maximum number of rounds for injecting each fault kind once. A kind that has had no effect by then never will. */
     private static final int ONE_DEAL_MAX = 2 * Faults.ALL.size();
     private static final long EXIT_TIMEOUT_S = 180;
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -41,10 +44,10 @@ final class CrashRun implements AutoCloseable
     private volatile Thread runner;
 
     /**
-     * @param settings of the run.
-     * @param screen   told each line.
-     * @throws RunException when there is nothing that could be done here.
-     * @throws IOException  when the run's directories cannot be made.
+     * @param settings settings of the run.
+     * @param screen   receives each line of output.
+     * @throws RunException if this machine supports none of the requested faults.
+     * @throws IOException if the run's directories cannot be created.
      */
     CrashRun(final Settings settings, final Consumer<String> screen) throws RunException, IOException
     {
@@ -64,7 +67,7 @@ final class CrashRun implements AutoCloseable
         onExit = new ShutdownHook("crash-cleanup", this::closeOnExit);
     }
 
-    /** Mounts and namespaces would outlive this process. The thread that uses them takes them down, when it is told to. */
+    /** Interrupts the running thread and waits for it to remove the mounts and namespaces, which would outlive this process. */
     private void closeOnExit()
     {
         final Thread user = runner;
@@ -98,7 +101,7 @@ final class CrashRun implements AutoCloseable
                 tally.add(pair.appends(pair.nothingChecked()));
             }
 
-            tally.table().forEach(screen); // Of what was done until then.
+            tally.table().forEach(screen); // Summary of the rounds completed so far.
             throw ex;
         }
 
@@ -131,20 +134,20 @@ final class CrashRun implements AutoCloseable
         }
     }
 
-    /** Whether there is to be a round of this number. */
+    /** Returns whether the round with this number should be run. */
     private boolean isDue(final int number)
     {
         return settings.isOneDeal() ? !deck.isDealtOut() && number <= ONE_DEAL_MAX : number <= settings.rounds();
     }
 
-    /** Whether the round of this number is the last one of its pair. */
+    /** Returns whether the round with this number is the last one of its pair. */
     private boolean isPairDone(final int number)
     {
         return 0 == roundsLeft || !isDue(number + 1) || !deck.fits(pair.layout()) ||
             pair.traders().stream().anyMatch((trader) -> trader.history().isFull());
     }
 
-    /** Random begins alike for seeds that are close to each other. */
+    /** Scrambles the seed, because {@link Random} produces similar first values for similar seeds. */
     private long seedOf(final int number)
     {
         return new SplittableRandom(settings.seed() + number * GOLDEN_GAMMA).nextLong();
@@ -191,7 +194,7 @@ final class CrashRun implements AutoCloseable
     @Override
     public void close() throws IOException
     {
-        final boolean wasInterrupted = Thread.interrupted(); // What follows waits for programs to end.
+        final boolean wasInterrupted = Thread.interrupted(); // The cleanup waits for child processes to exit.
         try
         {
             closePair();

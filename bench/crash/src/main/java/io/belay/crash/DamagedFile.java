@@ -6,37 +6,39 @@ import java.util.regex.Pattern;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * The one file of a journal whose bytes a fault has changed: a reader must refuse it, and has no other reason to end so. Whoever
- * began to read before the file was replaced may still come upon it later.
+ * Tracks the one journal file that a fault has corrupted. A reader may exit with a corruption error for this file and for no
+ * other. A reader that started before the file was replaced may still encounter it afterwards.
  */
 final class DamagedFile
 {
-    /** Only a disk says so, when its power is cut while somebody reads. */
+    /** The error that a reader gets when the disk loses power during a read. */
     private static final String DISK_GONE = "Input/output error";
 
     private Pattern onDisk;
     private Pattern open;
 
-    /** A byte is changed. A node that starts may move the file to another folder of its journal. */
+    /**
+     * Records that a byte of the file is being corrupted. A starting node may move the file to another directory of its journal.
+     */
     void begin(final Path journal, final Path file)
     {
         onDisk = Pattern.compile(Pattern.quote(journal + "/") + "\\w+" + Pattern.quote("/" + file.getFileName() + " "));
         open = onDisk;
     }
 
-    /** The journal is whole again, or another one. */
+    /** Records that the journal has been repaired or replaced. */
     void end()
     {
         onDisk = null;
     }
 
-    /** A reader starts. */
+    /** Records that a reader is starting. */
     void onReader()
     {
         open = onDisk;
     }
 
-    /** Whether this is why a reader has ended. */
+    /** Returns whether the corrupted file, or a power cut, explains a reader's exit. */
     boolean explains(final int exitCode, final String lastWords)
     {
         return ExitCodes.CORRUPTION == exitCode &&

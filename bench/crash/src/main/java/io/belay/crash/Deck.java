@@ -9,7 +9,8 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * The kinds of faults that a run may inject, dealt in a seeded order, so that each has its turn before any has its next.
+ * Selects the fault kinds of a run in a seeded random order, like dealing from a shuffled deck: every kind is selected once
+ * before any is repeated.
  */
 final class Deck
 {
@@ -19,8 +20,8 @@ final class Deck
     private boolean isDealt;
 
     /**
-     * @param allowed by the settings.
-     * @param whyNot  why this system cannot do a kind, or null.
+     * @param allowed kinds that the settings allow.
+     * @param whyNot  returns the reason why this machine does not support a kind, or null if it does.
      */
     Deck(final List<FaultKind> allowed, final Function<FaultKind, String> whyNot)
     {
@@ -43,25 +44,27 @@ final class Deck
         return kinds.isEmpty();
     }
 
-    /** The kinds that this system cannot do, each with the reason. */
+    /** Returns the kinds that this machine does not support, each with the reason. */
     Map<String, String> skipped()
     {
         return skipped;
     }
 
-    /** Whether each kind has had its turn, and none its next. */
+    /** Returns whether every kind has been selected and the next cycle has not started. */
     boolean isDealtOut()
     {
         return isDealt && waiting.isEmpty();
     }
 
-    /** Whether any that is due can be done to a pair that is set up so. */
+    /** Returns whether any pending kind applies to a pair with this layout. */
     boolean fits(final Layout layout)
     {
         return due().stream().anyMatch((kind) -> kind.fits(layout));
     }
 
-    /** The same for the pair after another one: it must fit all that is due and did not fit that one. */
+    /**
+     * Returns whether a layout is suitable after {@code before}: it must also fit every pending kind that {@code before} did not.
+     */
     boolean fits(final Layout layout, final Layout before)
     {
         return fits(layout) && due().stream().allMatch((kind) -> kind.fits(before) || kind.fits(layout));
@@ -72,13 +75,15 @@ final class Deck
         return waiting.isEmpty() ? kinds : waiting;
     }
 
-    /** One that found nothing to do has its turn again. */
+    /** Returns a kind that had no effect to the pending kinds. */
     void putBack(final FaultKind kind)
     {
         waiting.add(kind);
     }
 
-    /** The next that is due and can be done to this pair as it is, or null; those passed over come first later. */
+    /**
+     * Returns the next pending kind that applies to the pair in its current state, or null. Skipped kinds keep their priority.
+     */
     FaultKind draw(final Layout layout, final boolean isAlive, final boolean isCalm, final Random random)
     {
         if (waiting.isEmpty())

@@ -16,22 +16,22 @@ import io.belay.node.cli.ExitCodes;
 import org.agrona.IoUtil;
 
 /**
- * What befalls disks: they lose their power, fill up, refuse, take their time or rot.
+ * Disk faults: power loss, a full disk, failing or slow fsyncs, and corruption.
  */
 final class DiskFaults
 {
     private static final int FULL_MS_MIN = 1_000;
     private static final int FULL_MS_MAX = 3_000;
-    /** What was promised before the refusal is heard before it. */
+    /** Delay before an fsync fails, so that earlier acknowledgements reach the clients before the failure. */
     private static final long REFUSAL_DELAY_US = 300_000;
-    /** While nothing is appended there is nothing to sync. */
+    /** Maximum wait for an fsync. None occurs while nothing is appended. */
     private static final long SYNC_TIMEOUT_MS = 3_000;
     private static final long LAST_WORDS_MS = 1_000;
     private static final int SLOW_US_MIN = 20_000;
     private static final int SLOW_US_MAX = 1_500_000;
     private static final int SLOW_MS_MIN = 1_000;
     private static final int SLOW_MS_MAX = 2_500;
-    /** Most of a file is room for what comes. */
+    /** Attempts to find a written byte, since most of a file is preallocated zeros. */
     private static final int WRITTEN_TRIES = 4096;
 
     private DiskFaults()
@@ -39,12 +39,12 @@ final class DiskFaults
     }
 
     /**
-     * The power of one machine's disk, or of both at once, goes; the nodes die, and the disks come back with what was on
-     * them.
+     * Cuts the power of one machine's disk, or of both at once. The nodes are killed, and the disks return with only the data
+     * that had reached them.
      * <p>
-     * When one is cut, whatever was on two disks must live on at the other. When both are, or the only one that holds it, an
-     * acknowledgement that was heard after the cut began may rest on a sync that returned while the file system was going down,
-     * and does not count if its append was sent before the cut had ended.
+     * If one disk is cut, every append acknowledged at W=2 must survive on the other. If both are cut, or the only one that has
+     * an append, an acknowledgement received after the cut began may depend on an fsync that returned while the file system was
+     * shutting down. Such an acknowledgement is not checked if its append was sent before the cut ended.
      */
     static Fault cutPower(final String name, final Pair pair, final Random random, final boolean isBoth)
         throws IOException, InterruptedException
@@ -71,7 +71,7 @@ final class DiskFaults
         return Fault.over(name + (isBoth ? "" : " of " + first.name()));
     }
 
-    /** A disk has no free block, while trading processes write as much as they can; then there is room again. */
+    /** Fills a disk while the trading processes append as fast as they can, and later frees the space. */
     static Fault fill(final String name, final Pair pair, final Random random) throws IOException
     {
         final Machine machine = pair.machine(random.nextInt(2));
@@ -86,8 +86,8 @@ final class DiskFaults
     }
 
     /**
-     * A disk refuses one sync, or all of them, or takes its time. A node whose disk has refused must end, and not one append
-     * may be acknowledged after that, until it was started again.
+     * Makes one fsync or all fsyncs of a disk fail, or delays them. After a failed fsync the node must exit, and no append may be
+     * acknowledged until the node has been restarted.
      */
     static Fault disturb(final String name, final Pair pair, final Random random, final FaultControl.Mode mode)
         throws InterruptedException
@@ -121,7 +121,7 @@ final class DiskFaults
         }
 
         machine.excuseEnd();
-        final String before = housekeepingAwaited(machine); // After a full disk there is one already.
+        final String before = housekeepingAwaited(machine); // A full disk may already have caused such a line.
         machine.control().disk(mode, REFUSAL_DELAY_US);
         Pair.await(SYNC_TIMEOUT_MS, () -> 0 != machine.control().failedAtNs() || !machine.isNodeAlive());
         final long failedAtNs = machine.control().failedAtNs();
@@ -152,13 +152,19 @@ final class DiskFaults
         return Fault.over(name + " of " + machine.name() + ", ended with " + machine.node().exitCode());
     }
 
-    /** A node says once that it waits: of a sync of its next file that fails meanwhile there is no word to go by. */
+    /**
+     * Returns whether the node is waiting for its disk. The node logs this only once, so a failed fsync of its next file during
+     * the wait could not be recognised.
+     */
     private static boolean isWaiting(final Machine machine)
     {
         return machine.status().filter(NodeStatus::isJournalWaiting).isPresent();
     }
 
-    /** Nothing that was acknowledged rests on a summary or the next file: when one sync of those fails, the node goes on. */
+    /**
+     * Returns whether the failed fsync was that of a summary or of the next file. No acknowledgement depends on these, so the
+     * node keeps running.
+     */
     private static boolean isOfHousekeeping(final Machine machine, final FaultControl.Mode mode, final String before)
     {
         final String now = housekeepingAwaited(machine);
@@ -166,7 +172,7 @@ final class DiskFaults
         return FaultControl.Mode.FAIL_ONCE == mode && !now.isEmpty() && !now.equals(before);
     }
 
-    /** The lines that say so. */
+    /** Returns the node's log lines that report waiting for a summary or the next file. */
     private static String housekeepingAwaited(final Machine machine)
     {
         return machine.node().lastOutput().lines()
@@ -174,8 +180,9 @@ final class DiskFaults
     }
 
     /**
-     * One byte of a journal changes while its node is down. The node must mend it from the other, or refuse the journal; then an
-     * operator takes that away, and the node is filled anew. What was damaged is never handed to anybody: the checks compare.
+     * Corrupts one byte of a journal while its node is down. The node must either repair the journal from the other node or
+     * refuse it. In the latter case the journal is deleted, as an operator would do, and the node is resynchronised. The checks
+     * verify that corrupt data is never delivered.
      */
     static Fault rot(final String name, final Pair pair, final Random random)
         throws IOException, InterruptedException, StuckException
@@ -216,7 +223,7 @@ final class DiskFaults
         return Fault.over(place + ": found by verify, filled anew");
     }
 
-    /** What an operator does with a journal that is refused. */
+    /** Deletes the node's directory and lets the node resynchronise, as an operator does with a refused journal. */
     private static void fillAnew(final Pair pair, final Machine machine)
         throws IOException, InterruptedException, StuckException
     {

@@ -3,12 +3,12 @@ package io.belay.crash;
 import java.io.IOException;
 
 /**
- * A fault that was injected.
+ * An injected fault.
  *
- * @param text    what was done, in a few words.
- * @param isDone  whether it was: a process may have ended just before.
- * @param holdMs  how long it should last; 0 when it is over already.
- * @param healing that ends it. Processes that it has ended are started again by the pair.
+ * @param text    short description of what was done.
+ * @param isDone  whether the fault had an effect; its target may have exited just before.
+ * @param holdMs  how long the fault should last; 0 if it is already over.
+ * @param healing action that ends the fault. The pair restarts any processes that the fault has terminated.
  */
 record Fault(String text, boolean isDone, long holdMs, Healing healing)
 {
@@ -16,31 +16,31 @@ record Fault(String text, boolean isDone, long holdMs, Healing healing)
     {
     };
 
-    /** How to end a fault. */
+    /** The action that ends a fault. */
     @FunctionalInterface
     interface Healing
     {
         /**
-         * @throws IOException          when this system fails to.
-         * @throws InterruptedException when this thread is told to stop.
-         * @throws StuckException       when the pair behaves as it never may.
+         * @throws IOException if the operating system fails to end the fault.
+         * @throws InterruptedException if the thread is interrupted.
+         * @throws StuckException if the pair misbehaves so that the round cannot continue.
          */
         void heal() throws IOException, InterruptedException, StuckException;
     }
 
-    /** One that is over. */
+    /** Returns a fault that is already over. */
     static Fault over(final String text)
     {
         return new Fault(text, true, 0, NOTHING);
     }
 
-    /** One that found nothing to do. */
+    /** Returns a fault that had no effect. */
     static Fault missed(final String text)
     {
         return new Fault(text, false, 0, NOTHING);
     }
 
-    /** One that lasts until it is healed. */
+    /** Returns a fault that lasts until it is healed. */
     static Fault of(final String text, final long holdMs, final Healing healing)
     {
         return new Fault(text, true, holdMs, healing);

@@ -7,7 +7,8 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Tells the library that is preloaded into the processes of one machine what to do: its layout is told there.
+ * Controls the fault library that is preloaded into the processes of one machine, through a memory-mapped file. The layout of
+ * that file is documented in {@code faults.c}.
  */
 final class FaultControl implements AutoCloseable
 {
@@ -21,18 +22,18 @@ final class FaultControl implements AutoCloseable
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer buffer;
 
-    /** What the disk does. */
+    /** The behaviour of fsync. */
     enum Mode
     {
-        /** What it should. */
+        /** Normal operation. */
         WELL(0),
-        /** The next sync fails, the ones after it do not. */
+        /** The next fsync fails; later ones succeed. */
         FAIL_ONCE(1),
-        /** All syncs fail. */
+        /** Every fsync fails. */
         FAIL(2),
-        /** All syncs take their time. */
+        /** Every fsync is delayed. */
         DELAY(3),
-        /** No sync comes back until it is well again. */
+        /** Every fsync blocks until the mode returns to normal. */
         HOLD(4);
 
         private final int code;
@@ -73,7 +74,7 @@ final class FaultControl implements AutoCloseable
         buffer.putLongVolatile(MODE, mode.code);
     }
 
-    /** When the first sync failed since the disk was told to, on the clock of nanoTime; 0 when none did. */
+    /** Returns the {@link System#nanoTime} of the first fsync failure since the mode was set, or 0 if there was none. */
     long failedAtNs()
     {
         return buffer.getLongVolatile(FAILED_AT_NS);

@@ -6,53 +6,53 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * A way in which something goes wrong, or an operator does something.
+ * A type of fault or operator action.
  *
- * @param name      in the words of the command line: a group, a hyphen, and what of it.
- * @param injection that does it.
- * @param needs     without which it cannot be done, or means nothing.
+ * @param name      name on the command line: a group and a variant, joined by a hyphen.
+ * @param injection action that injects the fault.
+ * @param needs     conditions without which the fault is impossible or meaningless.
  */
 record FaultKind(String name, Injection injection, List<Need> needs)
 {
-    /** What a kind needs of this system, of a pair's layout, or of the pair's state. */
+    /** A requirement on this machine, on a pair's layout or on a pair's state. */
     enum Need
     {
         VOLUMES,
         LIBRARY,
         NAMESPACES,
         NFT,
-        /** A driver that is a process of its own. */
+        /** The media driver runs in a separate process. */
         DRIVER,
         COORDINATOR,
-        /** All of the pair runs. */
+        /** All processes of the pair are running. */
         LIVING,
-        /** Nothing is wrong when it begins. */
+        /** No other fault is active when this one starts. */
         CALM
     }
 
-    /** Does it, to a pair that may suffer from other faults already. */
+    /** Injects a fault into a pair, in which other faults may already be active. */
     @FunctionalInterface
     interface Injection
     {
         /**
-         * @param name   of the kind.
-         * @param pair   to do it to.
-         * @param random for all choices.
-         * @return what was done and not healed yet.
-         * @throws IOException          when this system fails to do it.
-         * @throws InterruptedException when this thread is told to stop.
-         * @throws StuckException       when the pair behaves as it never may.
+         * @param name   name of the fault kind.
+         * @param pair   target of the fault.
+         * @param random source of all random choices.
+         * @return the injected fault, not yet healed.
+         * @throws IOException if the operating system fails to inject the fault.
+         * @throws InterruptedException if the thread is interrupted.
+         * @throws StuckException if the pair misbehaves so that the round cannot continue.
          */
         Fault inject(String name, Pair pair, Random random) throws IOException, InterruptedException, StuckException;
     }
 
-    /** Why this system cannot do it, or null. */
+    /** Returns the reason why this machine does not support this kind, or null if it does. */
     String whyNot(final Workbench bench)
     {
         return needs.stream().map(bench::whyNot).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
-    /** Whether it means anything for a pair that is set up so. */
+    /** Returns whether this kind applies to a pair with the given layout. */
     boolean fits(final Layout layout)
     {
         return needs.stream().allMatch(layout::has);

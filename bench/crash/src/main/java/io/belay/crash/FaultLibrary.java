@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The library that is preloaded into processes under test, compiled where it is to run.
+ * The native library that is preloaded into the processes under test to inject disk and clock faults. It is compiled on the
+ * machine that runs the harness.
  */
 final class FaultLibrary
 {
@@ -20,7 +21,7 @@ final class FaultLibrary
         this.path = path;
     }
 
-    /** Why there can be none here, or null. */
+    /** Returns the reason why the library cannot be compiled on this machine, or null if it can. */
     static String whyNot()
     {
         return COMPILERS.stream().anyMatch(Program::isThere) ? null : "no C compiler";
@@ -41,7 +42,7 @@ final class FaultLibrary
         return new FaultLibrary(library);
     }
 
-    /** What a process is to find in its environment, as words of the program {@code env}. */
+    /** Returns the environment variables for a process under test, as arguments for {@code env}. */
     List<String> environment(final FaultControl control, final boolean hasDisk)
     {
         return List.of(

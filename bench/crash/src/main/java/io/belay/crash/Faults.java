@@ -6,11 +6,11 @@ import io.belay.crash.FaultKind.Injection;
 import io.belay.crash.FaultKind.Need;
 
 /**
- * All kinds of faults, and of what operators do.
+ * The list of all fault kinds, including operator actions.
  */
 final class Faults
 {
-    /** In the order of the table. */
+    /** All kinds, in the order of the summary table. */
     static final List<FaultKind> ALL = List.of(
         kind("kill-owner", kill(Target.OWNER)),
         kind("kill-standby", kill(Target.STANDBY)),
@@ -26,11 +26,11 @@ final class Faults
         kind("pause-reader", pause(Target.READER), Need.LIVING),
         kind("power-one", (name, pair, random) -> DiskFaults.cutPower(name, pair, random, false), Need.VOLUMES),
         kind("power-both", (name, pair, random) -> DiskFaults.cutPower(name, pair, random, true), Need.VOLUMES),
-        kind("disk-full", DiskFaults::fill, Need.VOLUMES, Need.LIVING), // Without room a node does not start, and says so.
+        kind("disk-full", DiskFaults::fill, Need.VOLUMES, Need.LIVING), // A node refuses to start on a full disk.
         kind("disk-fail-once", disk(FaultControl.Mode.FAIL_ONCE), Need.LIBRARY, Need.LIVING),
         kind("disk-fail", disk(FaultControl.Mode.FAIL), Need.LIBRARY, Need.LIVING),
         kind("disk-delay", disk(FaultControl.Mode.DELAY), Need.LIBRARY, Need.LIVING),
-        kind("disk-rot", DiskFaults::rot, Need.CALM), // The other copy must be whole.
+        kind("disk-rot", DiskFaults::rot, Need.CALM), // The other replica must be intact.
         kind("partition-full", (name, pair, random) -> LinkFaults.partition(name, pair, random, false), Need.NAMESPACES),
         kind("partition-one-way", (name, pair, random) -> LinkFaults.partition(name, pair, random, true), Need.NAMESPACES),
         kind("link-loss", (name, pair, random) -> LinkFaults.disturb(name, pair, random, true), Need.NAMESPACES, Need.NFT),

@@ -18,8 +18,8 @@ import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 
 /**
- * A reader as the harness sees it: {@code belay read --resume}, started again whenever it has died. Over all its lives it must
- * print each committed frame, in order. What a killed one has printed last may come again.
+ * Runs {@code belay read --resume}, restarts it whenever it has died, and checks its output. Across all restarts the reader must
+ * print every committed frame in order. The last frames that a killed reader printed may be repeated.
  */
 final class Follower implements AutoCloseable
 {
@@ -33,7 +33,7 @@ final class Follower implements AutoCloseable
 
     private final Machine machine;
     private final Path file;
-    /** By market: the epoch of each frame, the first at 0. Written by the thread that hears the process. */
+    /** For each market, the epoch of each frame, indexed by txid - 1. Written by the thread that reads the process's output. */
     private final Map<String, List<String>> epochs = new HashMap<>();
     private final Violations violations = new Violations();
     private final DamagedFile damaged = new DamagedFile();
@@ -56,7 +56,7 @@ final class Follower implements AutoCloseable
         return process;
     }
 
-    /** What it must refuse. */
+    /** Returns the corrupted file that the reader is expected to refuse. */
     DamagedFile damaged()
     {
         return damaged;
@@ -76,7 +76,7 @@ final class Follower implements AutoCloseable
             "--payload", "none"), false, "20", this::onLine);
     }
 
-    /** Why the last one has ended. */
+    /** Checks why the previous reader process exited. */
     private void look() throws IOException
     {
         if (null == process || KILLED == process.exitCode() || NO_NODE == process.exitCode())
@@ -86,7 +86,7 @@ final class Follower implements AutoCloseable
 
         if (REFUSED == process.exitCode() && process.lastOutput().contains("accepted the loss"))
         {
-            begin(); // As whoever reads has to, when an operator has given up what was read.
+            begin(); // Any reader must restart when frames that it has read are discarded.
         }
         else if (!damaged.explains(process.exitCode(), process.lastOutput()))
         {
@@ -105,7 +105,7 @@ final class Follower implements AutoCloseable
         final Matcher frame = FRAME.matcher(line);
         if (!frame.matches())
         {
-            return; // It says that a node is gone, or why it ends.
+            return; // A message about a lost node, or the reason for exiting.
         }
 
         final List<String> seen = epochs.get(frame.group(1));
@@ -140,7 +140,10 @@ final class Follower implements AutoCloseable
         return epochs.values().stream().mapToLong(List::size).sum();
     }
 
-    /** Nobody appends now: it comes to the end of each market, and has got what the journals hold. */
+    /**
+     * Checks that the reader reaches the end of each market and has received the same frames as the journals contain. Trading
+     * must be paused.
+     */
     Violations check(final Map<Long, Frame> heads, final Map<Long, List<Frame>> journal)
         throws IOException, InterruptedException
     {

@@ -19,7 +19,8 @@ import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 
 /**
- * Compares what trading processes were told with what a journal holds. Of one thread, and no file: it sees lists.
+ * Compares the outcomes that trading processes received with the contents of journals. Works on lists of frames and reads no
+ * files. Not thread-safe.
  */
 final class HistoryCheck
 {
@@ -27,7 +28,7 @@ final class HistoryCheck
     private final List<Append> appends;
 
     /**
-     * @param appends of all trading processes.
+     * @param appends the appends of all trading processes.
      */
     HistoryCheck(final List<Append> appends)
     {
@@ -41,13 +42,16 @@ final class HistoryCheck
         return violations;
     }
 
-    /** Every acknowledgement is in a journal, as it was given; those of a time of doubt may be missing. */
+    /**
+     * Checks that a journal contains every acknowledged append as it was acknowledged. Appends that overlap one of the
+     * {@code doubts} intervals may be missing.
+     */
     HistoryCheck holds(final String node, final Map<Long, List<Frame>> journal, final List<Span> doubts)
     {
         return holds(node, journal, doubts, (append) -> true);
     }
 
-    /** The same of what the journal of a machine must hold before anything is brought up to date. */
+    /** Like {@link #holds}, but only for the appends that this machine's journal must contain before it has caught up. */
     HistoryCheck holdsAlready(
         final String node, final int index, final Map<Long, List<Frame>> journal, final List<Span> doubts)
     {
@@ -58,7 +62,8 @@ final class HistoryCheck
         final String node, final Map<Long, List<Frame>> journal, final List<Span> doubts,
         final Predicate<Append> isToBeHeld)
     {
-        // Of what the other machine has acknowledged alone, this one may hold an earlier attempt that it will take back.
+        // For an append that the other machine acknowledged at W=1, this journal may contain an earlier attempt that it will
+        // truncate.
         final JournalAudit audit = new JournalAudit(node, appends.stream().filter(isToBeHeld).toList(), Map.of());
         journal.values().forEach((frames) -> frames.forEach(audit::acknowledged));
         audit.holds((append) -> doubts.stream().noneMatch((doubt) -> isInDoubt(append, doubt)));
@@ -67,7 +72,7 @@ final class HistoryCheck
         return this;
     }
 
-    /** A cut of one machine says nothing about what was on two disks. */
+    /** Returns whether a power cut excuses the loss of an append. A cut of one machine never excuses an append at W=2. */
     private static boolean isInDoubt(final Append append, final Span doubt)
     {
         final boolean isMeant = Span.NO_NODE == doubt.node() ||
@@ -76,13 +81,13 @@ final class HistoryCheck
         return isMeant && doubt.touches(append.sentNs(), append.endedNs());
     }
 
-    /** What stands in a journal stands there once and in order, and was sent by somebody and not refused. */
+    /** Checks that every frame of a journal occurs once and in order, was sent by a client, and was not refused. */
     HistoryCheck isSound(final String node, final Map<Long, List<Frame>> journal)
     {
         return isSound(node, journal, Map.of());
     }
 
-    /** The same of what stands behind the last frame of each market that was checked before. */
+    /** Applies the same check to the frames after {@code heads}, the last checked frame of each market. */
     HistoryCheck isSound(final String node, final Map<Long, List<Frame>> journal, final Map<Long, Frame> heads)
     {
         final JournalAudit audit = new JournalAudit(node, appends, heads);
@@ -92,7 +97,7 @@ final class HistoryCheck
         return this;
     }
 
-    /** Two journals hold the same frames, entry for entry. */
+    /** Checks that two journals contain identical frames. */
     HistoryCheck areEqual(final Map<Long, List<Frame>> one, final Map<Long, List<Frame>> other)
     {
         final Set<Long> marketIds = new HashSet<>(one.keySet());
@@ -116,7 +121,10 @@ final class HistoryCheck
         return this;
     }
 
-    /** What clients were told fits together: no txid twice, and what was sent after an acknowledgement comes after it. */
+    /**
+     * Checks that the outcomes are consistent with each other: no txid is assigned twice, and an append that was sent after
+     * another was acknowledged is ordered after it.
+     */
     HistoryCheck isConsistent()
     {
         appends.stream().filter(Append::isDurable).collect(Collectors.groupingBy(Append::marketId)).values().forEach((durable) ->

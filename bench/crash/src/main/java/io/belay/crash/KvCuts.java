@@ -22,7 +22,8 @@ import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
 
 /**
- * One store on a disk of its own, whose power is cut again and again. It may be closed from another thread.
+ * Repeatedly cuts the power of a disk that holds one key-value store, and checks the store after each cut. {@link #close} may be
+ * called from another thread.
  */
 final class KvCuts implements AutoCloseable
 {
@@ -32,7 +33,7 @@ final class KvCuts implements AutoCloseable
     private static final int STALL_FRAMES_MAX = 1000;
     private static final int PAGE_BYTES = 4096;
     private static final int STRETCHES_MAX = 64;
-    /** A stretch that is written back has up to 2 to the power of this pages. */
+    /** Log2 of the maximum number of pages in a range that is written back. */
     private static final int STRETCH_BITS_MAX = 8;
 
     private final Path folder;
@@ -48,7 +49,7 @@ final class KvCuts implements AutoCloseable
     private int writerCount;
     private boolean isClosed;
 
-    /** @param folder for the image, its mount point and the logs. */
+    /** @param folder directory for the disk image, its mount point and the logs. */
     KvCuts(final Path folder, final SplittableRandom random, final Consumer<String> screen)
     {
         this.folder = folder;
@@ -57,7 +58,7 @@ final class KvCuts implements AutoCloseable
         scriptSeed = random.nextLong();
     }
 
-    /** Makes the disk and the store. */
+    /** Creates the disk and the store. */
     void begin(final Volume.Kind kind) throws RunException, IOException, InterruptedException
     {
         mount(kind);
@@ -80,7 +81,7 @@ final class KvCuts implements AutoCloseable
         }
     }
 
-    /** Answers whether the store is sound afterwards. If not, it is of no further use. */
+    /** Cuts the power once and returns whether the store is intact afterwards. If it is not, it cannot be used again. */
     boolean cut(final int number) throws RunException, IOException, InterruptedException
     {
         Until.holds(LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS),
@@ -105,7 +106,10 @@ final class KvCuts implements AutoCloseable
         return isSound;
     }
 
-    /** Answers what was known to be stored before: a sync that returns while a file system goes down may lie. */
+    /**
+     * Writes back random pages and cuts the power. Returns the txid known to be durable before the cut, because an fsync that
+     * returns while the file system is shutting down may falsely report success.
+     */
     private synchronized long writeBackAndCut() throws RunException, IOException
     {
         requireOpen();
@@ -139,18 +143,18 @@ final class KvCuts implements AutoCloseable
     private void killWriter() throws IOException, InterruptedException
     {
         writer.kill();
-        if (!writer.awaitExit(PATIENCE_MS)) // Also for its last lines, which must not count as the next one's.
+        if (!writer.awaitExit(PATIENCE_MS)) // Also drains its output, which must not be attributed to the next writer.
         {
             throw new IOException("the writer (pid " + writer.pid() + ") outlives kill -9");
         }
     }
 
-    /** Answers whether it has found the store sound. */
+    /** Starts a writer, and returns whether it found the store intact. */
     private boolean startWriter(final long knownTxid) throws RunException, IOException, InterruptedException
     {
         final List<String> flags = new ArrayList<>(Workbench.JVM_FLAGS);
-        flags.add("-XX:ErrorFile=" + folder.resolve("hs_err.log")); // Damage may crash LMDB.
-        // By chance few cuts would fall between a commit and the writing of its pages, where the danger is.
+        flags.add("-XX:ErrorFile=" + folder.resolve("hs_err.log")); // Corruption may crash LMDB.
+        // Without a stall, few cuts would hit the critical window between a commit and the writing of its pages.
         isToStall = random.nextBoolean();
         isStalled = false;
         final List<String> command = JavaCommand.ofThisProcess().withFlags(flags).running(KvWriter.class, List.of(
@@ -203,7 +207,7 @@ final class KvCuts implements AutoCloseable
         }
     }
 
-    /** Leaves no process and no mount; the image stays. */
+    /** Stops the writer and unmounts the disk. The image is kept. */
     @Override
     public synchronized void close() throws IOException
     {

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Cuts the power under the files of key-value stores, and counts those that it has damaged.
+ * The {@code belay crash kv} command: cuts the power under key-value stores and counts those that end up corrupt.
  */
 @Command(
     name = "kv",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     footer = "  0 no violation, 1 a violation, 2 usage, 6 cannot run here, 130 interrupted.")
 final class KvCutsCommand implements Callable<Integer>
 {
-    /** So most cuts meet a store that earlier ones have met. */
+    /** Stores are reused, so that most cuts hit a store that has recovered from earlier ones. */
     private static final int CUTS_OF_A_STORE = 10;
 
     @Option(names = "--cuts", paramLabel = "N", defaultValue = "20", description = "How many. Default: ${DEFAULT-VALUE}.")
@@ -113,7 +113,7 @@ final class KvCutsCommand implements Callable<Integer>
     private void cutStore(final Path folder, final SplittableRandom random) throws RunException, IOException, InterruptedException
     {
         final KvCuts store = new KvCuts(folder, random, this::say);
-        // A mount outlives a process.
+        // The mount would outlive this process.
         final ShutdownHook onExit = new ShutdownHook("crash-cleanup", () -> CloseHelper.quietClose(store));
         boolean isSound = true;
         try (store)

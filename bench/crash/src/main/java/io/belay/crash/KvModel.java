@@ -16,7 +16,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a store must hold after the frames of a {@link KvScript}, found without the store's code.
+ * A reference model of the store's contents after the frames of a {@link KvScript}, independent of the store's code.
  */
 final class KvModel
 {
@@ -37,7 +37,7 @@ final class KvModel
         this.script = script;
     }
 
-    /** Forwards only. */
+    /** Applies the frames up to the given txid. The model cannot go back. */
     KvModel advanceTo(final long wanted)
     {
         while (txid < wanted)
@@ -68,7 +68,11 @@ final class KvModel
         return values.containsKey(key) && values.get(key).isAliveAt(txid);
     }
 
-    /** @throws IllegalStateException when the store, read as of this model's frame, has other keys, values or timestamps. */
+    /**
+     * Compares the store, read as of this model's txid, with the model.
+     *
+     * @throws IllegalStateException if the keys, values or timestamps differ.
+     */
     void requireIn(final VersionedStore store)
     {
         final long at = KvScript.timestampOf(txid);

@@ -15,21 +15,21 @@ import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Stands in for the log of a store: each frame follows from the seed and its txid, and comes a millisecond after the last.
+ * A synthetic log for a store. Each frame is derived from the seed and its txid, and is one millisecond later than the previous.
  */
 record KvScript(long seed)
 {
-    /** Of frames, whose old versions compaction leaves. */
+    /** Number of recent frames whose old versions are kept by compaction. */
     static final int HISTORY = 400;
 
     private static final int COMPACTION_PERIOD = 50;
     private static final int KEY_COUNT = 4000;
     private static final int OPS_MAX = 8;
     private static final int SHORT_BYTES_MAX = 300;
-    /** Several pages in a row. */
+    /** Long values span several consecutive pages. */
     private static final int LONG_BYTES_MAX = 20_000;
 
-    /** The value of a range is its end. EXPECT wants the key to have no value. */
+    /** One operation. For a range, {@code value} is the end key. EXPECT requires the key to have no value. */
     record Op(OpKind kind, String key, String value, long lifeMs)
     {
     }
@@ -39,7 +39,7 @@ record KvScript(long seed)
         return Hlc.of(txid, 0);
     }
 
-    /** None for a frame of compaction. */
+    /** Returns the operations of a frame; none for a compaction frame. */
     List<Op> ops(final long txid)
     {
         final SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + txid);
@@ -65,13 +65,13 @@ record KvScript(long seed)
         return new Op(OpKind.PUT, key, word.repeat(length / word.length()), percent < 25 ? 1 + random.nextInt(2 * HISTORY) : 0);
     }
 
-    /** All have one length, so they sort as their numbers do. */
+    /** Returns a fixed-length key, so that keys sort in numeric order. */
     private static String keyOf(final int number)
     {
         return "key-" + (10_000 + number);
     }
 
-    /** From 0 on; answers the length. */
+    /** Encodes a frame at offset 0 and returns its length. */
     int encode(final long txid, final MutableDirectBuffer buffer)
     {
         final List<Op> ops = ops(txid);

@@ -14,19 +14,20 @@ import io.belay.kv.state.VersionedStore;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * The process whose power is cut. It checks what the last cut has left of a store, and then writes until the next one.
+ * The child process of {@code belay crash kv}. It verifies the store that the previous power cut left, then writes until the next
+ * cut.
  */
 public final class KvWriter
 {
-    /** Begins the line with the txid at which the store has opened. */
+    /** Prefix of the line that reports the txid at which the store opened. */
     static final String OPENED = "OPENED ";
-    /** Says that all checks have passed. */
+    /** Printed when all checks have passed. */
     static final String SOUND = "SOUND";
-    /** Begins a line with a txid whose checkpoint is on the disk. */
+    /** Prefix of a line that reports a txid whose checkpoint is durable. */
     static final String STORED = "STORED ";
-    /** Says that a commit stands whose sync will never begin. */
+    /** Printed after a commit whose fsync will never start. */
     static final String STALLED = "STALLED";
-    /** Applied before the second check: pages that are wrongly taken for free show only once they are used. */
+    /** Number of frames applied before the second check. Pages that are wrongly marked as free cause errors only when reused. */
     static final int MORE_FRAMES = 300;
 
     private static final long MARKET_ID = 1;
@@ -60,8 +61,8 @@ public final class KvWriter
     }
 
     /**
-     * @param args the store's folder, the seed, the last txid that is known to be stored, and after how many frames behind the
-     *             checks the syncs stall.
+     * @param args the store's directory, the seed, the last txid known to be durable, and the number of frames after the checks
+     *             at which fsyncs stall.
      */
     public static void main(final String[] args) throws InterruptedException
     {
@@ -106,7 +107,7 @@ public final class KvWriter
         present.advanceTo(store.state().txid()).requireIn(store);
     }
 
-    /** Commits when {@code ReplicaCycle} would, but after some frames in place of some seconds. */
+    /** Commits as {@code ReplicaCycle} does, but after a number of frames instead of a number of seconds. */
     private void writeUpTo(final long lastTxid)
     {
         for (long txid = store.state().txid() + 1; txid <= lastTxid; txid++)
@@ -131,7 +132,7 @@ public final class KvWriter
     private void commit()
     {
         store.commit();
-        onStored(committedTxid); // A commit waits for the checkpoint before it.
+        onStored(committedTxid); // A commit waits for the previous checkpoint.
         committedTxid = store.state().txid();
         dueTxid = committedTxid + 1 + random.nextInt(COMMIT_FRAMES_MAX);
     }

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * How one pair of machines is set up.
+ * The configuration of one pair of machines.
  *
- * @param driver    where media drivers run.
- * @param isSplit   whether each node owns one market at first, rather than one node both.
- * @param traders   trading processes of a market.
- * @param rate      appends a second of each.
- * @param disk      file system of the nodes, or null for that of the run's directory.
- * @param isWired   whether each machine has a network namespace.
- * @param writeMode of the journals.
- * @param survivor  what a node does that finds itself alone.
+ * @param driver    where the media drivers run.
+ * @param isSplit   whether each node initially owns one market; otherwise one node owns both.
+ * @param traders   number of trading processes per market.
+ * @param rate      appends per second of each trading process.
+ * @param disk      file system of the nodes' volumes, or null to use the run's directory directly.
+ * @param isWired   whether each machine has its own network namespace.
+ * @param writeMode write mode of the journals.
+ * @param survivor  what a node does when it loses its peer.
  */
 record Layout(
     Driver driver, boolean isSplit, int traders, int rate, Volume.Kind disk, boolean isWired, String writeMode,
@@ -27,40 +27,40 @@ record Layout(
     private static final List<Driver> DRIVERS = List.of(
         Driver.OWN, Driver.OWN, Driver.LENT, Driver.SHARED, Driver.OWN, Driver.EMBEDDED, Driver.OWN, Driver.LINKS,
         Driver.SHARED, Driver.OWN);
-    /** More often what most do. */
+    /** STOP, the default, is chosen more often than the others. */
     private static final List<Survivor> SURVIVORS =
         List.of(Survivor.DEGRADE, Survivor.HEIR, Survivor.ARBITER, Survivor.STOP, Survivor.STOP);
     /** A burst of 20 ms has at least six appends. */
     private static final int RATE_MIN = 300;
     private static final int RATE_MAX = 1_000;
-    /** Few pairs are so busy: the processor is needed to start what was killed. */
+    /** Used for few pairs, because restarting killed processes needs CPU time. */
     private static final int BUSY_RATE_MAX = 3_000;
 
-    /** What a node does that finds itself alone. */
+    /** What a node does when it loses its peer. */
     enum Survivor
     {
-        /** Waits, the standby for an operator. */
+        /** Stops; a standby waits for an operator to promote it. */
         STOP,
-        /** Goes on as the owner without a standby. */
+        /** The owner continues at W=1 without its standby. */
         DEGRADE,
-        /** Goes on as the standby without an owner. */
+        /** The standby takes over and continues at W=1. */
         HEIR,
-        /** Goes on as the owner or as the standby, when a coordinator lets it. */
+        /** Either node continues at W=1 if a coordinator grants the permit. */
         ARBITER
     }
 
     /** Where a media driver runs. */
     enum Driver
     {
-        /** In its node, where owner, journal and driver have a thread each. */
+        /** Embedded in the node; the owner, the journal and the driver each have a thread. */
         EMBEDDED,
-        /** In its node, on the one thread of owner and journal. */
+        /** Embedded in the node and invoked by the single thread that also runs the owner and the journal. */
         LENT,
-        /** A process of its own on each machine, and the node's default layout. */
+        /** A separate process on each machine, with the node's default thread layout. */
         OWN,
-        /** A process on each machine that also carries the links: the node has no private driver. */
+        /** A separate process on each machine that also carries the links between nodes, so the node has no private driver. */
         LINKS,
-        /** One process for both nodes, on one machine. */
+        /** One process shared by both nodes, on a single machine. */
         SHARED;
 
         boolean isProcessPerMachine()
@@ -74,7 +74,7 @@ record Layout(
         }
     }
 
-    /** Pairs take turns with their drivers; a driver that both share needs one network for both. */
+    /** Chooses a layout. Successive pairs rotate through the driver modes. A shared driver excludes network namespaces. */
     static Layout choose(final Workbench bench, final int number, final Random random)
     {
         final boolean isDefaults = bench.settings().isDefaults();
@@ -93,13 +93,13 @@ record Layout(
             SURVIVORS.get(random.nextInt(SURVIVORS.size())));
     }
 
-    /** Index of the machine whose node owns a market at first. Operators change that: {@link Pair#owner} knows. */
+    /** Returns the index of the machine that initially owns a market. See {@link Pair#owner} for the current owner. */
     int firstOwner(final int market)
     {
         return isSplit ? market : 0;
     }
 
-    /** Whether what a fault needs is there, as far as that depends on the layout. */
+    /** Returns whether this layout meets a requirement. Requirements that do not depend on the layout are always met. */
     boolean has(final FaultKind.Need need)
     {
         return switch (need)

@@ -6,7 +6,7 @@ import java.util.Random;
 import io.belay.bench.audit.Span;
 
 /**
- * What befalls the cable between the machines.
+ * Network faults on the link between the two machines.
  */
 final class LinkFaults
 {
@@ -21,7 +21,7 @@ final class LinkFaults
     {
     }
 
-    /** What one machine sends does not reach the other, or nothing reaches any of them. */
+    /** Drops all packets in one direction, or in both. */
     static Fault partition(final String name, final Pair pair, final Random random, final boolean isOneWay) throws IOException
     {
         final Namespaces namespaces = pair.bench().namespaces();
@@ -43,7 +43,7 @@ final class LinkFaults
         });
     }
 
-    /** A share of the packets between the machines is lost, or arrives twice. */
+    /** Drops or duplicates a percentage of the packets between the machines. */
     static Fault disturb(final String name, final Pair pair, final Random random, final boolean isLossy) throws IOException
     {
         final Namespaces namespaces = pair.bench().namespaces();

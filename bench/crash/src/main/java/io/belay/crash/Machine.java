@@ -17,7 +17,7 @@ import io.belay.node.NodeStatus;
 import io.belay.support.child.ChildProcess;
 
 /**
- * One machine of a pair: a disk, perhaps a driver, a node, and its trading processes.
+ * One machine of a pair: its disk, an optional media driver process, its node and its trading processes.
  */
 final class Machine implements AutoCloseable
 {
@@ -88,7 +88,7 @@ final class Machine implements AutoCloseable
         return aeronDirectory;
     }
 
-    /** Null where none reads. */
+    /** Returns the pair's reader process, or null if it has not been started. */
     ChildProcess reader()
     {
         return pair.follower().process();
@@ -104,7 +104,7 @@ final class Machine implements AutoCloseable
         return node;
     }
 
-    /** Its driver when that is a process of its own, else null. */
+    /** Returns the media driver if it is a separate process, otherwise null. */
     ChildProcess driver()
     {
         return driver;
@@ -115,7 +115,7 @@ final class Machine implements AutoCloseable
         return null != node && node.isAlive();
     }
 
-    /** What its node shows now, if that can be read. */
+    /** Returns the node's current status, or empty if it cannot be read. */
     Optional<NodeStatus> status()
     {
         try
@@ -124,11 +124,11 @@ final class Machine implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            return Optional.empty(); // It is being made, or its driver just went.
+            return Optional.empty(); // The status is being created, or the driver has just exited.
         }
     }
 
-    /** Whether its node runs and has said so. */
+    /** Returns whether the node is running and has reported that it is ready. */
     boolean isNodeReady()
     {
         return isNodeAlive() && node.isReady();
@@ -140,7 +140,7 @@ final class Machine implements AutoCloseable
             (Layout.Driver.SHARED == pair.layout().driver() && 0 == index);
     }
 
-    /** Starts the driver when there is to be one and it does not run, and does not wait for it. */
+    /** Starts the media driver if this machine has one and it is not running. Does not wait for it. */
     void startDriver() throws IOException
     {
         if (hasDriver() && (null == driver || !driver.isAlive()))
@@ -151,7 +151,7 @@ final class Machine implements AutoCloseable
         }
     }
 
-    /** Starts the coordinator, which is beside the first machine, when there is to be one and it does not run. */
+    /** Starts the coordinator if the layout has one and it is not running. The coordinator runs on the first machine. */
     void startCoordinator() throws IOException
     {
         if (0 == index && Layout.Survivor.ARBITER == pair.layout().survivor() &&
@@ -161,13 +161,13 @@ final class Machine implements AutoCloseable
         }
     }
 
-    /** Null where there is none. */
+    /** Returns the coordinator process, or null if this machine has none. */
     ChildProcess coordinator()
     {
         return coordinator;
     }
 
-    /** Whether the node runs, and its current journal file has the format that it starts for a client's batches. */
+    /** Returns whether the node is ready and its current journal file has the format that stores batches. */
     boolean isStoringBatches() throws IOException
     {
         if (!isNodeReady())
@@ -190,7 +190,7 @@ final class Machine implements AutoCloseable
         }
     }
 
-    /** Starts the node when it does not run, and does not wait for it. */
+    /** Starts the node if it is not running. Does not wait for it. */
     void startNode(final Path file) throws IOException
     {
         if (isNodeAlive())
@@ -241,7 +241,7 @@ final class Machine implements AutoCloseable
         return ChildProcess.start(name + "-" + role, command, ready, log, listener);
     }
 
-    /** Its node may end with any code, or was seen to have ended. */
+    /** Marks the node's exit as expected or already checked, so that its exit status is not reported as a violation. */
     void excuseEnd()
     {
         isEndExcused = true;
@@ -252,7 +252,7 @@ final class Machine implements AutoCloseable
         return isEndExcused;
     }
 
-    /** From now on it can acknowledge nothing, nor anything be on two disks, until the node is started again. */
+    /** Records that the node is down. Until it is restarted it cannot acknowledge anything, and no append can reach W=2. */
     void noticeDown(final String why)
     {
         noticeDown(why, System.nanoTime());
@@ -267,7 +267,7 @@ final class Machine implements AutoCloseable
         }
     }
 
-    /** As kill -9. */
+    /** Kills the node with SIGKILL. */
     void killNode() throws InterruptedException
     {
         excuseEnd();

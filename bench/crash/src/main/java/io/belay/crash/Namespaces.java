@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Two network namespaces with a cable between them, one for each machine.
+ * Two network namespaces, one for each machine, connected by a veth pair.
  * <p>
- * A direction of the cable is cut by sending its packets to a hardware address that nobody has: they leave, and nobody
- * hears them, as with a broken switch. Loss and duplicates are rules of nft.
+ * One direction of the link is cut by sending its packets to an unused MAC address, so they are dropped silently, as by a broken
+ * switch. Packet loss and duplication use nft rules.
  */
 final class Namespaces implements AutoCloseable
 {
@@ -28,7 +28,7 @@ final class Namespaces implements AutoCloseable
         links = new String[]{"bc" + id + "a", "bc" + id + "b"};
     }
 
-    /** Why there can be none here, or null. */
+    /** Returns the reason why namespaces cannot be created on this machine, or null if they can. */
     static String whyNot()
     {
         return Program.whyNotAsRoot("ip", "nsenter");
@@ -73,19 +73,19 @@ final class Namespaces implements AutoCloseable
         return "02:00:00:00:00:0" + (machine + 1);
     }
 
-    /** Where a machine hears the other. */
+    /** Returns a machine's IP address on the link. */
     String address(final int machine)
     {
         return ADDRESS_PREFIX + (machine + 1);
     }
 
-    /** What a command begins with that is to run on a machine. It leaves the mounts of this process alone. */
+    /** Returns the prefix that runs a command in a machine's network namespace. The mount namespace is not changed. */
     List<String> enter(final int machine)
     {
         return List.of("nsenter", "--net=/run/netns/" + names[machine]);
     }
 
-    /** What a machine sends is heard by nobody. */
+    /** Drops all packets that a machine sends. */
     void cut(final int machine) throws IOException
     {
         neighbour(machine, NOBODY);
@@ -102,7 +102,7 @@ final class Namespaces implements AutoCloseable
             "dev", links[machine], "nud", "permanent");
     }
 
-    /** A share of what a machine is sent does not arrive. */
+    /** Drops a percentage of the packets that a machine receives. */
     void lose(final int machine, final int percent) throws IOException
     {
         nft(machine, "add table inet " + TABLE);
@@ -111,7 +111,7 @@ final class Namespaces implements AutoCloseable
             " drop");
     }
 
-    /** A share of what a machine sends arrives twice. */
+    /** Duplicates a percentage of the packets that a machine sends. */
     void duplicate(final int machine, final int percent) throws IOException
     {
         nft(machine, "add table netdev " + TABLE);
@@ -121,7 +121,7 @@ final class Namespaces implements AutoCloseable
             links[machine]);
     }
 
-    /** Neither loss nor duplicates any more. */
+    /** Stops packet loss and duplication. */
     void quiet(final int machine) throws IOException
     {
         nft(machine, "flush ruleset");

@@ -11,7 +11,7 @@ import io.belay.node.config.ClusterConfig;
 import io.belay.transport.UdpPorts;
 
 /**
- * The configuration files of a pair's nodes. All timeouts are short, so that a fault outlives them, and all memory small.
+ * Writes the configuration files of a pair's nodes. Timeouts are short so that faults outlast them, and buffers are small.
  */
 final class NodeFiles
 {
@@ -43,7 +43,7 @@ final class NodeFiles
         {
             case STOP ->
             {
-                // As nodes do that are not told otherwise.
+                // The default.
             }
             case DEGRADE -> common.with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", ALONE_AFTER);
             case HEIR -> common.with("belay.market.failover.after", ALONE_AFTER);
@@ -55,7 +55,8 @@ final class NodeFiles
 
         switch (layout.driver())
         {
-            case EMBEDDED -> common.with("belay.threading", "DEDICATED"); // As on many cores, on whichever machine this runs.
+            // The layout for many cores, regardless of how many this machine has.
+            case EMBEDDED -> common.with("belay.threading", "DEDICATED");
             case LENT -> common.with("belay.threading", "SHARED").with("belay.driver.profile", "frugal");
             case LINKS -> common.with("belay.driver.private", "false");
             case OWN, SHARED ->
@@ -65,7 +66,7 @@ final class NodeFiles
         }
     }
 
-    /** A network namespace has its ports to itself; on loopback a free one is taken. */
+    /** Returns an endpoint with a fixed port in a network namespace, or with a free port on loopback. */
     private String endpoint(final int machine, final int wiredPort)
     {
         return pair.layout().isWired() ?
@@ -78,19 +79,19 @@ final class NodeFiles
             common.with(CoordinatorConfig.MEMBERS, "c1@" + endpoint(0, WIRED_COORDINATOR_PORT)) : common.withCoordinators(1);
     }
 
-    /** As the pair is meant to be. */
+    /** Writes the correct configuration. */
     Path write(final Machine machine) throws IOException
     {
         return store(machine.name(), config(machine, false), pair.layout().driver().isInNode());
     }
 
-    /** With owner and standby of all markets exchanged. */
+    /** Writes a configuration in which the owner and standby of every market are swapped. */
     Path writeExchanged(final Machine machine) throws IOException
     {
         return store(machine.name() + "-exchanged", config(machine, true), pair.layout().driver().isInNode());
     }
 
-    /** On another driver and port, and in the same directory. */
+    /** Writes a configuration for a second node with the same directory but a different media driver and port. */
     Path writeTwin(final Machine machine) throws IOException
     {
         final ClusterConfig twin = config(machine, false)
@@ -100,7 +101,7 @@ final class NodeFiles
         return store(machine.name() + "-twin", twin, true);
     }
 
-    /** The arguments of {@code belay} that run the coordinator. */
+    /** Returns the {@code belay} arguments that run the coordinator. */
     List<String> coordinatorCommand()
     {
         return common.coordinatorCommand("c1", coordinatorDirectory());

@@ -8,7 +8,7 @@ import io.belay.bench.audit.Violations.Kind;
 import io.belay.support.child.ChildProcess;
 
 /**
- * What operators do, on purpose or by mistake.
+ * Operator actions, both deliberate and mistaken.
  */
 final class OperatorFaults
 {
@@ -23,7 +23,7 @@ final class OperatorFaults
     {
     }
 
-    /** An operator stops a node in order, which must take only a moment, and starts it again. */
+    /** Shuts a node down gracefully and checks that it exits promptly. The pair restarts it afterwards. */
     static Fault restart(final String name, final Pair pair, final Random random) throws IOException, InterruptedException
     {
         final Machine machine = pair.machine(random.nextInt(2));
@@ -50,7 +50,7 @@ final class OperatorFaults
         return Fault.over(name + " of " + machine.name());
     }
 
-    /** An operator tells the owner of a market to hand it over to its standby, which it must do when nothing is wrong. */
+    /** Asks the owner of a market to hand it over to its standby. The hand-over must succeed if the pair is healthy. */
     static Fault handOver(final String name, final Pair pair, final Random random) throws InterruptedException
     {
         final int market = random.nextInt(Layout.MARKETS.size());
@@ -64,7 +64,7 @@ final class OperatorFaults
 
         final String[] words = {"handover", "--market", Layout.MARKETS.get(market), "--to", standby.name()};
         final Order order = isDue ? Order.insist(pair, owner, words) : Order.give(owner, words);
-        // A market that was borrowed during a restart goes back by itself, which may have been just now.
+        // After a restart a market fails back automatically, which may have just happened.
         if (isDue && !order.isDone() && pair.isAlive() && standby.index() != pair.owner(market))
         {
             pair.violations().add(Kind.COMMAND, "nothing was wrong, but: " + order.said());
@@ -76,8 +76,8 @@ final class OperatorFaults
     }
 
     /**
-     * An operator promotes the standby of a market. An owner that lives hands it over. One that was killed is silent: then
-     * the standby goes on alone if it has the right to, and must be refused if the owner had it.
+     * Promotes the standby of a market. A running owner hands the market over. If the owner was killed, the standby continues at
+     * W=1 if it has the degraded-mode permit, and the promotion must be refused if the owner had it.
      */
     static Fault promote(final String name, final Pair pair, final Random random, final boolean isOwnerKilled)
         throws IOException, InterruptedException
@@ -105,7 +105,8 @@ final class OperatorFaults
         final Order order = isCalm && !isOwnerKilled ?
             Order.insist(pair, standby, words) : Order.give(standby, words);
         final boolean isDue = !isOwnerKilled || Layout.Survivor.DEGRADE != pair.layout().survivor();
-        final boolean isAnswerKnown = !isOwnerKilled || Layout.Survivor.STOP == pair.layout().survivor(); // It may be under way.
+        // A failover may be in progress.
+        final boolean isAnswerKnown = !isOwnerKilled || Layout.Survivor.STOP == pair.layout().survivor();
         if (isCalm && isAnswerKnown && isDue != order.isDone() && isAsItWas(pair, standby, isOwnerKilled))
         {
             pair.violations().add(Kind.COMMAND,
@@ -120,13 +121,16 @@ final class OperatorFaults
         return Fault.over(name + " of " + standby.name() + ": " + order.said());
     }
 
-    /** Whether nothing else has gone wrong meanwhile, late from a fault that is over. */
+    /** Returns whether no further process has died in the meantime, as a delayed effect of an earlier fault. */
     private static boolean isAsItWas(final Pair pair, final Machine standby, final boolean isOwnerKilled)
     {
         return isOwnerKilled ? standby.isNodeAlive() : pair.isAlive();
     }
 
-    /** A node is started on the directory of one that runs: with the very same file, or with another port and driver. */
+    /**
+     * Starts a second node in the directory of a running one, either with the same configuration or with a different port and
+     * media driver.
+     */
     static Fault startTwice(final String name, final Pair pair, final Random random) throws IOException, InterruptedException
     {
         final Machine machine = pair.machine(random.nextInt(2));
@@ -151,8 +155,8 @@ final class OperatorFaults
     }
 
     /**
-     * A node is restarted with a file that exchanges owner and standby, so that both nodes are told to own the same markets,
-     * or none does.
+     * Restarts a node with a configuration that swaps owner and standby, so that both nodes, or neither, are configured to own a
+     * market.
      */
     static Fault exchangeOwners(final String name, final Pair pair, final Random random) throws IOException, InterruptedException
     {

@@ -11,27 +11,27 @@ import io.belay.cli.Belay;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * A command of an operator, given as it is given by hand.
+ * The result of a {@code belay} command that the harness runs as an operator would.
  *
- * @param command with its arguments.
- * @param code    that it ended with.
- * @param said    by it.
+ * @param command the command line.
+ * @param code    its exit status.
+ * @param said    its standard output and standard error.
  */
 record Order(String command, int code, String said)
 {
-    /** As a shell has it of Ctrl-C. */
+    /** The exit status that shells use for Ctrl-C. */
     static final int EXIT_INTERRUPTED = 130;
 
-    /** Longer than a node takes to give a change up. */
+    /** Longer than a node takes to abandon a change. */
     private static final String TIMEOUT = "20s";
     private static final int TRIES_MAX = 3;
     private static final long CALM_TIMEOUT_MS = 40_000;
 
     /**
-     * Has a command look at journals.
+     * Runs a command that inspects journals.
      *
-     * @param command with its options, a blank between them.
-     * @throws InterruptedException when this thread was told to stop, which says nothing about the journals.
+     * @param command the command and its options, separated by spaces.
+     * @throws InterruptedException if the thread was interrupted, in which case the result would say nothing about the journals.
      */
     static Order inspect(final String command, final Path... journals) throws InterruptedException
     {
@@ -44,7 +44,7 @@ record Order(String command, int code, String said)
         return order;
     }
 
-    /** Tells the node of a machine to change who owns a market. */
+    /** Sends a command that changes a market's owner to the node of a machine. */
     static Order give(final Machine machine, final String... words)
     {
         final List<String> command = new ArrayList<>(List.of(words));
@@ -55,8 +55,8 @@ record Order(String command, int code, String said)
     }
 
     /**
-     * Gives it until it is done, each time when nothing is wrong: a machine that has no time for a node for a moment makes
-     * an order fail that was in order.
+     * Like {@link #give}, but retries a few times, each time once the pair is healthy. A valid command can fail if a node is
+     * briefly starved of CPU time.
      */
     static Order insist(final Pair pair, final Machine machine, final String... words) throws InterruptedException
     {

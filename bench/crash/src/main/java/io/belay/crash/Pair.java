@@ -29,11 +29,11 @@ import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
- * Two machines that hold the same markets, their trading processes, and what is known about them.
+ * Two machines that replicate the same markets, with their trading processes and what the harness has recorded about them.
  */
 final class Pair implements AutoCloseable
 {
-    /** Short timeouts, and memory for what is sent here. */
+    /** Short timeouts, and buffers sized for the harness's small load. */
     static final List<String> DRIVER_SETTINGS = List.of(
         "aeron.client.liveness.timeout=3s",
         "aeron.publication.unblock.timeout=4s",
@@ -47,12 +47,12 @@ final class Pair implements AutoCloseable
         "aeron.socket.so_rcvbuf=512k");
 
     private static final long STALL_LIMIT_MS = 300_000;
-    /** So many appends more show that a trading process has gone on. */
+    /** Number of further acknowledgements that show that a trading process has resumed. */
     private static final int RESUMED = 20;
-    /** Then trading rests until it is live, and the round says so. */
+    /** If the pair is not live after this time, trading is paused until it is, and the round reports that. */
     private static final long TRADING_TIMEOUT_MS = 60_000;
     private static final long MEND_INTERVAL_MS = 500;
-    /** Exit code of a process that {@code kill -9} ended. */
+    /** Exit status of a process that was killed by {@code kill -9}. */
     private static final int KILLED = 137;
     private static final long LOOK_MS = 10;
 
@@ -141,8 +141,8 @@ final class Pair implements AutoCloseable
     }
 
     /**
-     * What the harness did and when, beside the logs of the processes, for whoever looks into a violation. Times come twice:
-     * as the logs have them, and as histories have them.
+     * Appends a line to the harness's own log, which is kept with the logs of the processes for investigating violations. Each
+     * line has the wall-clock time, as in process logs, and the {@link System#nanoTime}, as in histories.
      */
     void note(final String text)
     {
@@ -178,7 +178,7 @@ final class Pair implements AutoCloseable
         return machines.stream().flatMap((machine) -> machine.traders().stream()).toList();
     }
 
-    /** Reads what is committed. */
+    /** Returns the reader of committed frames. */
     Follower follower()
     {
         return follower;
@@ -199,7 +199,7 @@ final class Pair implements AutoCloseable
         return violations;
     }
 
-    /** Its files are not to be deleted. */
+    /** Keeps the pair's files when it is closed. */
     void keep()
     {
         isEvidence = true;
@@ -210,7 +210,7 @@ final class Pair implements AutoCloseable
         return traders().stream().mapToLong((trader) -> trader.history().durableCount()).sum();
     }
 
-    /** All appends, or those made since a check. */
+    /** Returns the appends made after the given checked prefix. */
     List<Append> appends(final Checked from)
     {
         final List<Append> appends = new ArrayList<>();
@@ -222,7 +222,7 @@ final class Pair implements AutoCloseable
         return appends;
     }
 
-    /** Up to where all was checked by now. */
+    /** Returns the prefix that has been checked so far. */
     Checked checked()
     {
         return checked;
@@ -243,7 +243,7 @@ final class Pair implements AutoCloseable
         traders().forEach((trader) -> trader.history().wish(wish));
     }
 
-    /** Whether so many more appends were acknowledged before the time was up. */
+    /** Waits for {@code count} further acknowledgements, and returns whether they arrived before the timeout. */
     boolean awaitProgress(final int count, final long timeoutMs) throws InterruptedException
     {
         final long wanted = durableCount() + count;
@@ -256,7 +256,10 @@ final class Pair implements AutoCloseable
         return Until.holds(LOOK_MS, TimeUnit.MILLISECONDS.toNanos(timeoutMs), condition::getAsBoolean);
     }
 
-    /** Index of the machine whose node owns a market now, by its newest term; the last known when none says so. */
+    /**
+     * Returns the index of the machine that owns a market in the newest epoch, or of the last known owner if no node reports
+     * ownership.
+     */
     int owner(final int market)
     {
         long newest = -1;
@@ -279,31 +282,31 @@ final class Pair implements AutoCloseable
             .filter((seen) -> seen.name().equals(Layout.MARKETS.get(market))).findFirst().orElse(null);
     }
 
-    /** No fault lasts that the round has begun. */
+    /** Records whether all faults of the round have been healed. */
     void isCalm(final boolean value)
     {
         isCalm = value;
     }
 
-    /** Whether nothing is wrong: every node does as it is told. */
+    /** Returns whether no fault is active, all nodes and drivers are running, and all markets are healthy. */
     boolean isCalm()
     {
         return isCalm && isAlive() && isWell();
     }
 
-    /** A process is stopped, and hears nothing. */
+    /** Records whether a process is paused by SIGSTOP. */
     void isPaused(final boolean value)
     {
         isPaused = value;
     }
 
-    /** A fault has ended a process by {@code kill -9}. */
+    /** Counts a process that a fault has killed with {@code kill -9}. */
     void countKill()
     {
         kills++;
     }
 
-    /** A fault ends the node of a machine so, if that lives; answers whether it did. */
+    /** Kills a machine's node if it is running and counts the kill. Returns whether it was running. */
     boolean killNode(final Machine machine) throws InterruptedException
     {
         final boolean isAlive = machine.isNodeAlive();
@@ -316,20 +319,20 @@ final class Pair implements AutoCloseable
         return isAlive;
     }
 
-    /** Processes that such faults have ended. */
+    /** Returns the number of processes that faults have killed. */
     int kills()
     {
         return kills;
     }
 
-    /** Whether all processes run but trading ones, and none is just starting. */
+    /** Returns whether no process is paused, and all nodes and media drivers are running and have finished starting. */
     boolean isAlive()
     {
         return !isPaused && machines.stream().allMatch((machine) ->
             machine.isNodeReady() && (null == machine.driver() || machine.driver().isAlive()));
     }
 
-    /** Starts whatever does not run, and waits until all does. */
+    /** Starts every process that is not running, and waits until the nodes are ready. */
     void mend() throws IOException, InterruptedException, StuckException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STALL_LIMIT_MS);
@@ -350,7 +353,7 @@ final class Pair implements AutoCloseable
         follower.start();
     }
 
-    /** Starts whatever does not run but trading processes, and does not wait for nodes. */
+    /** Starts the drivers, the coordinator and the nodes that are not running. Does not wait for the nodes. */
     void start() throws IOException, InterruptedException, StuckException
     {
         for (final Machine machine : machines)
@@ -371,7 +374,7 @@ final class Pair implements AutoCloseable
         }
     }
 
-    /** Waits until all nodes have said that they run, or the time is up. */
+    /** Waits until all nodes are ready or the timeout expires. */
     void awaitReady(final long timeoutMs) throws InterruptedException
     {
         await(timeoutMs, () -> machines.stream().allMatch(Machine::isNodeReady));
@@ -389,7 +392,7 @@ final class Pair implements AutoCloseable
         return isReady;
     }
 
-    /** A node that ended may do so for some reasons only. */
+    /** Checks that a node that has exited did so with a permitted exit status. */
     private void look(final Machine machine) throws StuckException
     {
         final ChildProcess node = machine.node();
@@ -409,7 +412,7 @@ final class Pair implements AutoCloseable
         }
     }
 
-    /** A trading process lives on whatever happens to its node, and ends only when it is killed. */
+    /** Checks that a trading process has not exited on its own. It must survive any failure of its node. */
     private void look(final Trader trader)
     {
         final ChildProcess process = trader.process();
@@ -438,7 +441,7 @@ final class Pair implements AutoCloseable
         return words.toString();
     }
 
-    /** Whether it came to be live only when trading rested, since this was asked before. */
+    /** Returns whether, since the previous call, the pair became live only after trading was paused. */
     boolean takeRested()
     {
         final boolean wasRested = isRested;
@@ -447,7 +450,7 @@ final class Pair implements AutoCloseable
         return wasRested;
     }
 
-    /** Waits until every market takes appends and every standby follows. */
+    /** Waits until every market accepts appends and is replicated to its standby. */
     void awaitLive() throws IOException, InterruptedException, StuckException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRADING_TIMEOUT_MS);
@@ -469,7 +472,7 @@ final class Pair implements AutoCloseable
         }
     }
 
-    /** Waits until every trading process has acknowledgements of what it appends from now on. */
+    /** Waits until every trading process has received further acknowledgements. */
     void awaitResumed() throws IOException, InterruptedException, StuckException
     {
         final List<Trader> traders = traders();
@@ -491,7 +494,7 @@ final class Pair implements AutoCloseable
         });
     }
 
-    /** What dies meanwhile, late from a fault that is over, is started again. */
+    /** Waits for a condition, restarting any process that dies meanwhile as a delayed effect of an earlier fault. */
     private void awaitMending(final String what, final LongSupplier progress, final BooleanSupplier condition)
         throws IOException, InterruptedException, StuckException
     {
@@ -521,7 +524,7 @@ final class Pair implements AutoCloseable
         return Layout.MARKETS.stream().allMatch(this::isOnTwoDisks);
     }
 
-    /** Whether one node owns a market, and counts the disk of the other. */
+    /** Returns whether a market has exactly one owner and runs at W=2. */
     private boolean isOnTwoDisks(final String name)
     {
         final List<NodeStatus.Market> owned = machines.stream().flatMap((machine) -> markets(machine).stream())
@@ -530,7 +533,7 @@ final class Pair implements AutoCloseable
         return 1 == owned.size() && 2 == owned.get(0).w();
     }
 
-    /** Waits until both nodes are at the same place in every market. */
+    /** Waits until both nodes have the same durable position in every market. */
     void awaitEqual() throws IOException, InterruptedException, StuckException
     {
         awaitMending("not at the same place", this::replicatedPositions,
@@ -562,7 +565,7 @@ final class Pair implements AutoCloseable
         return machine.status().map(NodeStatus::markets).orElse(List.of());
     }
 
-    /** Waits until no trading process has anything in flight; they make no more appends then. */
+    /** Pauses trading and waits until no trading process has appends in flight. */
     void rest() throws InterruptedException, StuckException
     {
         wish(History.Wish.REST);
@@ -589,7 +592,7 @@ final class Pair implements AutoCloseable
         CloseHelper.closeAll(follower);
         CloseHelper.closeAll(machines);
         IoUtil.delete(shared.toFile(), true);
-        IoUtil.delete(Coordinator.aeronDirectory("c1", files.coordinatorDirectory()).toFile(), true); // It was killed.
+        IoUtil.delete(Coordinator.aeronDirectory("c1", files.coordinatorDirectory()).toFile(), true); // Left behind by the kill.
         if (!isEvidence && !bench.settings().isKept())
         {
             IoUtil.delete(folder.toFile(), true);

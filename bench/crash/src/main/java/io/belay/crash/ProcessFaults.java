@@ -7,14 +7,14 @@ import java.util.Random;
 import io.belay.support.child.ChildProcess;
 
 /**
- * What befalls processes: they are killed or stopped, or their wall clock jumps.
+ * Process faults: kills, pauses and wall-clock jumps.
  */
 final class ProcessFaults
 {
-    /** Longer than the replica's, shorter than the driver's. */
+    /** Longer than the replica timeout and shorter than the driver timeout. */
     private static final int SHORT_MS_MIN = 1_200;
     private static final int SHORT_MS_MAX = 2_500;
-    /** Longer than the driver waits for its clients, and these for it. */
+    /** Longer than the liveness timeouts between the media driver and its clients. */
     private static final int LONG_MS_MIN = 4_500;
     private static final int LONG_MS_MAX = 6_000;
     private static final int JUMP_MS_MIN = 500;
@@ -24,7 +24,7 @@ final class ProcessFaults
     {
     }
 
-    /** {@code kill -9} of one process; of a driver, often with the nodes that use it. */
+    /** Kills one process with SIGKILL. Half of the kills of a media driver also kill the nodes that use it. */
     static Fault kill(final String name, final Pair pair, final Random random, final Target target)
         throws IOException, InterruptedException
     {
@@ -54,7 +54,7 @@ final class ProcessFaults
         return Fault.over(name + " of " + machine.name() + (isWithNodes ? ", and its nodes" : ""));
     }
 
-    /** {@code kill -9} of both nodes, one right after the other. */
+    /** Kills both nodes with SIGKILL, one immediately after the other. */
     static Fault killBoth(final String name, final Pair pair, final Random random) throws InterruptedException
     {
         final int first = random.nextInt(2);
@@ -65,7 +65,7 @@ final class ProcessFaults
             Fault.missed(name + " found them dead");
     }
 
-    /** SIGSTOP of one process, for longer than some timeouts or longer than all of them; then SIGCONT. */
+    /** Pauses one process with SIGSTOP for longer than some or all of the timeouts, then resumes it with SIGCONT. */
     static Fault pause(final String name, final Pair pair, final Random random, final Target target)
         throws IOException, InterruptedException
     {
@@ -91,7 +91,7 @@ final class ProcessFaults
         });
     }
 
-    /** The wall clock of one machine jumps, by seconds or hours, and jumps back. */
+    /** Moves the wall clock of one machine by seconds or hours, and later moves it back. */
     static Fault jumpClock(final String name, final Pair pair, final Random random)
     {
         final Machine machine = pair.machine(random.nextInt(2));

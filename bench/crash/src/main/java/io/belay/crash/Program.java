@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs programs of the system to their ends.
+ * Runs system programs to completion.
  */
 final class Program
 {
@@ -21,13 +21,13 @@ final class Program
     {
     }
 
-    /** Whether it is installed. */
+    /** Returns whether a program is installed. */
     static boolean isThere(final String name)
     {
         return null != find(name);
     }
 
-    /** Why programs that need root cannot be run here, or null. */
+    /** Returns the reason why these programs cannot be run as root on this machine, or null if they can. */
     static String whyNotAsRoot(final String... names)
     {
         return !"root".equals(System.getProperty("user.name")) ? "needs root" :
@@ -47,11 +47,11 @@ final class Program
     }
 
     /**
-     * Runs it.
+     * Runs a program and waits for it to exit.
      *
      * @param command the program and its arguments.
-     * @return what it printed.
-     * @throws IOException when it failed, with what it said.
+     * @return the program's output.
+     * @throws IOException if the program fails; the message includes its output.
      */
     static String run(final String... command) throws IOException
     {

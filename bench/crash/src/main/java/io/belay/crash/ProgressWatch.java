@@ -61,7 +61,7 @@ final class ProgressWatch
         return null != failure;
     }
 
-    /** Says whether the work was stalled or too slow. Returns null unless {@link #hasFailed} has returned true. */
+    /** Returns a description of whether the work stalled or was too slow, or null unless {@link #hasFailed} has returned true. */
     String failure()
     {
         return failure;

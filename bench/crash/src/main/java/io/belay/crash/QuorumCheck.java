@@ -10,8 +10,8 @@ import io.belay.bench.audit.Violations.Kind;
 import io.belay.wire.Epoch;
 
 /**
- * Whether acknowledgements came only from terms that may give them, and at times when the disks that they speak of could
- * have had what they acknowledge. Of one thread.
+ * Checks that appends were acknowledged only in epochs that permit their W, and only while the required replicas could have
+ * stored them. Not thread-safe.
  */
 final class QuorumCheck
 {
@@ -19,7 +19,7 @@ final class QuorumCheck
     private final List<Append> durable;
 
     /**
-     * @param appends of all trading processes.
+     * @param appends the appends of all trading processes.
      */
     QuorumCheck(final List<Append> appends)
     {
@@ -32,9 +32,10 @@ final class QuorumCheck
     }
 
     /**
-     * One disk was enough only in terms that say so, and for what their owner had numbered before.
+     * Checks that every acknowledgement at W=1 came from an epoch with W=1, for an append that the same owner numbered in or
+     * before that epoch.
      *
-     * @param soleEpochs that need one disk.
+     * @param soleEpochs the epochs with W=1.
      */
     QuorumCheck isAloneByRight(final Set<Long> soleEpochs)
     {
@@ -56,9 +57,8 @@ final class QuorumCheck
     }
 
     /**
-     * Nothing was acknowledged that was sent in a time in which nothing can get onto the disks that it was said to be
-     * on. What was sent before may have been there already, and be heard late, when a process was stopped or a disk was
-     * slow.
+     * Checks that no append was both sent and acknowledged while a required replica was unavailable. An append sent earlier may
+     * have been stored already, with its acknowledgement delayed by a paused process or a slow disk.
      */
     QuorumCheck isSilent(final List<Span> silences)
     {

@@ -19,7 +19,7 @@ import io.belay.bench.process.Until;
 import io.belay.journal.CorruptJournalException;
 
 /**
- * One round: some faults while trading goes on, then healing, and then the checks.
+ * One round: injects faults while trading continues, heals them, and runs the checks.
  */
 final class Round
 {
@@ -28,7 +28,7 @@ final class Round
     private static final long START_TIMEOUT_MS = 10_000;
     private static final long POLL_MS = 200;
     private static final int STARTED = 20;
-    /** About as long as a node takes to start. */
+    /** Approximately the time that a node takes to start. */
     private static final int STARTING_MS_MAX = 3_000;
 
     private final Pair pair;
@@ -43,11 +43,11 @@ final class Round
     private boolean isStarting;
 
     /**
-     * @param pair   to do it to.
-     * @param number of the round, from 1.
-     * @param deck   of faults.
-     * @param random for all choices.
-     * @param isLast of the pair, asked after all faults: then everything is checked anew.
+     * @param pair   target of the faults.
+     * @param number number of the round, starting at 1.
+     * @param deck   source of the fault kinds.
+     * @param random source of all random choices.
+     * @param isLast evaluated after all faults; true if this is the pair's last round, which checks the complete journals.
      */
     Round(final Pair pair, final int number, final Deck deck, final Random random, final BooleanSupplier isLast)
     {
@@ -69,7 +69,7 @@ final class Round
             pair.mend();
             pair.awaitLive();
             pair.wish(History.Wish.TRADE);
-            pair.awaitProgress(STARTED, START_TIMEOUT_MS); // A fault that nothing is sent through shows nothing.
+            pair.awaitProgress(STARTED, START_TIMEOUT_MS); // A fault without traffic tests nothing.
             pair.wish(History.Wish.REST);
             pair.bench().classes().make();
             pair.wish(History.Wish.TRADE);
@@ -99,7 +99,7 @@ final class Round
 
         if (Thread.interrupted())
         {
-            throw new InterruptedException("in the middle of a round"); // What it was waiting for says nothing.
+            throw new InterruptedException("in the middle of a round"); // The result of an interrupted wait is meaningless.
         }
 
         if (pair.takeRested())
@@ -114,7 +114,10 @@ final class Round
             TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs));
     }
 
-    /** For some seconds after a restart a node stores single frames. The short runs of the test suite do not wait for that. */
+    /**
+     * Waits until both nodes store batches; for some seconds after a restart a node stores single frames. The short runs of the
+     * test suite skip this wait.
+     */
     private void awaitStoredBatches() throws IOException, InterruptedException
     {
         if (!pair.bench().settings().isOneDeal())
@@ -134,8 +137,8 @@ final class Round
         {
             if (!isStarting)
             {
-                // Some come while the pair still recovers from the one before, and where a process is dead there may be no
-                // progress to wait for.
+                // A short timeout lets some faults hit while the pair is still recovering from the previous one. It is also used
+                // if a process is dead, because there may be no progress to wait for.
                 pair.awaitProgress(1 + random.nextInt(PROGRESS_MAX), 0 == random.nextInt(3) || !pair.isAlive() ?
                     random.nextInt(PROGRESS_TIMEOUT_MS / 10) : PROGRESS_TIMEOUT_MS);
             }
@@ -175,7 +178,7 @@ final class Round
         return pair.bench().settings().isOneDeal() && deck.isDealtOut();
     }
 
-    /** Where only such are due that need a pair which is well, it is mended for them. */
+    /** Selects the next fault kind. If all pending kinds need a healthy pair, the pair is healed first. */
     private FaultKind draw() throws IOException, InterruptedException, StuckException
     {
         pair.isCalm(active.isEmpty());
@@ -202,7 +205,7 @@ final class Round
             {
                 isStarting = true;
                 pair.start();
-                pair.awaitReady(random.nextInt(STARTING_MS_MAX)); // The next comes while a node recovers.
+                pair.awaitReady(random.nextInt(STARTING_MS_MAX)); // The next fault hits while a node is recovering.
             }
             else
             {
@@ -211,7 +214,10 @@ final class Round
         }
     }
 
-    /** Mostly trading rests until the processes run: they need the processor, and what was lost is caught up with after. */
+    /**
+     * Restarts dead processes. Trading is usually paused meanwhile, because starting needs CPU time; replicas catch up
+     * afterwards.
+     */
     private void mend() throws IOException, InterruptedException, StuckException
     {
         if (0 != random.nextInt(4))
@@ -243,11 +249,11 @@ final class Round
         }
         catch (final StuckException ignore)
         {
-            // It is stuck already, and that was noted.
+            // The violation has already been recorded.
         }
     }
 
-    /** Before anything is repaired: what was acknowledged by now is at both nodes, dead or not. */
+    /** Checks, before any repair, that the journals of both nodes, running or not, contain the appends acknowledged so far. */
     private void checkHeld() throws IOException
     {
         final HistoryCheck check = new HistoryCheck(pair.appends(pair.checked()));
@@ -286,7 +292,7 @@ final class Round
         {
             tool("verify", alpha.journal());
             tool("verify", beta.journal());
-            // The nodes run, and go on raising the ceilings of markets that resting traders have open.
+            // The nodes are running and keep raising the clock ceilings of markets that the paused traders have open.
             tool("diff --common", alpha.journal(), beta.journal());
         }
         else if (appends.stream().noneMatch((append) -> append.fate().isOpen()))

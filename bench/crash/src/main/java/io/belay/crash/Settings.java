@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a run of the harness is asked for.
+ * The settings of a run of the crash harness.
  *
- * @param rounds     how many at most; 0 for as many as it takes until each kind of fault has had its turn.
- * @param faults     of a round, at most.
- * @param durationNs after which no round begins.
- * @param seed       of all choices.
- * @param kinds      names of the faults that are allowed, and again for each more turn; empty for all.
- * @param directory  for journals and logs.
- * @param orders     LOBSTER message file, or null for events that are made up.
- * @param isKept     whether journals of rounds without a violation are kept.
+ * @param rounds     maximum number of rounds, or 0 to run until every fault kind has been injected once.
+ * @param faults     maximum number of faults per round.
+ * @param durationNs time after which no further round starts.
+ * @param seed       seed for all random choices.
+ * @param kinds      names of the allowed faults, repeated to increase their weight; empty to allow all.
+ * @param directory  directory for journals and logs.
+ * @param orders     LOBSTER message file, or null for synthetic events.
+ * @param isKept     whether the journals of rounds without a violation are kept.
  * @param isDefaults whether all pairs have the default thread layout and write mode.
  */
 record Settings(
@@ -25,13 +25,13 @@ record Settings(
         kinds = List.copyOf(kinds);
     }
 
-    /** Whether it ends when each kind of fault has had its turn. */
+    /** Returns whether the run ends once every fault kind has been injected. */
     boolean isOneDeal()
     {
         return 0 == rounds;
     }
 
-    /** How many turns a kind has where others have one; 0 when it is not allowed. */
+    /** Returns the relative frequency of a fault kind, or 0 if it is not allowed. */
     int turns(final String kind)
     {
         return kinds.isEmpty() ? 1 :

@@ -1,7 +1,7 @@
 package io.belay.crash;
 
 /**
- * A pair of machines does not come back to life: its violation is noted, and nothing more can be done with it.
+ * Thrown when a pair does not recover. The violation has been recorded, and the pair cannot be used any further.
  */
 final class StuckException extends Exception
 {

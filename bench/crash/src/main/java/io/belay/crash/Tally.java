@@ -15,7 +15,7 @@ import io.belay.support.text.JsonLine;
 import io.belay.support.text.TextTable;
 
 /**
- * The sum of a run.
+ * The summary statistics of a run.
  */
 final class Tally
 {
@@ -43,7 +43,7 @@ final class Tally
         violations.addAll(result.violations());
     }
 
-    /** What became of all appends of a pair. */
+    /** Counts the outcomes of all appends of a pair. */
     void add(final List<Append> appends)
     {
         appends.forEach((append) -> fates.merge(append.fate(), 1L, Long::sum));
@@ -74,7 +74,7 @@ final class Tally
         return violations;
     }
 
-    /** For people. */
+    /** Returns the summary as a human-readable table. */
     List<String> table()
     {
         final Map<String, Integer> counts = new LinkedHashMap<>();
@@ -108,7 +108,7 @@ final class Tally
             violations.count(Kind.ALTERED);
     }
 
-    /** For programs: one line of JSON. */
+    /** Returns the summary as one line of JSON. */
     String json()
     {
         final JsonLine json = new JsonLine();

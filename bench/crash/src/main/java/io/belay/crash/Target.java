@@ -5,21 +5,21 @@ import java.util.Random;
 import io.belay.support.child.ChildProcess;
 
 /**
- * What of a pair a fault is for.
+ * The process of a pair that a fault is aimed at.
  */
 enum Target
 {
     /** The node that owns a market. */
     OWNER,
-    /** The node that stands by for one. */
+    /** The standby node of a market. */
     STANDBY,
-    /** A media driver that is a process of its own. */
+    /** A media driver that runs as a separate process. */
     DRIVER,
     /** A trading process. */
     CLIENT,
-    /** Who decides which node goes on alone. */
+    /** The coordinator, which decides which node may run at W=1. */
     COORDINATOR,
-    /** Who reads what is committed. */
+    /** The reader of committed frames. */
     READER;
 
     Machine machine(final Pair pair, final Random random)

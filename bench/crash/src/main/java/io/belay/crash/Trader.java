@@ -9,11 +9,11 @@ import io.belay.bench.trade.TraderCommand;
 import io.belay.support.child.ChildProcess;
 
 /**
- * A trading process as the harness sees it: its history outlives each of its lives.
+ * Starts and restarts one trading process. Its history of appends is kept across restarts.
  */
 final class Trader implements AutoCloseable
 {
-    /** More than one life has events. */
+    /** Range of event numbers for each incarnation of the process; more than it can use. */
     private static final long NUMBERS_A_LIFE = 1L << 32;
     private static final History.Room ROOM = new History.Room(1 << 19, 256, 8192, false);
 
@@ -33,13 +33,14 @@ final class Trader implements AutoCloseable
         this.machine = machine;
         this.market = market;
         this.seed = seed + number;
-        isBatching = 1 == number % 2; // Every pair has both kinds. The owner coalesces the bursts of the others.
+        // Every pair has both kinds of client. The owner coalesces the bursts of the non-batching ones.
+        isBatching = 1 == number % 2;
         file = pair.shared().resolve(machine.name() + "-trader-" + number + ".history");
         history = History.create(file, ROOM, 1 + (seed >>> 2), List.of(market));
         lives = number << 16;
     }
 
-    /** Where it runs, whatever node it talks to. */
+    /** Returns the machine on which the process runs, regardless of which node it is connected to. */
     Machine machine()
     {
         return machine;
@@ -78,13 +79,13 @@ final class Trader implements AutoCloseable
         return machine.name() + "=" + machine.aeronDirectory();
     }
 
-    /** Whether it will make no append before it is asked to: a dead one will not either. */
+    /** Returns whether the process is paused or dead, and so will not append until asked to. */
     boolean isAtRest()
     {
         return history.isAtRest() || !process.isAlive();
     }
 
-    /** For whoever looks into a violation. */
+    /** Describes the process for a violation report. */
     @Override
     public String toString()
     {

@@ -15,11 +15,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * The disk of one machine: a file system in an image file, mounted by way of a loop device. It can lose its power.
+ * The disk of one machine: a file system in an image file, mounted through a loop device, on which power loss can be simulated.
  */
 final class Volume implements AutoCloseable
 {
-    /** Of an image; blocks are taken only when they are written. No xfs is smaller than 300 MiB. */
+    /** Size of the sparse image file. XFS needs at least 300 MiB. */
     private static final long BYTES = 1L << 30;
     private static final long STALL_LIMIT_MS = 60_000;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -32,12 +32,12 @@ final class Volume implements AutoCloseable
     private boolean isMounted;
     private boolean isClosed;
 
-    /** A kind of file system. */
+    /** A file system type. */
     enum Kind
     {
-        /** The most common one. */
+        /** The ext4 file system. */
         EXT4("mkfs.ext4", "-F"),
-        /** The one with another log. */
+        /** The XFS file system, which journals differently. */
         XFS("mkfs.xfs", "-f");
 
         private final String program;
@@ -49,7 +49,7 @@ final class Volume implements AutoCloseable
             this.force = force;
         }
 
-        /** Whether this system can make one. */
+        /** Returns whether this machine can create such a file system. */
         boolean isThere()
         {
             return Program.isThere(program);
@@ -62,7 +62,7 @@ final class Volume implements AutoCloseable
         this.mountPoint = mountPoint;
     }
 
-    /** Why there can be none here, or null. */
+    /** Returns the reason why volumes cannot be created on this machine, or null if they can. */
     static String whyNot()
     {
         final String whyNot = Program.whyNotAsRoot(Kind.EXT4.program, "mount", "umount", "perl");
@@ -106,7 +106,7 @@ final class Volume implements AutoCloseable
         }
     }
 
-    /** Stops file systems at once, one right after the other; what is not on their devices then is gone. */
+    /** Shuts file systems down without a flush, one immediately after the other. Data that has not reached the device is lost. */
     static void cutPower(final List<Volume> volumes) throws IOException
     {
         final List<String> command = new ArrayList<>();
@@ -119,14 +119,14 @@ final class Volume implements AutoCloseable
         Program.run(command.toArray(new String[0]));
     }
 
-    /** Unmounts what was cut and mounts it anew, when no process uses it any more. */
+    /** Remounts the file system after a power cut, once no process uses it. */
     synchronized void powerUp() throws IOException
     {
         unmount();
         mount();
     }
 
-    /** Takes every free block, also those that a node gives back when its next file meets the full disk. */
+    /** Allocates every free block, including those that a node releases when it fails to allocate its next file. */
     void fill() throws IOException
     {
         final Path ballast = mountPoint.resolve(BALLAST);
@@ -153,13 +153,13 @@ final class Volume implements AutoCloseable
 
                 if (FILL_ATTEMPTS == attempt)
                 {
-                    throw ex; // Not for want of room.
+                    throw ex; // The failure was not caused by a full disk.
                 }
             }
         }
     }
 
-    /** For good: a power cut would bring it back. */
+    /** Frees the space and fsyncs the deletion, which a power cut could otherwise undo. */
     void free() throws IOException
     {
         if (Files.deleteIfExists(mountPoint.resolve(BALLAST)))
@@ -192,13 +192,13 @@ final class Volume implements AutoCloseable
             }
             catch (final IOException ex)
             {
-                failure = ex; // A process that was killed may take a moment to be gone.
+                failure = ex; // A killed process may take a moment to exit.
             }
 
             final Path device = loopDevice();
             if (!isMounted && null == device)
             {
-                return; // Mounting the image while its device is there would show what was stopped.
+                return; // Mounting while the old device exists would reuse the shut-down file system.
             }
 
             if (watch.hasFailed(ioCounters(device).hashCode()))
@@ -230,15 +230,17 @@ final class Volume implements AutoCloseable
         }
         catch (final FileSystemException ignore)
         {
-            return false; // It has none, or not any more.
+            return false; // The device has no backing file.
         }
         catch (final IOException ex)
         {
-            return true; // Not known: look again.
+            return true; // Unknown, so the caller checks again.
         }
     }
 
-    /** The counters change as long as the device has requests in flight or completes them. Empty if there is no device. */
+    /**
+     * Returns the device's I/O counters, which change while requests are in flight or completing; empty if there is no device.
+     */
     private static String ioCounters(final Path device)
     {
         try
@@ -251,7 +253,7 @@ final class Volume implements AutoCloseable
         }
     }
 
-    /** Leaves no mount, whatever state it is in; the image stays for those who want to look. */
+    /** Unmounts the file system in any state. The image is kept for inspection. */
     @Override
     public synchronized void close() throws IOException
     {

@@ -9,11 +9,12 @@ import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 
 /**
- * What all rounds of a run share, and what this system can do for them. A part that it cannot do is null.
+ * The resources that all rounds of a run share, and the fault injection facilities of this machine. A facility that is not
+ * available is null.
  */
 final class Workbench implements AutoCloseable
 {
-    /** Small and quick to start. */
+    /** Flags for a small JVM that starts quickly. */
     static final List<String> JVM_FLAGS = List.of(
         "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xms32m", "-Xmx192m",
         "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash");
@@ -50,7 +51,10 @@ final class Workbench implements AutoCloseable
         }
     }
 
-    /** Programs and rights are not all: a container may refuse the mount itself. */
+    /**
+     * Tries a mount, which a container may refuse even if the programs and privileges are present. Returns the reason for a
+     * failure, or null.
+     */
     private String tryVolume()
     {
         if (null != Volume.whyNot())
@@ -97,13 +101,13 @@ final class Workbench implements AutoCloseable
         return classes;
     }
 
-    /** In memory. */
+    /** Returns the run's directory in shared memory. */
     Path shared()
     {
         return directories.shared();
     }
 
-    /** On the disk. */
+    /** Returns the run's directory on disk. */
     Path out()
     {
         return directories.out();
@@ -114,7 +118,7 @@ final class Workbench implements AutoCloseable
         return library;
     }
 
-    /** Why this system lacks what a fault needs, or null. */
+    /** Returns the reason why this machine does not meet a requirement, or null if it does. */
     String whyNot(final FaultKind.Need need)
     {
         return switch (need)

@@ -1,40 +1,41 @@
 /**
- * The crash harness, {@code belay crash}: real processes under real faults, and the check that nothing acknowledged was lost. The
- * simulator tries more schedules; this tries what a simulator only believes.
+ * The crash harness, {@code belay crash}. It injects real faults into real processes and checks that no acknowledged append is
+ * lost. The simulator explores more schedules; this harness tests what the simulator has to assume about processes, disks and
+ * networks. Start reading at {@code CrashRun} and {@code Round}.
  * <p>
- * <b>A pair</b> lives for four to ten rounds. Its {@code Layout} is chosen anew: where drivers run, who owns what, which
- * file system and write mode, whether an owner may go on alone. Journal files are small, so that they roll, and timeouts
- * short, so that faults outlive them.
+ * <b>A pair</b> of nodes is used for four to ten rounds. Each pair gets a random {@code Layout}: where the media drivers run,
+ * which node owns which market, the file system and write mode, and whether an owner may run degraded (W=1). Journal files are
+ * small so that they roll, and timeouts are short so that faults outlast them.
  * <p>
- * <b>A round</b> has one to six faults, one after the other or at once, some while the pair still recovers or starts. After each,
- * before anything is repaired, every append that was acknowledged on two disks must be in both journals. Then what died is
- * started, and trading goes on. At the end every market must be on two disks, and every trading process get
- * acknowledgements: within a minute, or else after trading is paused ({@code LIVE ONLY AT REST}). A wait fails when the awaited
- * work stops advancing ({@code ProgressWatch}). The last round of a pair checks both journals from their first byte.
+ * <b>A round</b> injects one to six faults, sequentially or concurrently, some while the pair is still recovering or starting.
+ * After each fault, and before any repair, every append that was acknowledged at W=2 must be in both journals. Dead processes are
+ * then restarted and trading continues. At the end of the round every market must be at W=2 and every trading process must
+ * receive acknowledgements, either within a minute or after trading is paused ({@code LIVE ONLY AT REST}). A wait fails when the
+ * awaited work stops making progress ({@code ProgressWatch}). The last round of a pair checks both journals from their first
+ * byte.
  * <p>
- * <b>What is checked</b> ({@code HistoryCheck}, {@code QuorumCheck}):
+ * <b>Invariants</b> ({@code HistoryCheck}, {@code QuorumCheck}):
  * <ul>
- * <li>what was acknowledged is there, with its client, sequence, bytes, epoch and timestamp, and is there once;</li>
- * <li>txids have no gap, a client's appends keep their order, timestamps rise;</li>
- * <li>nothing that was refused is there, nor what nobody sent;</li>
- * <li>both journals are equal, by frames and by {@code belay diff}, and whole by {@code belay verify};</li>
- * <li>a reader that is killed and stopped, too, gets each frame in order, and the same as the journals hold;</li>
- * <li>nothing was acknowledged while the disks that count could not have had it; on one disk only in epochs that say W=1;</li>
- * <li>a node ends by itself only with an exit code that says why, and always after a sync that failed.</li>
- * </ul>
- * When both nodes lose their power, or the only one that holds an append, only what was heard before the first file system
- * stopped counts: a sync that returns while a file system goes down may lie.
+ * <li>every acknowledged append is in the log exactly once, with its client, sequence, bytes, epoch and timestamp;</li>
+ * <li>txids have no gaps, each client's appends keep their order, and timestamps increase;</li>
+ * <li>the log contains no refused append, and no append that was never sent;</li>
+ * <li>both journals are equal, frame by frame and according to {@code belay diff}, and pass {@code belay verify};</li>
+ * <li>a reader, which is also killed and paused, receives every frame in order and identical to the journals;</li>
+ * <li>no append is acknowledged while a required replica cannot have stored it, or at W=1 outside an epoch with W=1;</li>
+ * <li>a node exits on its own only with an exit status that gives the reason, and always exits after a failed fsync.</li>
+ * </ul> When both nodes lose power, or the only node that has an append does, only acknowledgements received before the first
+ * file system stopped are checked: an fsync that returns while its file system is shutting down may falsely report success.
  * <p>
- * <b>The check can fail.</b> {@code HistoryCheckTest} spoils a sound history in each of these ways. Belay with a sync that
- * returns early, an error of a sync that is passed over, an owner that counts alone, a repeated append that is stored
- * again, or timestamps that follow the wall clock was found out within a few rounds each. Try that again when a check
- * changes.
+ * <b>The checks are themselves tested.</b> {@code HistoryCheckTest} corrupts a valid history in each of these ways. Each of the
+ * following bugs, planted in Belay, was detected within a few rounds: an fsync that returns early, an ignored fsync error, an
+ * owner that counts only its own replica, a retried append that is stored twice, and timestamps that follow the wall clock.
+ * Repeat that experiment after changing a check.
  * <p>
- * <b>{@code belay crash kv}</b> cuts the power under the file of a key-value store, without nodes: {@code KvCuts}.
+ * <b>{@code belay crash kv}</b> simulates power loss under the file of a key-value store, without nodes; see {@code KvCuts}.
  * <p>
- * <b>Needs:</b> power cuts and full disks: root, loop devices, {@code mkfs.ext4}, {@code perl}. Disks that fail or are
- * slow, clocks that jump: a C compiler, for a library that is preloaded and takes its orders from shared memory. Cut links:
- * root, {@code ip}, {@code nsenter}; lossy ones {@code nft} as well. What is missing is skipped by name. A {@code kill -9}
- * of the harness itself leaves mounts and namespaces behind.
+ * <b>Requirements.</b> Power cuts and full disks need root, loop devices, {@code mkfs.ext4} and {@code perl}. Failing or slow
+ * disks and clock jumps need a C compiler, which builds a preloaded library that is controlled through shared memory. Network
+ * partitions need root, {@code ip} and {@code nsenter}; lossy links also need {@code nft}. Faults whose requirements are missing
+ * are skipped and listed by name. A {@code kill -9} of the harness itself leaves mounts and namespaces behind.
  */
 package io.belay.crash;

@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What may happen next in a simulated world: work, time, appends, operators and all that goes wrong. Each seed has a
- * taste of its own, so that some worlds know no deaths and others little else.
+ * The kinds of step in a simulation run: work, the passing of time, appends, operator commands and faults. Each seed gives them
+ * different weights, so some runs have no crashes and others little else.
  */
 enum Act
 {
@@ -13,15 +13,15 @@ enum Act
     WORK(120, true, SimActs::work),
     APPENDS(60, true, SimActs::append),
     APPENDS_AGAIN(15, true, SimActs::appendAgain),
-    /** A moment without work. */
+    /** A few milliseconds pass without work. */
     MOMENT(30, true, SimActs::moment),
-    /** As long as a few heartbeats. */
+    /** A few heartbeat intervals pass. */
     BEATS(15, true, SimActs::beats),
     /** A duty cycle of every agent. */
     ROUND(6, true, SimActs::round),
-    /** As long as a timeout. */
+    /** Up to two replica timeouts pass. */
     TIMEOUT(2, true, SimActs::timeout),
-    /** As long as a machine may sleep. */
+    /** All machines are suspended for many minutes. */
     ABSENCE(1, true, SimActs::sleep),
     DEATH_OR_START(8, false, SimActs::killOrStart),
     DEATH_OF_ALL(8, false, SimActs::killAll),
@@ -47,14 +47,14 @@ enum Act
     GROUP_ELECTION(20, false, (acts) -> acts.group().elect(), Mix::isArbitrated),
     GROUP_PAUSE(40, false, (acts) -> acts.group().pause(), Mix::isArbitrated),
     GROUP_CUT_OFF(6, false, SimActs::cutOffFromGroup, Mix::isArbitrated),
-    /** Else the nodes of a market seldom both want to go on. */
+    /** Without these, both nodes of a market would rarely compete to run at W=1. */
     MORE_PARTITIONS(40, false, (acts) -> acts.network().partition(), Mix::isArbitrated),
     SNAPSHOT(60, true, SimActs::storeSnapshots, Mix::storesSnapshots),
     RETENTION(60, true, SimActs::retire, Mix::storesSnapshots),
     DISTURBED_SNAPSHOT(60, false, (acts) -> acts.network().disturbSnapshots(), Mix::storesSnapshots),
     TRADE(90, true, SimActs::trade, Mix::hasTraders),
     DISTURBED_TRADER(10, false, SimActs::disturbTrader, Mix::hasTraders),
-    /** Else a node seldom dies between its word and its sync. */
+    /** Without this, a node would rarely crash between its early acknowledgement and its fsync. */
     DEATH_WHILE_HOLDING(30, true, SimActs::killHolders, Mix::asksForHeld),
     TORN_BATCH(20, false, SimActs::tearBatch, Mix.BATCHES::equals),
     OVERLAPPING_BATCH(30, true, SimActs::overlapBatch, Mix.BATCHES::equals),
@@ -92,12 +92,12 @@ enum Act
     COPY_DEATH_OR_START(8, true, (acts) -> acts.store().killOrStart(), Mix.KV::equals),
     DISTURBED_STORE_USE(30, false, (acts) -> acts.store().disturb(), Mix.KV::equals);
 
-    @SuppressWarnings("ImmutableEnumChecker") // A method of SimActs.
+    @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;
     private final int weightMax;
     private final boolean isAlways;
-    /** The mixes that know it. */
-    @SuppressWarnings("ImmutableEnumChecker") // A method of Mix.
+    /** Selects the mixes that include this act. */
+    @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of Mix.
     private final Predicate<Mix> onlyMixes;
 
     Act(final int weightMax, final boolean isAlways, final Consumer<SimActs> run)
@@ -113,7 +113,9 @@ enum Act
         this.onlyMixes = onlyMixes;
     }
 
-    /** Acts that a mix does not know take no part in what its seeds throw: so these stay the same when acts are added. */
+    /**
+     * Returns whether a mix includes this act. Other acts draw no random numbers, so adding an act leaves other mixes unchanged.
+     */
     boolean isKnownIn(final Mix mix)
     {
         return onlyMixes.test(mix);
@@ -132,9 +134,9 @@ enum Act
     }
 
     /**
-     * How often a seed wants it; the work of a world that lives is always the same.
+     * Draws the weight of this act for one run. Acts that represent normal operation have a fixed weight.
      *
-     * @param wildness of the seed: how much more goes wrong in it than in the calmest ones.
+     * @param wildness factor by which this run has more faults than the calmest runs.
      */
     int weight(final Mix mix, final Dice dice, final int wildness)
     {

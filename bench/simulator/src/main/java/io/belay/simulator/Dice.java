@@ -3,8 +3,8 @@ package io.belay.simulator;
 import java.util.List;
 
 /**
- * Random numbers from a seed that is set anew for each step of a schedule, so that a step throws the same when others
- * are cut out before it.
+ * The simulator's random number generator (SplitMix64). It is reseeded for each step of a schedule, so a step draws the same
+ * numbers when earlier steps are removed.
  */
 final class Dice
 {
@@ -62,7 +62,7 @@ final class Dice
         return 0 == nextInt(count);
     }
 
-    /** One of them, or null when there is none. */
+    /** Returns a random element, or null if the list is empty. */
     <T> T any(final List<T> things)
     {
         return things.isEmpty() ? null : things.get(nextInt(things.size()));

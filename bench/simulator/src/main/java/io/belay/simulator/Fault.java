@@ -3,7 +3,7 @@ package io.belay.simulator;
 import java.util.Locale;
 
 /**
- * What goes wrong in simulated worlds, as it is counted and told.
+ * The types of injected fault, as they are counted and reported.
  */
 enum Fault
 {

@@ -5,24 +5,24 @@ import java.nio.file.Path;
 import java.util.function.Function;
 
 /**
- * Looks for a planted fault: runs one world after the other until a property does not hold.
+ * Searches for a planted fault by running one seed after another until a property is violated.
  * <p>
- * It is loaded once with the classes of production and once with those of each fault, so what passes between the two
- * is of the Java library alone.
+ * This class is loaded once with the production classes and again with the classes of each fault, so only JDK types may cross
+ * between the class loaders.
  */
 final class FaultSearch implements Function<long[], String>
 {
     private final String where;
 
-    /** Called by name, in the class loader of the fault. */
+    /** Called by reflection, in the class loader of the fault. */
     FaultSearch(final String where)
     {
         this.where = where;
     }
 
     /**
-     * @param range first seed and count; the seed that was found comes back in its first place.
-     * @return what did not hold, or null.
+     * @param range the first seed and the number of seeds; on return, element 0 is the seed that failed.
+     * @return the message of the violation, or null if there was none.
      */
     @Override
     public String apply(final long[] range)
@@ -52,8 +52,8 @@ final class FaultSearch implements Function<long[], String>
     }
 
     /**
-     * Looks for a planted fault where it is said to be found. A fault tests the simulator's own checks, so if an assertion of the
-     * product catches it first, the search continues from that seed without assertions.
+     * Searches for a planted fault in the mix or scenario that it names. A fault tests the simulator's own checks, so if an
+     * assertion of the product catches it first, the search continues from that seed without assertions.
      */
     static String find(final Path root, final PlantedFault fault, final long[] range)
     {

@@ -45,37 +45,37 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * Classes of Belay once more, some of them compiled from a source with a planted fault, and all that use these. Production
- * code knows nothing of it.
+ * A class loader that compiles the sources of a planted fault, and reloads every Belay module that depends on them. Production
+ * code needs no support for this.
  */
 final class FaultyClasses extends ClassLoader
 {
     private static final Pattern MODULE = Pattern.compile("io\\.belay\\.\\w+\\.");
     private static final String SIMULATOR = "io.belay.simulator.";
-    /** The modules that use another one, but for the simulator, which uses all. */
+    /** For each module, the modules that depend on it. The simulator depends on all of them and is not listed. */
     private static final Map<String, List<String>> USERS = Map.of(
         "io.belay.journal.",
         List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.kv.", "io.belay.coordination."),
         "io.belay.fanout.", List.of("io.belay.files.", "io.belay.kv."),
         "io.belay.client.", List.of("io.belay.kv."),
         "io.belay.replication.", List.of("io.belay.coordination."));
-    /** One of each library that the journal alone speaks of. */
+    /** One class from each library that only the journal uses. */
     private static final List<String> OF_THE_JOURNAL = List.of(
         "net.openhft.chronicle.queue.ChronicleQueue", "net.openhft.chronicle.wire.DocumentContext",
         "net.openhft.chronicle.bytes.Bytes", "net.openhft.chronicle.core.Jvm");
 
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
-    /** These have read the JDK and the libraries once for all faults. */
+    /** Shared by all faults, so that the JDK and the libraries are read only once. */
     private static final StandardJavaFileManager FILES =
         null == COMPILER ? null : COMPILER.getStandardFileManager(null, null, null);
 
     private final Map<String, byte[]> faulty = new HashMap<>();
-    /** What uses no fault is loaded and compiled once for all of them. */
+    /** Modules that this loader reloads. The others come from the parent, so they are loaded and JIT-compiled only once. */
     private final Set<String> reloaded = new HashSet<>(Set.of(SIMULATOR));
 
     /**
-     * @param root           of the repository.
-     * @param fault          to plant.
+     * @param root           root directory of the repository.
+     * @param fault          the fault to plant.
      * @param withAssertions false to show that the simulator's own checks find a fault that an assertion catches first.
      */
     FaultyClasses(final Path root, final PlantedFault fault, final boolean withAssertions)
@@ -139,7 +139,7 @@ final class FaultyClasses extends ClassLoader
         }
     }
 
-    /** Where the classes that a source may speak of were loaded from: a test runner may hide its class path. */
+    /** Builds the compiler's class path from the locations of loaded classes, because a test runner may hide its class path. */
     private static String classPath()
     {
         final Set<String> places = new LinkedHashSet<>();

@@ -4,53 +4,53 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Who owns what in a simulated world, which decides what may go wrong there.
+ * The topology and features of a simulation run, which determine the faults that can be injected.
  */
 enum Mix
 {
-    /** Each node owns markets; what a disk has forced stays. */
+    /** Both nodes own markets, and fsynced data is never lost. */
     TWO_WAY(2),
-    /** One node owns all, so that the other's disk may be replaced at any time. */
+    /** One node owns all markets, so the other node's disk can be replaced at any time. */
     ONE_WAY(2),
-    /** Each node owns markets, none of them alone, so that either disk may be damaged while the other is whole. */
+    /** Both nodes own markets, none at W=1, so either disk can be corrupted while the other is intact. */
     DAMAGED_DISKS(2),
-    /** Operators promote, hand over and let owners go on alone; what a disk has forced stays. */
+    /** Operators promote standbys and hand markets over, and owners may run at W=1. Fsynced data is never lost. */
     CHANGES(2),
-    /** The same with a third node, to which standbys are assigned. */
+    /** Like CHANGES, with a third node that can be assigned as a standby. */
     THREE_NODES(3),
-    /** Of three nodes one at a time loses its disk; operators promote another one by force. */
+    /** Three nodes, of which one at a time loses its disk; operators then force the promotion of another. */
     LOST_DISKS(3),
-    /** Clients store snapshots, retention deletes behind them, and a disk that was replaced is filled from them. */
+    /** Clients store snapshots, retention deletes the entries that they cover, and a replaced disk is restored from them. */
     SNAPSHOTS(2),
-    /** As CHANGES, with trading processes that have the client of production. */
+    /** Like CHANGES, with trading processes that use the production client. */
     TRADERS(2),
-    /** As CHANGES, and standbys go on by themselves when their owner is silent. */
+    /** Like CHANGES, with automatic failover when an owner is unresponsive. */
     HEIRS(2),
-    /** As HEIRS, and nodes are told to stop, and started again. */
+    /** Like HEIRS, with graceful shutdowns and restarts. */
     RESTARTS(2),
-    /** As HEIRS, and of both nodes of a market either may go on alone, when a group lets it. */
+    /** Like HEIRS, but either node of a market may run at W=1 if the coordinators permit it. */
     ARBITER(2),
-    /** The same with a third node, which takes the place of a standby or an owner that is gone. */
+    /** Like ARBITER, with a third node that replaces a lost standby or owner. */
     SPARES(3),
-    /** No nodes, but the journal of production on files that lose power. */
+    /** No nodes; the production journal runs on real files with simulated power cuts. */
     FILES(0),
-    /** No nodes, but members of a group that elect their leader, and those who ask them. */
+    /** No nodes; coordinators elect a leader and serve reads. */
     LEADERS(0),
-    /** As RESTARTS, with trading processes of both kinds that are told when both nodes hold an append. */
+    /** Like RESTARTS, with simulated and production clients that request early acknowledgements. */
     HELD(2),
-    /** The same where a group lets either node go on alone. */
+    /** Like HELD, but the coordinators decide which node may run at W=1. */
     HELD_ARBITER(2),
-    /** As CHANGES, with writers of a cold tier; in the end a loss is accepted, and the site is lost and rebuilt. */
+    /** Like CHANGES, with cold tier writers. The run ends with a forced promotion, the loss of the site, and a rebuild. */
     COLD(2),
-    /** No nodes, but machines that pull announced files from each other. */
+    /** No nodes; machines download published files from each other. */
     PULLS(0),
-    /** As RESTARTS, with a key-value store on one market: a copy beside each node, and clients. */
+    /** Like RESTARTS, with a key-value store on one market: one replica per node, and clients. */
     KV(2),
     /**
-     * As HELD, with bursts of appends, clients that batch them, and batches that are torn, overlap or are split by a failover.
+     * Like HELD, with bursts of appends, batching clients, and batches that are torn, overlap or are split by a failover.
      */
     BATCHES(2),
-    /** As SNAPSHOTS, with a cold tier that has snapshots and retention, loses objects, and reports recovery points. */
+    /** Like SNAPSHOTS, with a cold tier that has snapshots and retention, loses objects, and reports recovery points. */
     BACKUPS(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
@@ -68,25 +68,25 @@ enum Mix
         return nodeCount > 0;
     }
 
-    /** Whether operators change who keeps a market. */
+    /** Returns whether operators change the placement of markets. */
     boolean isOperated()
     {
         return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this;
     }
 
-    /** Whether standbys go on by themselves. */
+    /** Returns whether standbys take over automatically. */
     boolean failsOver()
     {
         return HEIRS == this || stopsNodes() || isArbitrated();
     }
 
-    /** Whether a group decides which node of a market goes on alone. */
+    /** Returns whether the coordinators decide which node of a market may run at W=1. */
     boolean isArbitrated()
     {
         return ARBITER == this || SPARES == this || HELD_ARBITER == this;
     }
 
-    /** Whether a disk may lose what it had forced. */
+    /** Returns whether a disk may lose fsynced data. */
     boolean losesDisks()
     {
         return ONE_WAY == this || DAMAGED_DISKS == this || LOST_DISKS == this || storesSnapshots();
@@ -102,13 +102,16 @@ enum Mix
         return RESTARTS == this || asksForHeld() || KV == this;
     }
 
-    /** Whether there are trading processes with the client of production. */
+    /** Returns whether there are trading processes that use the production client. */
     boolean hasTraders()
     {
         return TRADERS == this || asksForHeld();
     }
 
-    /** The worlds of ARBITER stay what they were: some planted faults show in one of thousands. Two other mixes have a group. */
+    /**
+     * Returns whether idle markets renew their clock ceiling. ARBITER is excluded to keep its runs stable, because some planted
+     * faults appear in only one of thousands of its seeds. Two other mixes cover renewal with coordinators.
+     */
     boolean renewsQuietCeilings()
     {
         return ARBITER != this;
@@ -119,7 +122,7 @@ enum Mix
         return SNAPSHOTS == this || BACKUPS == this;
     }
 
-    /** The mix of a seed, when none is asked for. Files take their time; the others came later, and seeds stay what they were. */
+    /** Returns the default mix of a seed. FILES is excluded because it is slow, and others to keep existing seeds stable. */
     static Mix of(final long seed)
     {
         return CLUSTERS.get((int)Math.floorMod(seed, (long)CLUSTERS.size()));

@@ -3,22 +3,22 @@ package io.belay.simulator;
 import java.util.List;
 
 /**
- * A defect that is put into a copy of a production source, to prove that the simulator finds it.
+ * A bug that is inserted into a copy of the production source (a mutant), to prove that the simulator detects it.
  *
- * @param name   of the fault.
- * @param breaks the rule or property that it breaks.
- * @param where  the mix of random worlds, or the scenario, that finds it.
- * @param seed   the first seed that is tried.
- * @param edits  of the source.
+ * @param name   name of the fault on the command line.
+ * @param breaks the rule or property that the fault violates.
+ * @param where  the mix or scenario that detects the fault.
+ * @param seed   the first seed to try.
+ * @param edits  the changes to the source.
  */
 record PlantedFault(String name, String breaks, Enum<?> where, long seed, List<Edit> edits)
 {
     /**
-     * One change of a source.
+     * One change to a source file.
      *
-     * @param source      name of its file, which only one has.
-     * @param text        that occurs exactly once in it.
-     * @param replacement of the text.
+     * @param source      file name, which must be unique in the repository.
+     * @param text        text to replace, which must occur exactly once.
+     * @param replacement the new text.
      */
     record Edit(String source, String text, String replacement)
     {

@@ -3,9 +3,9 @@ package io.belay.simulator;
 import java.util.List;
 
 /**
- * The faults that the simulator must find. Each is a small change of a production source that breaks one rule.
+ * The bugs that the simulator must detect. Each is a small change to the production source that breaks one rule.
  */
-@SuppressWarnings("StringConcatToTextBlock") // Exact pieces of sources, with their blanks.
+@SuppressWarnings("StringConcatToTextBlock") // Exact quotations of source text, including white space.
 final class PlantedFaults
 {
     private static final PlantedFault.Edit LAST_CHUNK_DROPPED = edit("SnapshotReceiver",
@@ -17,12 +17,12 @@ final class PlantedFaults
         "        }\n" +
         "        if (!hadHead)\n");
 
-    /** It hides what else is wrong with the order of appends. */
+    /** Removes the check for late appends, which would mask other ordering bugs. */
     private static final PlantedFault.Edit LATE_APPENDS_TAKEN = edit("Admission",
         "final boolean isLate = Remembered.NEW == remembered &&",
         "final boolean isLate = append.clientSequence < 0 &&");
 
-    /** As if processes of one client had appended the same bytes: what these are tells them apart. */
+    /** Skips the payload comparison, as if two processes of one client had appended the same bytes; it would mask the bug. */
     private static final PlantedFault.Edit EQUAL_BYTES = edit("Admission",
         "if (clients.foundCrc() != payloadCrc.compute(append.buffer, append.offset, append.length))",
         "if (!append.session.name.startsWith(\"trader\") &&\n" +

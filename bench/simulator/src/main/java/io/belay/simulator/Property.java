@@ -4,69 +4,79 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * What must hold in every simulated world, whatever goes wrong there. The numbers are those that the project uses.
+ * The invariants that must hold in every simulation run, whatever faults are injected. The numbers are those of the architecture
+ * documentation.
  */
 enum Property
 {
-    /** An acknowledged frame stays readable while the disk of one of its holders survives. */
+    /** An acknowledged frame stays readable as long as one of the disks that stored it survives. */
     S1("acknowledged frames stay"),
-    /** What is said to be durable is on W disks at that moment, what is said to be committed was. */
+    /** A frame that is reported as durable is on W disks at that moment, and a frame that is reported as committed has been. */
     S2("acknowledged means on W disks"),
-    /** A position of an epoch is one entry, on whatever disk; once all is healed the journals are equal. */
+    /** An epoch and a position identify the same entry on every disk, and the journals are equal once all faults are healed. */
     S3("journals agree"),
-    /** Positions and txids have no gap and no duplicate, and an append is numbered once. */
+    /** Positions and txids have no gaps or duplicates, and each append is numbered once. */
     S4("numbered once and in order"),
-    /** No frame is acknowledged that is not in the history of every later established epoch. */
+    /** Every acknowledged frame is in the history of every later established epoch. */
     S5("a deposed owner acknowledges nothing that is lost"),
-    /** An epoch has one maker and one beginning, and epochs rise. */
+    /** Each epoch has one owner and one start, and epochs increase. */
     S6("one owner for each epoch"),
-    /** After a failed force nothing is promised until the node has started again. */
+    /** After a failed fsync, nothing is acknowledged until the node has restarted. */
     S7("a storage error is final"),
-    /** Damaged bytes are never stored and never handed over. */
+    /** Corrupt data is never stored or delivered. */
     S8("damage is never served"),
-    /** Each append ends DURABLE, REFUSED or UNKNOWN, once, and that is true. */
+    /** Each append gets exactly one outcome, DURABLE, REFUSED or UNKNOWN, and that outcome is correct. */
     S9("one true outcome for each append"),
-    /** Each snapshot that a node shows is, to the last byte, what an application knew after its txid. */
+    /** Every snapshot that a node publishes equals, byte for byte, the application's state after the snapshot's txid. */
     S13("snapshots are whole and of the history"),
-    /** Timestamps rise over the whole life of a market, and stay below its committed ceiling. */
+    /** Timestamps increase over the whole life of a market, and stay below its committed clock ceiling. */
     S16("timestamps rise"),
-    /** A reader sees each committed frame once and in order, and none that is not or does not stay. */
+    /** A reader receives every committed frame once and in order, and no frame that is uncommitted or later superseded. */
     S17("readers see what is committed"),
-    /** What a client is told to be held is in both journals, and is lost only by deaths before the sync: see SimHeld. */
+    /**
+     * An append with an early acknowledgement is in both journals, and is lost only by crashes before the fsync; see
+     * {@link SimHeld}.
+     */
     HELD("a held append outlives either node"),
-    /** Once all faults have ended, the group knows who keeps each market, and which snapshots each node holds. */
+    /** Once all faults are healed, the coordinators know the replica set of each market and the snapshots of each node. */
     TOLD("the group knows who holds what"),
-    /** Whoever asks the group is told all that was decided before. */
+    /** Reads from the coordinators are linearizable: they reflect every earlier decision. */
     CURRENT("an answer of the group is not old"),
-    /** What stands in a folder of files under an announced name is, to the last byte, a version that was announced. */
+    /** A file under a published name equals, byte for byte, a version that was published. */
     SHOWN("a file is shown only when it is verified"),
-    /** Once all faults have ended, each machine has the newest version of each file, and none that was removed. */
+    /** Once all faults are healed, every machine has the newest version of every file, and no file that was removed. */
     PULLED("each machine gets each file"),
-    /** At any time a cold tier can be rebuilt from the first entry to the last one that it has. */
+    /** At any time, a market can be rebuilt from the cold tier, from the first entry to the last one stored. */
     GAPLESS("a cold tier has no gap"),
-    /** Up to the last cut each entry stands in one object, whoever has written it. */
+    /** Up to the last segment boundary, each entry is in exactly one object, whichever node wrote it. */
     ONCE("a cold tier has each entry once"),
-    /** A committed entry is stored within its interval, and from then on each rebuild has it. */
+    /** A committed entry is uploaded within the configured interval, and every later rebuild contains it. */
     KEPT("a cold tier keeps what it is given"),
-    /** If a recovery point says txid N, a rebuild reaches N. */
+    /** If a recovery point reports txid N, a rebuild reaches N. */
     RESTORABLE("a rebuild reaches the recovery point"),
-    /** A rebuild has only entries of the history that goes on. */
+    /** A rebuild contains only entries of the surviving history. */
     LIVE("a rebuild passes by what was given up"),
-    /** Behind a forced promotion or a rebuild, a node that comes back follows the new owner and takes its history. */
+    /** After a forced promotion or a rebuild, a returning node follows the new owner and adopts its history. */
     FOLLOWS("one owner after a loss"),
-    /** For one frame all copies of a store give one answer and come to one digest, also behind a crash or a snapshot. */
+    /**
+     * For each frame, all replicas of a store give the same response and reach the same digest, even after a crash or a restore
+     * from a snapshot.
+     */
     ALIKE("copies of a store are alike"),
-    /** However often a command is sent, it takes effect once at most, and gets its first answer while that is kept. */
+    /** A command takes effect at most once however often it is sent, and gets its first response as long as that is retained. */
     FIRST("a command keeps its first answer"),
-    /** Answers, pages and keys are those of a model that is given the committed frames. */
+    /** Responses, pages and keys equal those of a reference model that applies the committed frames. */
     MODEL("a store answers as its committed log says"),
-    /** No read is older than what its client was told before; no current one than what any client was told. */
+    /**
+     * No read is older than an earlier response to the same client, and no linearizable read is older than an earlier response to
+     * any client.
+     */
     SEEN("a client misses no write that it was answered for"),
-    /** Once all faults have ended, each market takes appends again. */
+    /** Once all faults are healed, every market accepts appends again. */
     ALIVE("a healed market takes appends"),
-    /** Without a node that can store nothing more, each market that may go on does so within a bound. */
+    /** When a node can no longer store anything, every market that may fail over or run degraded does so within a time limit. */
     GOES_ON("a market that may go on does"),
-    /** No agent finds itself in a state that cannot be. */
+    /** No agent reaches an impossible state. */
     SANE("no agent is confused"),
     /** No {@code assert} statement of the product fails. */
     ASSERTED("internal assertions hold");

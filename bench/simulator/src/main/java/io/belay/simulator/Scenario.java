@@ -3,65 +3,67 @@ package io.belay.simulator;
 import java.util.function.Consumer;
 
 /**
- * Counterexamples of the rules of replication that random worlds hardly meet, step by step. Each holds every property
- * as long as its rule is kept.
+ * Scripted counterexamples to replication rules, for situations that random runs rarely reach. Each scenario satisfies every
+ * property as long as the product follows its rule.
  */
 enum Scenario
 {
-    /** R1: an owner that was alone has given that right to its standby, and no longer knows it when it starts again. */
+    /**
+     * R1: an owner that ran at W=1 has passed the degraded-mode permit to its standby, and has forgotten that after a restart.
+     */
     ALONE_WITHOUT_THE_RIGHT(SimScript::goAloneWithoutTheRight),
-    /** R1: the owner dies, and no operator is there. */
+    /** R1: the owner crashes, and no operator intervenes. */
     OWNER_DIES_UNATTENDED(Mix.HEIRS, SimScript::dieUnattended),
-    /** R20: the owner is told to stop, later the standby, and so on; whoever is left goes on before the other one has ended. */
+    /** R20: the owner and the standby shut down gracefully in turn; the remaining node continues before the other has exited. */
     TOLD_TO_STOP_IN_TURN(Mix.RESTARTS, SimScript::leaveInTurn),
-    /** R1: the owner dies, later the standby, and so on; whichever is left goes on alone. */
+    /** R1: the owner and the standby crash in turn, and the survivor continues at W=1. */
     EITHER_DIES_UNATTENDED(Mix.ARBITER, SimScript::dieInTurn),
-    /** R1: a node comes back to one that is alone, and dies before they have begun an epoch with two disks. */
+    /** R1: a node rejoins a node that runs at W=1, and crashes before they have started an epoch with W=2. */
     DIES_WHILE_IT_COMES_BACK(Mix.ARBITER, SimScript::dieWhileItComesBack),
-    /** R1: the standby dies for good, a third node takes its place, and then the owner dies, too. */
+    /** R1: the standby fails permanently, a third node replaces it, and then the owner fails too. */
     ALL_BUT_ONE_DIE_UNATTENDED(Mix.SPARES, SimScript::dieOneAfterTheOther),
-    /** R5: the standby's disk was replaced and is half filled again when the owner dies; the standby is promoted. */
+    /** R5: the standby's disk was replaced and is half resynchronised when the owner crashes; the standby is promoted. */
     PROMOTED_HALF_FILLED(SimScript::promoteHalfFilled),
-    /** R5: the standby is still being filled again when the owner's disk is lost. */
+    /** R5: the owner's disk is lost while the standby is still being resynchronised. */
     LOST_BEFORE_IT_WAS_FILLED(Mix.THREE_NODES, SimScript::loseBeforeItWasFilled),
-    /** R5: two disks are lost one after the other; both nodes come back at once, and the third one holds the market. */
+    /** R5: two disks are lost in turn; both nodes restart together while a third node has the market. */
     BOTH_EMPTIED_BESIDE_A_HOLDER(Mix.THREE_NODES, SimScript::emptyBothBesideAHolder),
-    /** R5: the disk of a node is replaced that owns a market only since it was promoted. */
+    /** R5: the disk is replaced on a node that owns a market only through a promotion. */
     EMPTIED_WHERE_IT_WAS_PROMOTED(Mix.THREE_NODES, SimScript::emptyWhereItWasPromoted),
-    /** R5: a market is passed on, and the disk of the node that takes it is replaced before it does. */
+    /** R5: during a hand-over, the target node's disk is replaced before it takes the market. */
     HANDED_TO_AN_EMPTY_DISK(SimScript::handToAnEmptyDisk),
-    /** R6: a standby goes on alone; the old owner, which knows nothing of it, is promoted by force; both live again. */
+    /** R6: a standby takes over at W=1; the old owner, unaware of this, is promoted by force; then both nodes run. */
     PROMOTED_BESIDE_A_SURVIVOR(SimScript::promoteBesideASurvivor),
-    /** R9: the standby acknowledges before the owner's own disk does, and comes back with an empty one. */
+    /** R9: the standby acknowledges before the owner's disk does, and restarts with an empty disk. */
     EMPTIED_AFTER_ITS_ACK(SimScript::countAnEmptiedDisk),
-    /** R9: the standby's disk loses what it has acknowledged; that ack arrives in the owner's next epoch. */
+    /** R9: the standby's disk loses acknowledged entries, and their ack arrives in the owner's next epoch. */
     SHORTENED_AFTER_ITS_ACK(SimScript::countALateAck),
     /** R9: the standby's disk is a copy of the owner's. */
     COPIED_DISK(SimScript::copyDisk),
-    /** R11: of a market that is alone the other disk is brought up, and has an entry before the owner's own disk does. */
+    /** R11: while a market runs at W=1, the standby catches up and stores an entry before the owner's disk does. */
     CAUGHT_UP_BEFORE_THE_OWNER(SimScript::catchUpBeforeTheOwner),
-    /** R12: the old owner holds a frame that was never committed, and hears that another one under its txid was. */
+    /** R12: the old owner has an uncommitted frame, and learns that a different frame with the same txid was committed. */
     COMMITTED_ELSEWHERE(SimScript::commitElsewhere),
-    /** R15: a client ends, comes again and repeats an append that is on one disk so far. */
+    /** R15: a client restarts and retries an append that is on only one disk so far. */
     REPEATED_TOO_EARLY(SimScript::repeatTooEarly),
-    /** R15: an append dies with its owner's tail; the same owner is asked for it later. */
+    /** R15: an append is lost with the owner's unsynced tail, and is later retried at the same owner. */
     REPEATED_AFTER_ITS_DEATH(SimScript::repeatAfterItsDeath),
-    /** R15: an append dies with its owner, a later one reaches the next owner, and then the first one comes again. */
+    /** R15: an append is lost with its owner, a later append reaches the next owner, and then the first is retried. */
     REPEATED_BEHIND_A_LATER_ONE(SimScript::repeatBehindALaterOne),
-    /** R16: an append dies with its node, and the process that its own one was to replace uses the sequence first. */
+    /** R16: an append is lost with its node, and the process that its sender was replacing uses the same sequence first. */
     SEQUENCE_TAKEN_BY_ANOTHER_PROCESS(SimScript::takeTheSequenceOfAnother),
-    /** R17: the standby, which holds an append already, refuses it when it comes again, and is promoted then. */
+    /** R17: the standby refuses the retry of an append that it has already stored, and is then promoted. */
     REFUSED_AND_COMMITTED(SimScript::refuseAndCommit),
-    /** R19: a market is handed over while appends are in flight: nothing is lost, and each is acknowledged. */
+    /** R19: a market is handed over while appends are in flight; none is lost, and all are acknowledged. */
     HANDED_OVER_IN_FLIGHT(SimScript::handOverInFlight),
-    /** R20: another standby is assigned while the old one, which may go on alone, hears nothing of it. */
+    /** R20: a new standby is assigned while the old one, which has the degraded-mode permit, is unreachable. */
     ASSIGNED_BEHIND_ITS_BACK(Mix.THREE_NODES, SimScript::assignBehindItsBack);
 
     private final Mix mix;
-    @SuppressWarnings("ImmutableEnumChecker") // A method of SimScript.
+    @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimScript.
     private final Consumer<SimScript> play;
 
-    /** With two nodes: where a third one lives, it takes the place of a dead owner. */
+    /** Creates a scenario with two nodes, since a third node would replace a dead owner. */
     Scenario(final Consumer<SimScript> play)
     {
         this(Mix.CHANGES, play);
@@ -73,7 +75,7 @@ enum Scenario
         this.play = play;
     }
 
-    /** In a world in which the standby of the first market may go on alone. */
+    /** Runs the scenario in a world where the standby of the first market may take over at W=1. */
     void play(final Trace trace)
     {
         long seed = 1;

@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * All that decides what happens in one world: each step throws dice of its own, so that any of them may be cut out.
+ * The complete input of one simulation run. Each step has its own seed, so any step can be removed.
  *
- * @param seed  of the world.
- * @param mix   of its markets and faults.
- * @param steps in their order.
+ * @param seed  seed of the run.
+ * @param mix   mix of topology and faults.
+ * @param steps the steps, in order.
  */
 record Schedule(long seed, Mix mix, List<Step> steps)
 {
     private static final int STEP_COUNT = 500;
     private static final int WILDNESS_MAX = 4;
-    /** Each takes about a millisecond and not some microseconds. */
+    /** Fewer steps, because each takes about a millisecond rather than microseconds. */
     private static final int FILES_STEP_COUNT = 100;
 
-    /** One act with the seed of its dice. */
+    /** One act and the seed for its random numbers. */
     record Step(Act act, long seed)
     {
     }
@@ -53,7 +53,7 @@ record Schedule(long seed, Mix mix, List<Step> steps)
         return new Schedule(seed, mix, steps);
     }
 
-    /** The same without some steps in a row. */
+    /** Returns a copy without {@code count} consecutive steps. */
     Schedule without(final int from, final int count)
     {
         final List<Step> rest = new ArrayList<>(steps.subList(0, from));

@@ -3,7 +3,7 @@ package io.belay.simulator;
 import java.util.function.Predicate;
 
 /**
- * Cuts a failing schedule down to the steps without which it does not fail.
+ * Minimises a failing schedule by removing the steps that the failure does not need.
  */
 final class Shrinker
 {
@@ -16,7 +16,7 @@ final class Shrinker
         this.isFailing = isFailing;
     }
 
-    /** The smallest schedule that was found in which the same property does not hold. */
+    /** Returns the smallest schedule found that violates the same property. */
     static Schedule shrink(final Schedule failing, final Property broken)
     {
         return shrink(failing, (schedule) ->
@@ -44,7 +44,7 @@ final class Shrinker
         return shrinker.smallest;
     }
 
-    /** From the end, so that what comes after the failure goes first. */
+    /** Tries to remove each block of {@code count} steps, starting at the end so that the steps after the failure go first. */
     private void cut(final int count)
     {
         for (int end = smallest.steps().size(); end > 0; end -= count)

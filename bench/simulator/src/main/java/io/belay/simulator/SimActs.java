@@ -7,7 +7,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.sbe.client.Command;
 
 /**
- * Does the acts of a schedule to a simulated world, and ends all faults when it is over.
+ * Applies the acts of a schedule to the simulated world, and heals all faults at the end.
  */
 final class SimActs
 {
@@ -47,25 +47,25 @@ final class SimActs
         return backup;
     }
 
-    /** Null in worlds without a cold tier. */
+    /** Null unless the mix is {@code COLD}. */
     SimCold cold()
     {
         return cold;
     }
 
-    /** Null in worlds of nodes. */
+    /** Null unless the mix is {@code PULLS}. */
     SimPulls pulls()
     {
         return pulls;
     }
 
-    /** Null in worlds of nodes. */
+    /** Null unless the mix is {@code FILES}. */
     SimFiles files()
     {
         return files;
     }
 
-    /** Null in worlds of nodes. */
+    /** Null unless the mix is {@code LEADERS}. */
     SimLeaders leaders()
     {
         return leaders;
@@ -157,7 +157,7 @@ final class SimActs
         world.pass(dice.nextLong(2 * SimNode.REPLICA_TIMEOUT_NS));
     }
 
-    /** All machines sleep for many minutes, and wake for a moment in between; who is dead meanwhile stays so. */
+    /** Suspends all machines for many minutes, with brief wake-ups in between. Dead nodes are not restarted. */
     void sleep()
     {
         for (int i = dice.nextInt(4); i >= 0; i--)
@@ -202,7 +202,7 @@ final class SimActs
         return lastMarket;
     }
 
-    /** Takes bursts of appends as far as the WAL streams. */
+    /** Sends bursts of appends and runs the owners, so that the appends are in the WAL streams. */
     private void sendBatches()
     {
         world.round();
@@ -231,7 +231,7 @@ final class SimActs
         network.overlapBatches();
     }
 
-    /** A node dies while the other one may hold only the first frames of a batch, and stays down until the other takes over. */
+    /** Kills a node while the other may have only the first frames of a batch, and keeps it down until the other takes over. */
     void splitBatch()
     {
         tearBatch();
@@ -264,7 +264,7 @@ final class SimActs
         }
     }
 
-    /** A trading process stands still, or ends. */
+    /** Pauses or terminates a trading process. */
     void disturbTrader()
     {
         final SimTrader trader = dice.any(world.traders());
@@ -290,7 +290,10 @@ final class SimActs
         }
     }
 
-    /** A client in doubt sends its appends again, by a later life when it is taken to have ended; or one sends nonsense. */
+    /**
+     * Makes a client retry its appends with unknown outcomes, as a new incarnation if it has exited. If there is no such client,
+     * one reuses a sequence with a different payload.
+     */
     void appendAgain()
     {
         final SimClient client = dice.any(world.clients().stream().filter(SimClient::isInDoubt).toList());
@@ -332,7 +335,7 @@ final class SimActs
         }
     }
 
-    /** A node is told to stop; the others go on without it before it has ended, if all is well. */
+    /** Shuts a node down gracefully, or starts it if it is down. In a healthy cluster the others take over before it exits. */
     void leave()
     {
         final SimNode node = anyNode();
@@ -352,7 +355,7 @@ final class SimActs
         world.nodes().forEach(SimNode::start);
     }
 
-    /** A process stands still for longer than some timeouts, and then goes on as if nothing had happened. */
+    /** Pauses a node, possibly for longer than some timeouts. */
     void pause()
     {
         final SimNode node = anyRunningNode();
@@ -364,7 +367,7 @@ final class SimActs
         }
     }
 
-    /** New appends come as far as the early word, and then one node dies, or both; one of them may have synced before. */
+    /** Advances new appends to the early acknowledgement and then kills one or both nodes. One node may have fsynced first. */
     void killHolders()
     {
         world.round();
@@ -392,7 +395,7 @@ final class SimActs
         if (null != node)
         {
             final long slowNs = dice.nextLong(SimNode.REPLICA_TIMEOUT_NS);
-            final boolean isHung = 1 == world.seed() % 4 && 0 == slowNs % 3; // So that the other worlds stay what they were.
+            final boolean isHung = 1 == world.seed() % 4 && 0 == slowNs % 3; // Draws no random number, to keep other runs stable.
             final long durationNs = isHung ? 8 * SimNode.DISK_TIMEOUT_NS : slowNs;
             world.inject(Fault.SLOW_DISK, () -> node + " waits for its disk for " + durationNs / 1_000_000 + " ms");
             node.pauseJournal(durationNs);
@@ -465,7 +468,7 @@ final class SimActs
         }
     }
 
-    /** The applications at a node hand over what they know. */
+    /** Makes an application at one node store snapshots. */
     void storeSnapshots()
     {
         final SimNode node = anyRunningNode();
@@ -488,7 +491,7 @@ final class SimActs
         });
     }
 
-    /** Mostly of the newest txid, at times of an old one, or of one that is not there yet. */
+    /** Stores a snapshot, usually at the newest txid, and sometimes at an old txid or one that does not exist yet. */
     private void storeSnapshot(final SimClient client, final SimMarket market)
     {
         final long last = market.lastPromised().txid;
@@ -512,7 +515,9 @@ final class SimActs
         }
     }
 
-    /** A disk is lost while others hold all that it held; an operator promotes one of them where it was the owner. */
+    /**
+     * Destroys a disk whose data is fully replicated. An operator promotes another replica of each market that the node owned.
+     */
     void loseDisk()
     {
         final SimNode lost = anyRunningNode();
@@ -535,7 +540,7 @@ final class SimActs
         }
     }
 
-    /** An operator at a node that lives. */
+    /** Sends an operator command to a running node. */
     void command()
     {
         final SimNode node = anyNode();
@@ -561,7 +566,7 @@ final class SimActs
         return world.mix().nodeCount > 2 && any < 2 ? Command.ASSIGN : any < 4 ? Command.PROMOTE : Command.HANDOVER;
     }
 
-    /** All faults end. A node whose force failed, or that is dead, starts again; old sources end. */
+    /** Heals all faults: restarts nodes that are dead or had an fsync fail, and ends stale sources. */
     void stop()
     {
         dice.seed(world.seed());

@@ -5,27 +5,27 @@ import java.nio.charset.StandardCharsets;
 import io.belay.sbe.client.OutcomeKind;
 
 /**
- * One append of one client: what became of it and what the client was told.
+ * One append of one client, with its result and the outcome that the client received.
  */
 final class SimAppend
 {
     final long sequence;
     final SimMarket market;
     SimClient client;
-    /** Whether it is sent in a session of a process that is dead, so that it must never be numbered. */
+    /** Whether the append was sent in a session of a dead process, and so must never be numbered. */
     boolean isStale;
-    /** The frame that it was numbered as last, or null. */
+    /** The frame that the append most recently became, or null. */
     SimEntry entry;
-    /** What its client was told, or null. */
+    /** The outcome that the client received, or null. */
     OutcomeKind outcome;
     boolean isAbandoned;
-    /** Whether it was sent more than once, so that an earlier attempt may still be numbered. */
+    /** Whether the append was sent more than once, so that an earlier attempt may still be numbered. */
     boolean isRepeated;
-    /** Whether other bytes were sent under its sequence, after it was promised. */
+    /** Whether a different payload was sent with this sequence after the append was acknowledged. */
     boolean isForged;
-    /** Number of the client's life that has sent it, in its market; 0 when it had not heard it yet. */
+    /** The sender's incarnation in this market, or 0 if the client did not know it yet. */
     long incarnation;
-    /** Of a frame of a store; else null. */
+    /** The payload of a key-value store frame; otherwise null. */
     byte[] payload;
 
     SimAppend(final long sequence, final SimMarket market, final SimClient client, final boolean isStale)
@@ -37,7 +37,7 @@ final class SimAppend
         isAbandoned = isStale;
     }
 
-    /** The same append, perhaps by a later life of its client at another node. */
+    /** Records a retry, possibly by a later incarnation of the client at another node. */
     void repeat(final SimClient by)
     {
         client = by;
@@ -47,7 +47,7 @@ final class SimAppend
         outcome = null;
     }
 
-    /** Other bytes under the same sequence. */
+    /** Records that a different payload is sent with the same sequence. */
     void forge(final SimClient by)
     {
         client = by;
@@ -56,14 +56,14 @@ final class SimAppend
         outcome = null;
     }
 
-    /** What was promised stays so, whatever became of the other bytes. */
+    /** Restores the original DURABLE outcome, which the forged attempt cannot change. */
     void endForgery()
     {
         isForged = false;
         outcome = OutcomeKind.DURABLE;
     }
 
-    /** Its client cannot hear outcomes any more. */
+    /** Records that the client can no longer receive outcomes. */
     void abandon(final SimClient by)
     {
         isAbandoned |= client == by;
@@ -84,7 +84,7 @@ final class SimAppend
         return OutcomeKind.DURABLE == outcome;
     }
 
-    /** Whether its client does not know what became of it. */
+    /** Returns whether the outcome is unknown to the client. */
     boolean isOpen()
     {
         return OutcomeKind.UNKNOWN == outcome || (null == outcome && isAbandoned && !isForged);

@@ -12,8 +12,8 @@ import io.belay.sbe.client.SnapshotPutAnswerDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The applications of all markets: what one knows after a txid is a function of the frames up to it. Oracle: whatever a
- * node shows as a snapshot is what an application knew then, to the last byte.
+ * Models the applications that store snapshots: an application's state after a txid is a function of the frames up to it. Checks
+ * that every snapshot that a node publishes equals that state, byte for byte.
  */
 final class SimArchive
 {
@@ -26,7 +26,7 @@ final class SimArchive
         this.world = world;
     }
 
-    /** What the application of a market knows after a committed txid. */
+    /** Returns the state of a market's application after a committed txid. */
     byte[] stateAfter(final SimMarket market, final long txid)
     {
         final UnsafeBuffer state = new UnsafeBuffer(new byte[(int)txid * BYTES_PER_FRAME]);
@@ -42,7 +42,7 @@ final class SimArchive
         return state.byteArray();
     }
 
-    /** A client hears how far its snapshot has come. */
+    /** Checks a node's response to a snapshot upload. */
     void onAnswer(final SimNode node, final SnapshotPutAnswerDecoder answer)
     {
         final SnapshotCode code = answer.code();
@@ -63,7 +63,7 @@ final class SimArchive
         }
     }
 
-    /** A node says that it has stored a snapshot, or got it from another one. */
+    /** Checks a snapshot that a node has stored or has received from another node. */
     void check(final SimNode node, final FileSnapshotStore store, final StoredSnapshot snapshot)
     {
         world.refreshDurable();

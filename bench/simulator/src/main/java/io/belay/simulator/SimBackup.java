@@ -31,10 +31,10 @@ import io.belay.replication.MarketDefinition;
 import org.agrona.DirectBuffer;
 
 /**
- * A cold tier with snapshots and retention, beside nodes whose own retention may leave gaps in it. Objects are lost or truncated,
- * and requests fail. Each writer computes its recovery point as {@code belay files run} does.
+ * Simulates a cold tier with snapshots and retention, fed by nodes whose own retention may leave gaps in it. Objects are lost or
+ * truncated, and requests fail. Each writer computes its recovery point as {@code belay files run} does.
  * <p>
- * Oracle: if a recovery point says txid N, a rebuild reaches N. The loss of an object counts from the next check on.
+ * Invariant: if a recovery point reports txid N, a rebuild reaches N. The loss of an object counts from the next check on.
  */
 final class SimBackup
 {
@@ -43,7 +43,7 @@ final class SimBackup
     private final ColdConfig config;
     private final MemoryStore store = new MemoryStore();
     private final List<Writer> writers = new ArrayList<>();
-    /** One in so many calls fails; 0 for none. */
+    /** One in this many calls fails; 0 for none. */
     private int failingOneIn;
 
     SimBackup(final SimWorld world)
@@ -56,7 +56,7 @@ final class SimBackup
         store.failWhen(() -> 0 != failingOneIn && dice.oneIn(failingOneIn));
     }
 
-    /** A duty cycle of one writer, and sometimes a check. */
+    /** Runs a duty cycle of one writer, and sometimes a check. */
     void work()
     {
         final Writer writer = dice.any(writers);
@@ -99,7 +99,7 @@ final class SimBackup
         final RecoveryPoint point = writer.checked.with(writer.progress);
         if (RecoveryPoint.State.OK == point.state() && !writer.isExempt && point.txid() > 0)
         {
-            // The other node's writer may have stored entries behind a gap since the check.
+            // The other node's writer may have stored entries after a gap since the check.
             final long reached = Math.max(rebuild(writer.market, RebuildGoal.ALL), rebuild(writer.market, point.txid()));
             Property.RESTORABLE.check(reached >= point.txid(),
                 () -> writer + " reports txid " + point.txid() + ", and a rebuild reaches " + reached);
@@ -131,7 +131,7 @@ final class SimBackup
         }
     }
 
-    /** What the process beside a node does for one market. */
+    /** The cold tier writer of one market on one node's machine. */
     private final class Writer
     {
         private final SimNode node;

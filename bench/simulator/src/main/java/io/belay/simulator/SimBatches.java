@@ -9,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lets the simulator look at batches as the entries that they encode. */
+/** Expands batches into the entries that they encode, for the simulator's checks. */
 final class SimBatches
 {
     private SimBatches()

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import io.belay.transport.SourceListener;
 
 /**
- * A channel of the simulated network: sources and ears come and go, and an old source may outlive its sender.
+ * A channel of the simulated network. Sources and receivers are added and removed over time, and a source may outlive the process
+ * that opened it.
  */
 final class SimChannel
 {
@@ -35,7 +36,7 @@ final class SimChannel
         return stream;
     }
 
-    /** A spy hears the one source that its own process has opened. */
+    /** Adds a receiver. A spy receives only the source {@code onlySourceId}, which its own process has opened. */
     SimEar listen(final int nodeId, final SourceListener listener, final int onlySourceId)
     {
         final SimEar ear = new SimEar(nodeId, this, dice, listener, onlySourceId);
@@ -49,7 +50,7 @@ final class SimChannel
         ears.remove(ear);
     }
 
-    /** The sender's process died: some of what it has sent last is lost, and the source ends now or a while later. */
+    /** Handles the death of a sender: some of its last messages are lost, and the source ends either now or later. */
     void sourceDied(final SimStream stream)
     {
         stream.close();
@@ -67,7 +68,7 @@ final class SimChannel
                 else
                 {
                     lane.isOrphan = true;
-                    lane.isHeld = dice.nextInt(4) > 0; // What it has sent may come long after its successor's.
+                    lane.isHeld = dice.nextInt(4) > 0; // Its messages may arrive long after those of its successor.
                 }
             }
         }
@@ -92,7 +93,7 @@ final class SimChannel
         return network;
     }
 
-    /** The lanes of living and of dead sources; a spy's are left out, since it misses nothing. */
+    /** Returns the lanes of live and dead sources. Spies are excluded, because they never lose messages. */
     List<SimEar.Lane> lanes()
     {
         final List<SimEar.Lane> lanes = new ArrayList<>();

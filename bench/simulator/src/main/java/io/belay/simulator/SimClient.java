@@ -29,12 +29,12 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A trading process on a simulated node: appends and takes outcomes, until it dies, leaves or its node dies.
+ * A minimal client of a simulated node. It sends appends and receives outcomes until it dies, disconnects or loses its node.
  */
 final class SimClient
 {
     final int id;
-    /** Its name in the journal, which a later life of it keeps; 0 when it has none. */
+    /** The client id in the journal, which later incarnations keep; 0 for an anonymous client. */
     final long clientId;
     final SimNode node;
 
@@ -50,7 +50,7 @@ final class SimClient
     private boolean isReplaced;
     private boolean isOutlived;
     private final List<SimAppend> appends = new ArrayList<>();
-    /** By market: the number of this life of the client. */
+    /** The client's incarnation in each market. */
     private final Map<Long, Long> incarnations = new HashMap<>();
     private boolean wasBlocked;
     private long commandCount;
@@ -74,7 +74,7 @@ final class SimClient
         requests.offer(buffer, 0, open.limit());
     }
 
-    /** The node opens the stream of this client's outcomes. */
+    /** Opens the stream on which the node sends this client's outcomes. */
     SimStream openResponse()
     {
         response = world.network().responses().open(node.nodeId, this::onMessage);
@@ -91,7 +91,7 @@ final class SimClient
         return 0 != sessionId && !isGone && !isOrphan && !response.isClosed();
     }
 
-    /** Whether it can hear outcomes; asked at the end. */
+    /** Returns whether the client can no longer receive outcomes. */
     boolean isGone()
     {
         return isGone || isOrphan;
@@ -102,7 +102,7 @@ final class SimClient
         return append(marketId, null);
     }
 
-    /** @param payload null for a text that names the append. */
+    /** @param payload the payload, or null for a text that identifies the append. */
     SimAppend append(final long marketId, final byte[] payload)
     {
         final SimAppend append = world.ledger().append(this, marketId, !isReady());
@@ -113,7 +113,7 @@ final class SimClient
         return append;
     }
 
-    /** Its node may not have owned the market when it asked before. */
+    /** Opens a market, possibly again, because the node may not have owned it at the previous request. */
     private void openMarket(final MarketDefinition market)
     {
         final OpenMarketEncoder open = new OpenMarketEncoder();
@@ -126,19 +126,19 @@ final class SimClient
         requests.offer(buffer, 0, open.limit());
     }
 
-    /** Whether a node has told it that another life of the same client goes on in its place. */
+    /** Returns whether a node has reported that another incarnation has replaced this client. */
     boolean isOutlived()
     {
         return isOutlived;
     }
 
-    /** Whether it does not know what became of some appends, and may send them again. */
+    /** Returns whether the client has appends with unknown outcomes and may retry them. */
     boolean isInDoubt()
     {
         return 0 != clientId && !isReplaced && appends.stream().anyMatch(SimAppend::isOpen);
     }
 
-    /** The same trading process comes again after its end, perhaps at another node. */
+    /** Makes this client the next incarnation of {@code former}, possibly at another node. */
     void succeed(final SimClient former)
     {
         former.isReplaced = true;
@@ -162,7 +162,7 @@ final class SimClient
         send(append, append.market.definition.marketId());
     }
 
-    /** A later life goes through what it was promised long ago, and sends it again. */
+    /** Sends appends again that were acknowledged long ago, as a later incarnation might. */
     List<SimAppend> repeatDurableAppends(final int countMax)
     {
         final List<SimAppend> repeated = appends.stream()
@@ -174,14 +174,14 @@ final class SimClient
         return repeated;
     }
 
-    /** A defective client sends other bytes under the sequence of an append that it was promised. */
+    /** Acts as a buggy client: sends a different payload with the sequence of an acknowledged append. */
     void forge(final SimAppend append)
     {
         append.forge(this);
         send(append, append.market.definition.marketId());
     }
 
-    /** One that it was promised, or null. */
+    /** Returns a random acknowledged append, or null. */
     SimAppend anyDurable()
     {
         return world.dice().any(appends.stream().filter(SimAppend::isDurable).toList());
@@ -227,7 +227,7 @@ final class SimClient
         requests.offer(buffer, 0, request.limit());
     }
 
-    /** Hands over what the application of a market knows after a txid. */
+    /** Uploads the state of a market's application after a txid as a snapshot. */
     SimUpload store(final SimMarket market, final long txid, final byte[] state)
     {
         final SimUpload upload = new SimUpload(market, txid, state, sessionId, ++commandCount, requests);
@@ -238,7 +238,7 @@ final class SimClient
         return upload;
     }
 
-    /** Once more what its node was too busy to take, as an application would. */
+    /** Retries the uploads that the node refused as busy, as an application would. */
     void storeAgain()
     {
         uploads.values().stream().filter(SimUpload::isToRepeat).toList()
@@ -278,7 +278,7 @@ final class SimClient
         abandon();
     }
 
-    /** Its session is gone with the node's process; the client may not know it yet and go on in it. */
+    /** Records that the session died with the node. The client may not have noticed, and may keep using it. */
     void onNodeDied()
     {
         isOrphan = true;
@@ -290,7 +290,7 @@ final class SimClient
         appends.forEach((append) -> append.abandon(this));
     }
 
-    /** A node may cut off a client only when that did not take its outcomes. */
+    /** Checks that the node disconnects a client only if the client has stopped receiving its outcomes. */
     void check()
     {
         if (!isGone() && null != response && response.isClosed())

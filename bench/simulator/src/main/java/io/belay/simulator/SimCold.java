@@ -33,12 +33,13 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * A cold tier, and beside each node a writer of production for each market. The store fails, loses answers and lists late, and
- * the other node's writer may come between any two calls. Oracle: whatever a writer has taken for stored, a rebuild brings back.
+ * Simulates a cold tier, with one production writer per node and market. The object store fails requests, loses responses and
+ * returns stale listings, and the other node's writer may run between any two calls. Invariant: a rebuild recovers everything
+ * that a writer has reported as stored.
  */
 final class SimCold
 {
-    /** Both kinds of cuts are met within some dozens of entries. */
+    /** Small limits, so that both the entry limit and the size limit of a segment are reached within a few dozen entries. */
     private static final ColdConfig CONFIG = new ColdConfig(16, 1_400, 3 * SimNode.HEARTBEAT_NS, 2, 0);
     private static final int SETTLING_BEATS = 10;
 
@@ -46,9 +47,9 @@ final class SimCold
     private final Dice dice;
     private final MemoryStore store = new MemoryStore();
     private final List<Writer> writers = new ArrayList<>();
-    /** By market: the highest position that a writer has taken for stored. */
+    /** For each market, the highest position that a writer has reported as stored. */
     private final Map<MarketDefinition, Long> claims = new HashMap<>();
-    /** Of so many calls one fails; 0 for none. */
+    /** One in this many calls fails; 0 for none. */
     private int failingOneIn;
 
     SimCold(final SimWorld world)
@@ -70,7 +71,7 @@ final class SimCold
         return 0 != failingOneIn && dice.oneIn(failingOneIn);
     }
 
-    /** A duty cycle of the process beside one node. */
+    /** Runs a duty cycle of the writers of one node. */
     void work()
     {
         final SimNode node = dice.any(world.nodes());
@@ -97,7 +98,7 @@ final class SimCold
             "the store lists " + (isLate ? "late" : "at once") + (0 == failingOneIn ? "" : ", and fails one in " + failingOneIn));
     }
 
-    /** The store works again, and new writers find what the old ones have left. */
+    /** Ends the object store's faults and restarts the writers, which resume from the existing objects. */
     void heal()
     {
         failingOneIn = 0;
@@ -106,7 +107,7 @@ final class SimCold
         settle();
     }
 
-    /** The writers have the time for all that is committed. */
+    /** Gives the writers time to upload everything that is committed. */
     void settle()
     {
         for (int i = 0; i < SETTLING_BEATS; i++)
@@ -117,9 +118,9 @@ final class SimCold
     }
 
     /**
-     * Appends a market to a journal, up to a timestamp.
+     * Rebuilds a market into a journal, up to a timestamp.
      *
-     * @return the highest epoch that the store knows of it.
+     * @return the market's highest epoch in the object store.
      */
     long rebuild(final MarketDefinition market, final Journal journal, final long hlc)
     {
@@ -153,7 +154,9 @@ final class SimCold
         return live(journal, market);
     }
 
-    /** What a journal holds durably of a market and has not superseded, numbered and stamped in order. */
+    /**
+     * Returns the durable entries of a market that are not superseded, and checks that their positions and timestamps increase.
+     */
     static List<SimEntry> live(final Journal journal, final MarketDefinition market)
     {
         final List<SimEntry> live = new ArrayList<>();
@@ -187,7 +190,7 @@ final class SimCold
         live.add(entry);
     }
 
-    /** How many entries two histories have in common. */
+    /** Returns the length of the common prefix of two histories. */
     static int common(final List<SimEntry> one, final List<SimEntry> other)
     {
         int count = 0;
@@ -199,7 +202,7 @@ final class SimCold
         return count;
     }
 
-    /** At any time before a loss is accepted. */
+    /** Checks the rebuild of a random market. Valid at any time before an operator accepts a loss. */
     void checkKept()
     {
         checkKept(dice.any(world.markets()));
@@ -216,7 +219,7 @@ final class SimCold
             () -> "no disk has " + market.name() + " as it is rebuilt");
     }
 
-    /** Once the writers have settled: a rebuild is the owner's history, but for what it has written since. */
+    /** Checks that a rebuild equals the owner's history, apart from trailing control entries. The writers must have caught up. */
     void checkEqual(final MarketDefinition market, final SimNode owner)
     {
         final List<SimEntry> held = live(owner.disk.journal(), market);
@@ -228,7 +231,10 @@ final class SimCold
             () -> market.name() + " comes back without " + held.get(common));
     }
 
-    /** Up to the last cut; behind it rests of two writers may overlap. Only where no history was given up. */
+    /**
+     * Checks that each entry up to the last segment boundary is stored once; after it, partial segments of two writers may
+     * overlap. Valid only if no history was discarded.
+     */
     void checkOnce(final MarketDefinition market)
     {
         final List<ObjectName> names = store.objects.keySet().stream().map(ObjectName::parse)
@@ -240,13 +246,13 @@ final class SimCold
         Property.ONCE.check(count == cut, () -> count + " entries are stored for " + cut + " positions of " + market.name());
     }
 
-    /** What the process beside a node does for one market. It outlives the node's process. */
+    /** The cold tier writer of one market on one node's machine. It runs in a separate process, so it survives the node. */
     private final class Writer
     {
         private final SimNode node;
         private final MarketDefinition market;
         private final List<DirectBuffer> untaken = new ArrayList<>();
-        /** By time: the position that it had by then. */
+        /** The position that the writer had read at each time. */
         private final NavigableMap<Long, Long> arrivals = new TreeMap<>();
         private ColdMarketWriter cold;
         private CommittedFrames frames;

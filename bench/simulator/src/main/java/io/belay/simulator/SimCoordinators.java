@@ -16,21 +16,21 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The group in its log's place: it keeps the order of commands, and does everything else that Aeron Cluster may do. Commands get
- * lost, come late or twice, and so do answers; members lag; a change of leaders takes entries back that most members have not
- * carried out, though they were answered.
+ * A model of the coordinator cluster that replaces Aeron Cluster's log. It keeps commands in order, but injects every other fault
+ * that Aeron Cluster permits. Commands and responses are lost, delayed or duplicated, and coordinators lag. A leader change may
+ * truncate entries that a majority has not applied, even if responses were sent for them.
  */
 final class SimCoordinators
 {
     private static final int MEMBERS = 3;
     private static final int ENTRY_LENGTH = 128;
-    /** Of a leader's clock. */
+    /** Maximum skew of a leader's clock. */
     private static final long SKEW_MAX_MS = 5_000;
     private static final long DELAY_MAX_NS = 20_000_000;
     private static final long LATE_MAX_NS = 3_000_000_000L;
     private static final long ELECTION_MAX_NS = 500_000_000L;
     private static final long PAUSE_MAX_NS = 3_000_000_000L;
-    /** Looks between two troubles, where no schedule brings them. */
+    /** Average number of steps between faults, in mixes whose schedules have no coordinator faults. */
     private static final int TROUBLE_LOOKS = 60;
 
     private final SimWorld world;
@@ -38,7 +38,7 @@ final class SimCoordinators
     private final List<Entry> log = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
     private final Map<Integer, Boolean> cutOff = new HashMap<>();
-    /** By the time at which they come; those of one time in their order. */
+    /** Messages in flight, by delivery time, and in sending order within one time. */
     private final TreeMap<Long, List<Runnable>> underWay = new TreeMap<>();
     private long term = 1;
     private int leader;
@@ -49,14 +49,14 @@ final class SimCoordinators
     {
     }
 
-    /** One that carries out the log. */
+    /** One coordinator, which applies the log. */
     private static final class Member
     {
         final int id;
         CoordinationState state = new CoordinationState(MEMBERS);
         int applied;
         long pauseEndNs;
-        /** On its disk for sure, since it has carried out so much in this life or an earlier one. */
+        /** Number of entries known to be on its disk, because it has applied them since or before its last restart. */
         int recorded;
 
         Member(final int id)
@@ -65,7 +65,7 @@ final class SimCoordinators
         }
     }
 
-    /** What one life of a node's process has of the group. */
+    /** The connection of one incarnation of a node to the coordinators. */
     private final class SimLink implements ReplicatedLog
     {
         private final SimNode node;
@@ -107,20 +107,20 @@ final class SimCoordinators
         }
     }
 
-    /** For a process of a node that begins. */
+    /** Creates the arbiter of a starting node. */
     CoordinatorArbiter arbiter(final SimNode node)
     {
         return new CoordinatorArbiter(node.nodeId, new SimLink(node), world::nowNs, world::marketName,
             (marketId) -> node.snapshots().list(marketId));
     }
 
-    /** As a member knows it that has carried out all. */
+    /** Returns the leader's state. */
     CoordinationState state()
     {
         return members.get(leader).state;
     }
 
-    /** While there are no faults, all comes once and soon. */
+    /** Sends a message. Once faults have ended, every message arrives exactly once and without delay. */
     private void send(final int nodeId, final Runnable message)
     {
         final boolean isCalm = world.isCalm();
@@ -149,7 +149,7 @@ final class SimCoordinators
         }
     }
 
-    /** What is due comes, and each member goes on a little. */
+    /** Delivers the messages that are due, and lets each coordinator that is not paused apply the log. */
     void step()
     {
         if (!world.mix().isArbitrated() && !world.isCalm() && dice.oneIn(TROUBLE_LOOKS))
@@ -217,7 +217,7 @@ final class SimCoordinators
             new UnsafeBuffer(entry.command), 0, entry.command.length, answer);
     }
 
-    /** A member lags behind. */
+    /** Makes a coordinator lag behind. */
     void pause()
     {
         final Member member = dice.any(members);
@@ -225,7 +225,7 @@ final class SimCoordinators
         world.inject(Fault.GROUP_PAUSE, () -> "member " + member.id + " of the group lags behind");
     }
 
-    /** Another member leads. What most of them have not carried out may be gone. */
+    /** Elects a leader. Entries that a majority has not applied may be lost. */
     void elect()
     {
         final int safe = members.stream().mapToInt((member) -> member.recorded).sorted().toArray()[MEMBERS / 2];
@@ -245,7 +245,7 @@ final class SimCoordinators
         }
     }
 
-    /** From a snapshot that another one has written, or from the beginning. */
+    /** Restarts a coordinator, either from another's snapshot or from the start of the log. */
     private void restart(final Member member, final int kept)
     {
         member.state = new CoordinationState(MEMBERS);
@@ -259,7 +259,7 @@ final class SimCoordinators
         }
     }
 
-    /** A node does not reach the group, or does again. */
+    /** Disconnects a node from the coordinators, or reconnects it. */
     void cutOrJoin(final SimNode node)
     {
         final boolean isCut = !cutOff.getOrDefault(node.nodeId, false);

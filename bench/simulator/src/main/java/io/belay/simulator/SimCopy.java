@@ -7,7 +7,7 @@ import io.belay.fanout.ReadPosition;
 import io.belay.journal.MemoryJournal;
 
 /**
- * A reader that keeps a journal of its own. It dies now and then with what it had not forced, and goes on from there at any node.
+ * A reader that keeps its own journal. It occasionally crashes, loses its unsynced entries, and resumes at any node.
  */
 final class SimCopy extends SimReader
 {
@@ -33,7 +33,7 @@ final class SimCopy extends SimReader
         node = null;
     }
 
-    /** The reader has died, and its successor reads at the node. */
+    /** Simulates a crash of the reader, and restarts it at the new node. */
     @Override
     void onMoved()
     {

@@ -12,9 +12,9 @@ import io.belay.sbe.client.Command;
 import io.belay.wire.Epoch;
 
 /**
- * The end of a world with a cold tier, once all is healed: an operator gives up a history of the first market, and then the site
- * is lost, rebuilt, and one of its nodes comes back. What clients were promised is lost here by design, so the journals are asked
- * in place of the ledger.
+ * The final phase of a run with a cold tier, after all faults are healed. An operator forces a promotion that discards part of
+ * the first market's history. Then the site is lost and rebuilt, and one of its nodes returns. Acknowledged appends are lost here
+ * by design, so the checks use the journals instead of the ledger.
  */
 final class SimDisaster
 {
@@ -45,7 +45,7 @@ final class SimDisaster
         }
 
         world.acceptLoss();
-        if (market.degrades() && !dice.oneIn(4)) // Only a standby is promoted: so it is the owner that must go on alone.
+        if (market.degrades() && !dice.oneIn(4)) // Only a standby can be promoted, so the owner must be the one that runs at W=1.
         {
             giveUpAHistory();
         }
@@ -75,7 +75,7 @@ final class SimDisaster
         append(survivor, 2);
         cold.checkEqual(market, survivor);
         world.nodes().forEach(cold::kill);
-        for (int i = dice.nextInt(4); i > 0; i--) // Epochs and frames of which the store hears nothing.
+        for (int i = dice.nextInt(4); i > 0; i--) // Epochs and frames that never reach the object store.
         {
             end(survivor);
             survivor.start();
@@ -101,7 +101,9 @@ final class SimDisaster
         checkOneOwner(rebuilt, world.markets().stream().filter((each) -> 2 == each.w()).toList());
     }
 
-    /** At times up to any moment of the past, which may lie within the beginning of an epoch. */
+    /**
+     * Rebuilds all markets on a node, sometimes only up to a random past timestamp, which may fall within the start of an epoch.
+     */
     private void rebuild(final SimNode node)
     {
         node.replaceDisk();
@@ -117,7 +119,7 @@ final class SimDisaster
         journal.sync();
     }
 
-    /** The node that comes back steps down by itself, and drops what it alone has once an operator says so. */
+    /** Checks that the returning node steps down on its own, and discards its diverged entries on an operator's command. */
     private void checkOneOwner(final SimNode owner, final List<MarketDefinition> markets)
     {
         final List<List<SimEntry>> before = markets.stream().map((each) -> live(owner, each)).toList();
@@ -165,7 +167,7 @@ final class SimDisaster
         return SimCold.live(node.disk.journal(), of);
     }
 
-    /** One node dies, and the one that has the right goes on. */
+    /** Kills one node, and waits until the node with the degraded-mode permit runs at W=1. */
     private SimNode leaveOneAlone()
     {
         final SimNode left = market.degrades() ? owner(market) : otherThan(owner(market));
@@ -199,7 +201,7 @@ final class SimDisaster
         return client;
     }
 
-    /** Up to so many times some frames, each time until they are in the store. */
+    /** Appends up to {@code timesMax} groups of frames, and waits for each to be uploaded. */
     private void append(final SimNode node, final int timesMax)
     {
         for (int i = dice.nextInt(timesMax); i >= 0; i--)

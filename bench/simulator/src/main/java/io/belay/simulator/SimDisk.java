@@ -5,8 +5,7 @@ import java.nio.file.Path;
 import io.belay.journal.MemoryJournal;
 
 /**
- * The disk of a simulated node: what its journal has forced outlives every death of the process, unless the disk is
- * damaged.
+ * The disk of a simulated node. Fsynced entries survive every crash of the process, unless a disk fault is injected.
  */
 final class SimDisk
 {
@@ -14,7 +13,7 @@ final class SimDisk
 
     private final long journalId;
     private final Dice dice;
-    /** Where its snapshots are, null when there are none. */
+    /** The directory of its snapshots, or null if the mix has none. */
     private final Path snapshots;
     private MemoryJournal journal;
     private boolean isFailing;
@@ -37,7 +36,7 @@ final class SimDisk
         return journal;
     }
 
-    /** The next force fails, and with it the journal until the process starts again. */
+    /** Makes the next fsync fail, after which the journal stays failed until the process restarts. */
     void failNextSync()
     {
         isFailing = true;
@@ -50,9 +49,9 @@ final class SimDisk
     }
 
     /**
-     * The process died: what was not forced is lost, kept, or kept in part.
+     * Handles a crash of the process: all, some or none of the unsynced entries are lost.
      *
-     * @return whether something was lost.
+     * @return whether any entry was lost.
      */
     boolean onProcessDied()
     {
@@ -75,14 +74,14 @@ final class SimDisk
         return kept < tail;
     }
 
-    /** The last entries are gone, though they had been forced; between two lives of the process. */
+    /** Drops the last entries although they were fsynced. Call only while the process is down. */
     void loseTail()
     {
         final int count = (int)journal.durableSequence();
         journal = journal.cutBehind(count - (0 == count ? 0 : 1 + dice.nextInt(Math.min(count, TAIL_COUNT_MAX))));
     }
 
-    /** Another disk with the same journal on it. */
+    /** Returns another disk with a copy of this journal. */
     SimDisk copy()
     {
         final SimDisk copy = new SimDisk(journalId, dice, null);

@@ -11,16 +11,16 @@ import io.belay.replication.log.OwnerState;
 import io.belay.replication.OwnerView;
 
 /**
- * Disks that lose what they had promised: the last entries, or all of them when the disk is replaced. Of two disks of a
- * market one at a time: the other stays whole until the market was live again, since then both hold all again.
+ * Injects the loss of fsynced data: the last entries of a disk, or the whole disk when it is replaced. Only one of a market's two
+ * disks is affected at a time. The other stays intact until the market is live again, when both have all entries.
  */
 final class SimDiskFaults
 {
     private final SimWorld world;
     private final Dice dice;
-    /** By market: the node whose disk was damaged last, as long as the market was not live since. */
+    /** For each market, the node whose disk lost data, until the market is live again. */
     private final Map<Long, Integer> damaged = new HashMap<>();
-    /** Markets that their owner still takes for live, as it was before the damage. */
+    /** Markets that their owner still considers live from before the loss. */
     private final Set<Long> unnoticed = new HashSet<>();
 
     SimDiskFaults(final SimWorld world)
@@ -29,7 +29,7 @@ final class SimDiskFaults
         dice = world.dice();
     }
 
-    /** A market that is live again has two whole disks. */
+    /** Updates which markets have two intact disks again. */
     void look()
     {
         for (final MarketDefinition market : world.markets())
@@ -51,14 +51,14 @@ final class SimDiskFaults
         }
     }
 
-    /** An ack that was on its way when the disk was lost makes a market live, too. */
+    /** Checks the standby's disk, because an ack that was in flight when the disk was lost can also make a market live. */
     private boolean isStandbyWhole(final MarketDefinition market, final OwnerView view)
     {
         return 0 == view.standbyPosition() || view.standbyPosition() <=
             world.durable(market.standbyNodeId()).lastPosition(world.ledger().market(market.marketId()));
     }
 
-    /** The only node that has anything of a market is kept up and reachable: a third fault at once may lose it. */
+    /** Keeps the node with the only replica of a market running and reachable, since a third simultaneous fault could lose it. */
     private void guard(final MarketDefinition definition)
     {
         final SimMarket market = world.ledger().market(definition.marketId());
@@ -76,7 +76,7 @@ final class SimDiskFaults
         }
     }
 
-    /** The process dies, if it lives, and its disk is damaged. */
+    /** Kills a node if it is running, and makes its disk lose data. */
     void damage()
     {
         final SimNode node = dice.any(world.nodes());
@@ -105,7 +105,7 @@ final class SimDiskFaults
         }
     }
 
-    /** Whether another disk holds all that a node's does, and that one may go on without it. */
+    /** Returns whether all data of a node is on another disk, so that its markets can continue without it. */
     boolean isSpare(final SimNode node)
     {
         return world.markets().stream().allMatch((market) ->

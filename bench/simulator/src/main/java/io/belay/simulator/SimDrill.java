@@ -8,8 +8,8 @@ import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.group.FileFate;
 
 /**
- * The last thing that happens in a healed world with snapshots: each application stores one, both nodes delete what is
- * behind it, and a disk is replaced. It must be filled again.
+ * The final phase of a run with snapshots, after all faults are healed. Each application stores a snapshot, both nodes delete the
+ * entries that it covers, and a disk is replaced. That disk must be restored from the snapshots.
  */
 final class SimDrill
 {
@@ -48,7 +48,7 @@ final class SimDrill
         lost.start();
     }
 
-    /** What a snapshot covers is remembered of clients, too: nothing is applied again by the owner that was filled. */
+    /** Checks that the restored owner still deduplicates the appends that a snapshot covers. */
     void repeatOldAppends()
     {
         for (final SimClient former : world.clients())
@@ -66,7 +66,7 @@ final class SimDrill
         }
     }
 
-    /** The group has heard of each node which snapshots it has. */
+    /** Checks that the coordinators know which snapshots each node has. */
     void checkFilesKnown()
     {
         for (int i = 0; i < BEATS_MAX && !areFilesKnown(); i++)

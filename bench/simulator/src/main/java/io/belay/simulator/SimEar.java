@@ -9,11 +9,12 @@ import io.belay.transport.MessageQueue;
 import io.belay.transport.SourceListener;
 
 /**
- * One receiver of a simulated channel. Each source has a lane: in order, but late, cut off or robbed of its tail.
+ * One receiver of a simulated channel. Each source has a lane, which delivers in order but may be delayed, be disconnected or
+ * lose its last messages.
  */
 final class SimEar implements InboundStream
 {
-    /** Listens to every source of its channel. */
+    /** Receives from every source of the channel. */
     static final int ALL_SOURCES = 0;
 
     private final int nodeId;
@@ -23,7 +24,7 @@ final class SimEar implements InboundStream
     private final int onlySourceId;
     private final List<Lane> lanes = new ArrayList<>();
 
-    /** What one source has sent and this ear has not polled yet. */
+    /** The messages that one source has sent and this receiver has not polled yet, like an Aeron image. */
     static final class Lane extends MessageQueue
     {
         final int sourceId;
@@ -41,7 +42,7 @@ final class SimEar implements InboundStream
             name = source.toString();
         }
 
-        /** The receiver gives the source up: it is told so when it has drained what had arrived. */
+        /** Ends the source. The receiver is notified after it has drained the messages that have arrived. */
         void end()
         {
             isEnded = true;
@@ -150,7 +151,7 @@ final class SimEar implements InboundStream
             return 0;
         }
 
-        // Sometimes little has arrived, so that a batch can end anywhere.
+        // Sometimes delivers only a few messages, so that a batch can end anywhere.
         return lane.poll(handler, dice.oneIn(4) ? Math.min(countLimit, 1 + dice.nextInt(3)) : countLimit);
     }
 

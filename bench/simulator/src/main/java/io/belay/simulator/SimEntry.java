@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An entry as it was seen on the wire or in a journal.
+ * An entry observed on the wire or in a journal.
  */
 final class SimEntry
 {
@@ -24,21 +24,21 @@ final class SimEntry
     final long txid;
     final long committedTxid;
     final long hlc;
-    /** Of a frame, or of the beginning of a client's life. */
+    /** The client id of a frame, or of an entry that starts a client incarnation. */
     final long clientId;
-    /** Of a frame; the number of a client's life that begins. */
+    /** The client sequence of a frame, or the number of the client incarnation that starts. */
     final long clientSequence;
-    /** Of an epoch start: the nodes that it names. */
+    /** For an epoch start, the ids of the replica nodes. */
     final List<Integer> holders;
-    /** Of an epoch start: the journals that it names of these nodes. */
+    /** For an epoch start, the journal ids of those nodes. */
     final List<Long> journalIds;
-    /** Highest millisecond that the entry allows to issue, 0 when it is none that does. */
+    /** The clock ceiling in milliseconds that the entry sets, or 0 if it sets none. */
     final long ceilingMs;
-    /** Of a frame: the number of the client's life that had sent it; the highest of all where that cannot be told. */
+    /** For a frame, the incarnation of the client that sent it, or {@code Long.MAX_VALUE} if that is unknown. */
     long incarnation = Long.MAX_VALUE;
-    /** A bit for each disk that has kept it. */
+    /** One bit for each disk on which the entry is durable. */
     int disks;
-    /** A bit for each node whose journal has taken it, synced or not; only where clients ask what is held. */
+    /** One bit for each journal that has appended the entry, fsynced or not. Tracked only with early acknowledgements. */
     int journals;
     private final byte[] bytes;
 
@@ -106,19 +106,19 @@ final class SimEntry
         return Entry.HISTORY_BASE == templateId;
     }
 
-    /** One epoch and position name one entry, wherever it is and whether it lives or not. */
+    /** Returns whether the bytes are equal, as they must be for the same epoch and position on any disk, even if superseded. */
     boolean isSame(final SimEntry other)
     {
         return this == other || Arrays.equals(bytes, other.bytes);
     }
 
-    /** Whether its checksum is right. */
+    /** Returns whether the checksum matches. */
     boolean isWhole()
     {
         return new Crc32c().matches(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
-    /** Of a base: what its head says of the history behind which the market goes on. */
+    /** For a history base, returns the history that its snapshot covers. */
     MarketHistory history()
     {
         final MarketHistory history = new MarketHistory(marketId);

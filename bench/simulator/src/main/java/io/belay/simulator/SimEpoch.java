@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One epoch of a market, as its owner has made it: its start and what follows that.
+ * One epoch of a market as its owner wrote it: the epoch start and the entries after it.
  */
 final class SimEpoch
 {
     final long number;
-    /** Whether any disk has ever known it to be: it held an entry behind the start. */
+    /** Whether any disk has stored an entry after the start, which shows that the epoch was established. */
     boolean isEstablished;
-    /** The process that has made its last entry. */
+    /** The process instance that wrote the last entry. */
     long makerInstance;
     private final List<SimEntry> entries = new ArrayList<>();
 
@@ -26,7 +26,7 @@ final class SimEpoch
         return entries.get(0);
     }
 
-    /** The entry at a position, or null. */
+    /** Returns the entry at a position, or null. */
     SimEntry at(final long position)
     {
         final long index = position - start().position;
@@ -48,7 +48,7 @@ final class SimEpoch
         return null;
     }
 
-    /** An entry in the place of the one that no disk has kept, or behind the last one. */
+    /** Appends an entry, or replaces one that no disk has stored. */
     void put(final SimEntry entry)
     {
         final int index = (int)(entry.position - start().position);
@@ -63,7 +63,7 @@ final class SimEpoch
         }
     }
 
-    /** Whether a disk has kept any of it. */
+    /** Returns whether any entry of the epoch is on a disk. */
     boolean isStored()
     {
         for (final SimEntry entry : entries)

@@ -7,12 +7,12 @@ import io.belay.replication.OwnerView;
 import io.belay.replication.log.OwnerState;
 
 /**
- * The last thing that happens in a healed world whose standbys go on by themselves: a node can store nothing more. Its process
- * dies, or lives beside a disk that stands still or is full. Each market that may go on without it does, within a bound.
+ * The final phase of a run with automatic failover, after all faults are healed. One node crashes, or its disk stalls or fills
+ * up. Every market that may fail over must do so within a time limit.
  */
 final class SimFailover
 {
-    /** An owner that lives must notice it first; a group may have to be asked twice. */
+    /** A running owner must first detect the stall, and the coordinators may have to be asked twice. */
     private static final long BOUND_NS = SimNode.DISK_TIMEOUT_NS + 6 * SimWorld.FAILOVER_NS;
     private static final long HANG_NS = 10 * BOUND_NS;
 
@@ -43,7 +43,7 @@ final class SimFailover
         {
             world.inject(Fault.SLOW_DISK, () -> "the disk of " + lost + " stands still");
             lost.pauseJournal(HANG_NS);
-            world.addClient(lost); // What it is given now is not finished.
+            world.addClient(lost); // Gives the journal a write that it cannot complete.
             world.pass(SimNode.HEARTBEAT_NS);
             orphans.forEach((market) -> world.clients().get(world.clients().size() - 1).append(market.marketId()));
         }
@@ -61,7 +61,7 @@ final class SimFailover
         }
     }
 
-    /** Where the right to go on alone is the owner's, an operator is needed. */
+    /** Returns whether a market can fail over. If the owner has the degraded-mode permit, an operator is needed. */
     private boolean mayGoOnWithout(final OwnerView owner, final MarketDefinition market)
     {
         return OwnerState.LIVE == owner.state() && 2 == owner.w() && (world.mix().isArbitrated() || !market.degrades());

@@ -17,9 +17,9 @@ import io.belay.journal.JournalFullException;
 import io.belay.journal.WriteMode;
 
 /**
- * The journal of production on a disk that loses power, keeps pages in any order, tears them, forgets names, rots, refuses
- * and is full. Oracle: what was synced is there whenever it is opened again, each entry is the one that was appended, and
- * after a force that failed nothing is promised.
+ * Runs the production journal on a disk that loses power, persists pages in any order, tears pages, loses directory entries,
+ * flips bits, fails fsyncs and fills up. Invariants: fsynced entries are present after every reopening, each entry equals the one
+ * appended, and nothing becomes durable after a failed fsync.
  */
 final class SimFiles implements AutoCloseable
 {
@@ -27,7 +27,7 @@ final class SimFiles implements AutoCloseable
     private static final int ENTRY_BYTES_MAX = 8 << 10;
     private static final int PAYLOAD_LENGTH_MAX = 7_000;
     private static final int BATCH_MAX = 60;
-    /** Mapped in two blocks by a queue, so that batches cross blocks and files all the time. */
+    /** A Chronicle queue maps a file of this size in two blocks, so batches often cross block and file boundaries. */
     private static final int CYCLE_BYTES = 512 << 10;
     private static final int BLOCK_BYTES = 272 << 10;
 
@@ -39,10 +39,10 @@ final class SimFiles implements AutoCloseable
     private Path home;
     private CutDisk disk;
     private ChronicleJournal journal;
-    /** Up to which a sync has returned. */
+    /** The highest sequence for which an fsync has returned. */
     private long promised;
 
-    /** The power is gone in the midst of a force. */
+    /** Thrown to simulate a power cut during an fsync. */
     private static final class PowerCut extends Error
     {
         private static final long serialVersionUID = 1L;
@@ -92,7 +92,7 @@ final class SimFiles implements AutoCloseable
         }
     }
 
-    /** Folders have another name in each run. */
+    /** Returns the exception's message without the directory, whose name differs in each run. */
     private String withoutPlace(final Exception ex)
     {
         return String.valueOf(ex.getMessage()).replace(home.toString(), "");
@@ -140,7 +140,7 @@ final class SimFiles implements AutoCloseable
         }
     }
 
-    /** The pages of a force that failed may be lost whatever the kernel says later: as after a power cut. */
+    /** Treats a failed fsync as a power cut, because its pages may be lost whatever the kernel reports later. */
     private void onFailed(final JournalFailedException ex)
     {
         Property.S7.check(journal.durableSequence() <= promised && isFailed(),
@@ -163,7 +163,7 @@ final class SimFiles implements AutoCloseable
         }
     }
 
-    /** The next file, summaries, retention; at times the power goes meanwhile. */
+    /** Runs housekeeping (next file, summaries, retention), sometimes with a power cut in the middle. */
     void keepHouse()
     {
         try
@@ -209,13 +209,13 @@ final class SimFiles implements AutoCloseable
         disk.usableBytes(Long.MAX_VALUE);
     }
 
-    /** The power goes now. */
+    /** Cuts the power immediately. */
     void cut()
     {
         goOnFrom(image());
     }
 
-    /** The power goes in the midst of what is being done: a batch, a new file, a deletion. */
+    /** Cuts the power in the middle of an operation, such as writing a batch, creating a file or deleting one. */
     void cutAtForce()
     {
         cutBeforeForce(1 + dice.nextInt(4));
@@ -258,7 +258,7 @@ final class SimFiles implements AutoCloseable
         }
     }
 
-    /** The next process finds what the cut has left; at times the power goes again before it has recovered. */
+    /** Recovers from the disk image that a power cut left. Sometimes the power is cut again during recovery. */
     private void goOnFrom(final Path image)
     {
         world.inject(Fault.POWER_CUT, () -> "the power is cut; synced up to sequence " + promised);
@@ -309,7 +309,7 @@ final class SimFiles implements AutoCloseable
         }
     }
 
-    /** A bit flips in a copy of the files: that is noticed, or does no harm. */
+    /** Flips a bit in a copy of the files, which must be either detected or harmless. */
     void rot()
     {
         final Path copy = image();
@@ -355,7 +355,7 @@ final class SimFiles implements AutoCloseable
         }
     }
 
-    /** A process that stops in order. */
+    /** Closes the journal cleanly and reopens it. */
     void restart()
     {
         try
@@ -376,7 +376,7 @@ final class SimFiles implements AutoCloseable
         check(journal);
     }
 
-    /** A process that dies: its files are let go of, and nothing more is written that counts. */
+    /** Simulates a crash: releases the files without fsyncing anything more. */
     private void abandon()
     {
         disk.beforeForce(() -> { });
@@ -387,7 +387,7 @@ final class SimFiles implements AutoCloseable
         }
         catch (final JournalException ignore)
         {
-            // It has ended, as it should, without writing more.
+            // Expected, since fsyncs are made to fail.
         }
     }
 

@@ -9,8 +9,8 @@ import io.belay.support.process.ShutdownHook;
 import org.agrona.IoUtil;
 
 /**
- * What a world keeps in files, in memory where the machine has a file system there. It is made when it is first asked
- * for, and ends with the world.
+ * The temporary directory of one run, in {@code /dev/shm} if that is available. It is created on first use and deleted when the
+ * run ends.
  */
 final class SimFolder implements AutoCloseable
 {
@@ -18,11 +18,11 @@ final class SimFolder implements AutoCloseable
     private static final int EXIT_TRIES = 100;
 
     private Path root;
-    /** Who interrupts a long run is not to be left with less memory. */
+    /** Deletes the directory if the run is interrupted, because its files would keep using memory. */
     private ShutdownHook onExit;
     private int count;
 
-    /** One that did not exist before. */
+    /** Creates and returns a new subdirectory. */
     Path next()
     {
         try
@@ -49,7 +49,7 @@ final class SimFolder implements AutoCloseable
         IoUtil.delete(folder.toFile(), false);
     }
 
-    /** The world may still run, and make new files meanwhile. */
+    /** Deletes with retries, because the simulation may still be creating files. */
     private static void deleteAtLast(final Path folder)
     {
         for (int i = 0; i < EXIT_TRIES && Files.exists(folder); i++)

@@ -8,7 +8,7 @@ import io.belay.fanout.ReadPosition;
 import io.belay.wire.MarketId;
 
 /**
- * A reader as users have it: slow, now at this node and now at that one, with nothing but its positions to go on from.
+ * A typical user's reader: it is slow, switches between nodes, and resumes from its positions alone.
  */
 final class SimFollower extends SimReader
 {
@@ -43,7 +43,7 @@ final class SimFollower extends SimReader
         }
     }
 
-    /** Of a node, from before the next frame of each market. */
+    /** Returns a node's log, starting at or before the next frame of each market. */
     static JournalLog log(final SimNode node, final CommittedFrames frames)
     {
         long from = node.disk.journal().durableSequence() + 1;

@@ -8,8 +8,8 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /**
- * What clients were told to be held. Oracle: both journals had it, and it is lost only when both nodes died before either had
- * stored it, or when one did and then went on alone.
+ * Checks early acknowledgements. Invariant: both journals had received the append, and it is lost only if both nodes crashed
+ * before either had fsynced it, or if one crashed and then ran at W=1.
  */
 final class SimHeld
 {
@@ -21,7 +21,7 @@ final class SimHeld
         this.world = world;
     }
 
-    /** The journal of a node takes an entry. */
+    /** Records that a node's journal has appended an entry. */
     void onAppended(final SimNode node, final DirectBuffer buffer, final int offset)
     {
         final SimEpoch epoch = world.ledger().market(Entry.marketId(buffer, offset)).epoch(Entry.epoch(buffer, offset));
@@ -31,7 +31,7 @@ final class SimHeld
         }
     }
 
-    /** A client is told that an append is held. */
+    /** Checks an early acknowledgement that a client has received. */
     void onTold(final long marketId, final long epoch, final long txid, final long clientSequence)
     {
         world.refreshDurable();
@@ -45,7 +45,9 @@ final class SimHeld
         world.tally().heldAppends++;
     }
 
-    /** Once all is healed: of the frames that a history lacks, each was lost in one of the two ways. */
+    /**
+     * Checks, once all faults are healed, that each early-acknowledged frame missing from a history was lost in a permitted way.
+     */
     void checkKeptIn(final SimHistory history, final SimMarket market)
     {
         for (final SimEntry frame : List.copyOf(told))

@@ -16,8 +16,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What one disk holds durably, read from its journal as it grows. Oracle: numbers have no gap, timestamps rise, no
- * append is there twice, nothing that was promised is superseded.
+ * The durable contents of one disk, read incrementally from its journal. Invariants: positions and txids have no gaps, timestamps
+ * increase, no append occurs twice, and no acknowledged frame is superseded.
  */
 final class SimHistory
 {
@@ -34,11 +34,11 @@ final class SimHistory
         private final List<SimEntry> entries = new ArrayList<>();
         private final List<SimEntry> frames = new ArrayList<>();
         private final LongHashSet appends = new LongHashSet();
-        /** By client: the newest life that may append. */
+        /** For each client, its newest incarnation. */
         private final Long2LongHashMap lives = new Long2LongHashMap(0);
-        /** Epochs that have begun here, or on the disk that was in this one's place. */
+        /** Epochs whose start is on this disk, or was on a disk that this one replaced. */
         private final LongHashSet starts = new LongHashSet();
-        /** By journal and txid: what the disk, and those that were in its place, have lost. */
+        /** The frames that this disk and its predecessors have lost, by journal id and txid. */
         private final Map<Long, Long2ObjectHashMap<SimEntry>> lost = new HashMap<>();
         private long highestHlc;
         private long ceilingMs;
@@ -73,13 +73,13 @@ final class SimHistory
         ledger.markets().forEach((market) -> byMarket.put(market, new Live()));
     }
 
-    /** The same entries, in a journal that was opened again. */
+    /** Switches to a reopened journal with the same entries. */
     void onRestart(final Journal reopened)
     {
         journal = reopened;
     }
 
-    /** The disk has lost all or some of what it held. */
+    /** Switches to a journal that has lost some or all of its entries. */
     void onReplaced(final Journal rest)
     {
         byMarket.forEach((market, live) ->
@@ -92,13 +92,13 @@ final class SimHistory
         refresh();
     }
 
-    /** Highest millisecond that the live history allows to issue. */
+    /** Returns the clock ceiling of the live history, in milliseconds. */
     long ceilingMs(final SimMarket market)
     {
         return byMarket.get(market).ceilingMs;
     }
 
-    /** Of the last live entry, {@link Epoch#NONE} when there is none. */
+    /** Returns the epoch of the last live entry, or {@link Epoch#NONE} if there is none. */
     long lastEpoch(final SimMarket market)
     {
         final List<SimEntry> entries = byMarket.get(market).entries;
@@ -106,7 +106,7 @@ final class SimHistory
         return entries.isEmpty() ? Epoch.NONE : entries.get(entries.size() - 1).epoch;
     }
 
-    /** The start of the first live epoch above one. */
+    /** Returns the start of the first live epoch above the given one. */
     SimEntry startAfter(final SimMarket market, final long epoch)
     {
         return byMarket.get(market).entries.stream().filter((entry) -> entry.epoch > epoch).findFirst().orElseThrow();
@@ -117,7 +117,7 @@ final class SimHistory
         return byMarket.get(market).entries.size();
     }
 
-    /** The live frame under a txid, or null. */
+    /** Returns the live frame with a txid, or null. */
     SimEntry frame(final SimMarket market, final long txid)
     {
         final List<SimEntry> frames = byMarket.get(market).frames;
@@ -125,13 +125,15 @@ final class SimHistory
         return txid > 0 && txid <= frames.size() ? frames.get((int)txid - 1) : null;
     }
 
-    /** The live frame under a txid, when the disk still has the journal that is asked for, or null. */
+    /** Returns the live frame with a txid, or null if there is none or the disk has a different journal. */
     SimEntry frame(final SimMarket market, final long txid, final long journalId)
     {
         return journalId == journal.journalId() ? frame(market, txid) : null;
     }
 
-    /** The same, or else the frame that the journal held before its disk lost it or was replaced. */
+    /**
+     * Returns the live frame with a txid, or else the frame that the given journal had before its disk lost it or was replaced.
+     */
     SimEntry frameEver(final SimMarket market, final long txid, final long journalId)
     {
         final SimEntry frame = frame(market, txid, journalId);
@@ -150,13 +152,13 @@ final class SimHistory
         return byMarket.get(market).appends.contains(key);
     }
 
-    /** Whether an epoch has begun in the live history, on this disk or on the one that was in its place. */
+    /** Returns whether an epoch has started in the live history, on this disk or on one that it replaced. */
     boolean hasStart(final SimMarket market, final long epoch)
     {
         return byMarket.get(market).starts.contains(epoch);
     }
 
-    /** Whether it goes on behind a snapshot, and so may lack what its owner has sent. */
+    /** Returns whether the history continues from a snapshot, and so may lack entries that its owner has sent. */
     boolean hasBase(final SimMarket market)
     {
         return byMarket.get(market).hasBase;
@@ -237,7 +239,9 @@ final class SimHistory
         live.ceilingMs = Math.max(live.ceilingMs, entry.ceilingMs);
     }
 
-    /** A client that sends again what is in doubt keeps its order, and comes behind its earlier lives. */
+    /**
+     * Checks that a production client's appends keep their order despite retries, and follow those of its earlier incarnations.
+     */
     private void checkOrder(final Live live, final SimEntry frame)
     {
         if (!ledger.isTraders(frame))
@@ -262,7 +266,10 @@ final class SimHistory
         }
     }
 
-    /** What a snapshot covers counts as held. Its head must tell the history as it was. */
+    /**
+     * Continues the history from a snapshot. Entries that the snapshot covers count as stored, and its head must describe the
+     * true history.
+     */
     private void goOnBehind(final SimMarket market, final Live live, final SimEntry base)
     {
         final EpochChain chain = base.history().chain();

@@ -13,17 +13,20 @@ import io.belay.clock.Hlc;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.OpKind;
 
-/** The model of a store: every version that a key has ever had. It shares no code with the store. Bytes are written in hex. */
+/**
+ * The reference model of a key-value store: every version that each key has ever had. It shares no code with the store. Keys and
+ * values are hexadecimal strings.
+ */
 final class SimKeys
 {
     private final NavigableMap<String, NavigableMap<Long, Item>> versions = new TreeMap<>();
 
-    /** A version, which has its value until its expiry. */
+    /** One version of a key, which is valid until its expiry. */
     record Item(String key, long timestamp, long expiry, String value)
     {
     }
 
-    /** One read or write of a command; the value of a range is its end. */
+    /** One read or write of a command. For a range, {@code value} is the end key. */
     record Op(OpKind kind, String key, String value, long number)
     {
     }
@@ -62,7 +65,7 @@ final class SimKeys
         return ops;
     }
 
-    /** Null when the key has no value then. */
+    /** Returns the version of a key at a timestamp, or null if the key has no value then. */
     Item get(final String key, final long at)
     {
         final Map.Entry<Long, Item> newest = versions.containsKey(key) ? versions.get(key).floorEntry(at) : null;
@@ -70,7 +73,7 @@ final class SimKeys
         return null == newest || newest.getValue().expiry <= at ? null : newest.getValue();
     }
 
-    /** @param to empty for no end. */
+    /** @param to exclusive end key, or empty for no end. */
     List<Item> scan(final String from, final String to, final long at)
     {
         return keys(from, to).stream().map((key) -> get(key, at)).filter((item) -> null != item).toList();
@@ -81,7 +84,7 @@ final class SimKeys
         return versions.tailMap(from).keySet().stream().filter((key) -> to.isEmpty() || key.compareTo(to) < 0).toList();
     }
 
-    /** The first key that is not as the command has read it; null when all are. */
+    /** Returns the first key that has changed since the command read it, or null if none has. */
     String conflict(final List<Op> ops, final long start, final long now)
     {
         for (final Op op : ops)
@@ -104,7 +107,7 @@ final class SimKeys
         return null;
     }
 
-    /** Answers how many keys it has changed. */
+    /** Applies a write and returns the number of keys changed. */
     int write(final Op op, final long now)
     {
         final long expiry = 0 == op.number || OpKind.EXPECT == op.kind ? Long.MAX_VALUE : now + Hlc.of(op.number, 0);

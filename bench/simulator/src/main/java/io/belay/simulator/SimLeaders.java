@@ -16,9 +16,10 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The members of a group, and those who ask them what it has decided. They elect a leader as Aeron Cluster does, each by a clock
- * of its own: whoever has heard nothing for a while seeks one, and votes only then. Oracle: an answer that is said to be current
- * holds all that any member had carried out when it was asked for.
+ * Simulates leader election among coordinators, and clients that read their state. Elections work as in Aeron Cluster, and each
+ * coordinator has its own clock: it seeks a leader, and votes, only after its heartbeat timeout has expired. Invariant
+ * (linearizability): a response that is reported as current reflects everything that any coordinator had applied when the request
+ * was made.
  */
 final class SimLeaders
 {
@@ -36,19 +37,19 @@ final class SimLeaders
     private final Dice dice;
     private final List<Member> members = new ArrayList<>();
     private final boolean[][] cut = new boolean[MEMBERS][MEMBERS];
-    /** By the time at which they come; those of one time in their order. */
+    /** Messages in flight, by delivery time, and in sending order within one time. */
     private final TreeMap<Long, List<Runnable>> underWay = new TreeMap<>();
-    /** The newest version of the market's right that some member has carried out. */
+    /** The newest version of the market's degraded-mode permit that any coordinator has applied. */
     private long decided;
     private long answerCount;
     private boolean isCalm;
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared by what is in it.
+    @SuppressWarnings("ArrayRecordComponent") // Never compared by content.
     private record Entry(long term, byte[] command)
     {
     }
 
-    /** What somebody asks who could know of all that was decided then. */
+    /** A read request, with the newest version that had been decided when it was made. */
     private record Question(long askedNs, long decided)
     {
     }
@@ -68,11 +69,11 @@ final class SimLeaders
         }
     }
 
-    /** One process, and its disk. */
+    /** One coordinator process and its disk. */
     private final class Member
     {
         private final int id;
-        /** Of its clock, in thousandths. */
+        /** Rate of its clock, in thousandths of real time. */
         private final long pace = PACE - PACE / 10 + dice.nextLong(PACE / 5);
         private final List<Question> questions = new ArrayList<>();
         private List<Entry> log = List.of();
@@ -89,7 +90,7 @@ final class SimLeaders
         private final int[] lengths = new int[MEMBERS];
         private final long[] heardOfNs = new long[MEMBERS];
         private boolean isStandingStill;
-        /** For how long its machine was suspended. */
+        /** Total time for which its machine was suspended. */
         private long lostNs;
 
         Member(final int id)
@@ -148,7 +149,7 @@ final class SimLeaders
             }
         }
 
-        /** Those who followed it notice at once. */
+        /** Steps down and notifies the followers, which then seek a leader without waiting for a timeout. */
         void stepDown()
         {
             role = Role.SEEKS;
@@ -227,7 +228,7 @@ final class SimLeaders
             }
         }
 
-        /** To whoever leads when it comes there. */
+        /** Sends a command to all coordinators; only one that is the leader on arrival appends it. */
         void propose(final ExpandableArrayBuffer buffer, final int blockLength)
         {
             final byte[] command = Arrays.copyOf(buffer.byteArray(), MessageHeaderEncoder.ENCODED_LENGTH + blockLength);
@@ -273,7 +274,7 @@ final class SimLeaders
             }
             else if (Role.LEADS != role)
             {
-                questions.remove(question); // It says that it knows no better.
+                questions.remove(question); // Responds that it is not the leader.
             }
             else
             {
@@ -293,7 +294,7 @@ final class SimLeaders
         }
     }
 
-    /** Who stands still hears it afterwards. */
+    /** Schedules a delivery. A paused coordinator receives the message after its pause. */
     private void arrive(final long timeNs, final Member to, final Runnable message)
     {
         underWay.computeIfAbsent(timeNs, (time) -> new ArrayList<>()).add(() ->
@@ -370,7 +371,7 @@ final class SimLeaders
         member.propose(buffer, request.encodedLength());
     }
 
-    /** All of them, for who asks does not know who leads. */
+    /** Sends a read request to every coordinator, since a client does not know which one leads. */
     void ask()
     {
         members.forEach((member) -> member.questions.add(new Question(member.clockNs(), decided)));
@@ -406,7 +407,7 @@ final class SimLeaders
         while (world.nowNs() - sinceNs < durationNs)
         {
             pass(TICK_MAX_NS);
-            decide(); // The others go on.
+            decide(); // The other coordinators continue.
         }
 
         member.isStandingStill = false;
@@ -429,7 +430,7 @@ final class SimLeaders
         });
     }
 
-    /** All faults end: somebody leads, and answers. */
+    /** Heals all faults, and checks that a leader is elected and responds. */
     void heal()
     {
         isCalm = true;

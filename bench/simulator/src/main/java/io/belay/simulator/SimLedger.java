@@ -10,14 +10,14 @@ import io.belay.sbe.client.OutcomeKind;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * What clients have asked and were told. Oracle: one true outcome for each append, one frame for each that is durable,
- * nothing promised is superseded.
+ * Records every append that clients send and the outcome that they receive. Invariants: each append has one correct outcome, each
+ * durable append has one frame, and no acknowledged frame is superseded.
  */
 final class SimLedger
 {
     private final Map<Long, SimMarket> markets = new LinkedHashMap<>();
     private final List<SimAppend> appends = new ArrayList<>();
-    /** By the id of their client. */
+    /** Trading processes by client id. */
     private final Long2ObjectHashMap<SimTrader> traders = new Long2ObjectHashMap<>();
     private boolean areClocksFarApart;
     private long baseCount;
@@ -32,19 +32,19 @@ final class SimLedger
         traders.put(trader.clientId, trader);
     }
 
-    /** Whether a frame is of a client of production, which numbers its appends itself. */
+    /** Returns whether a frame comes from a production client, which numbers its appends itself. */
     boolean isTraders(final SimEntry frame)
     {
         return traders.containsKey(frame.clientId);
     }
 
-    /** Names the append of a frame among those of all clients. */
+    /** Returns a key that identifies a frame's append among those of all clients. */
     long keyOf(final SimEntry frame)
     {
         return isTraders(frame) ? frame.clientId + frame.clientSequence : frame.clientSequence;
     }
 
-    /** Null when no node knows it. */
+    /** Returns a market, or null if it does not exist. */
     SimMarket market(final long marketId)
     {
         return markets.get(marketId);
@@ -68,7 +68,10 @@ final class SimLedger
         return appends.get((int)sequence - 1);
     }
 
-    /** Timestamps rise over superseded entries too, unless the owner must refuse a standby's as too far ahead. */
+    /**
+     * Returns whether timestamps must also exceed those of superseded entries. They need not once clocks are so far apart that an
+     * owner refuses its standby's timestamps.
+     */
     boolean risesOverDeadEntries()
     {
         return !areClocksFarApart;
@@ -79,7 +82,7 @@ final class SimLedger
         areClocksFarApart = true;
     }
 
-    /** The history of a market goes on behind a snapshot on some disk. */
+    /** Records that the history of a market on some disk continues from a snapshot. */
     void onBase()
     {
         baseCount++;
@@ -91,9 +94,9 @@ final class SimLedger
     }
 
     /**
-     * An entry leaves its owner.
+     * Checks an entry that its owner sends.
      *
-     * @return whether it was just made, and not sent again.
+     * @return whether the entry is new, rather than retransmitted.
      */
     boolean onSent(final SimEntry entry, final SimHistory own)
     {
@@ -131,7 +134,7 @@ final class SimLedger
         return true;
     }
 
-    /** What an owner numbers that does not know of the next one comes to nothing. */
+    /** Returns whether an entry has an older epoch than another. Such an entry of a deposed owner is never committed. */
     private static boolean isOfDeposed(final SimEntry entry, final SimEntry other)
     {
         return Long.compareUnsigned(entry.epoch, other.epoch) < 0;
@@ -155,7 +158,7 @@ final class SimLedger
         final long hlc)
     {
         final SimAppend append = append(sequence);
-        final boolean isLate = append.client != client; // An earlier life is told what became of its attempt.
+        final boolean isLate = append.client != client; // The outcome of an attempt by an earlier incarnation.
         Property.S9.check(!isLate || append.isRepeated, () -> append + " is answered to another client");
         Property.S9.check(isLate || null == append.outcome, () -> append + " has a second outcome " + kind);
         Property.S9.check(append.isRepeated || append.isForged ||
@@ -186,7 +189,7 @@ final class SimLedger
         return appends.stream().filter((append) -> !append.isAnswered()).toList();
     }
 
-    /** Once all is healed: each promise stands in a history, under its txid. */
+    /** Checks, once all faults are healed, that a history contains every acknowledged frame at its txid. */
     void assertPromisesIn(final SimHistory history, final SimMarket market)
     {
         for (final SimEntry promised : market.promised())

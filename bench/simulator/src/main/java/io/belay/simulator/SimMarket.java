@@ -8,12 +8,12 @@ import io.belay.wire.Epoch;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * All that was ever made of one market, on whatever disk: its epochs, what was committed, and what was promised.
+ * Everything that was ever written for one market, on any disk: its epochs, its committed frames and its acknowledged frames.
  */
 final class SimMarket
 {
     final MarketDefinition definition;
-    /** In the order in which they began. */
+    /** The epochs, in the order in which they started. */
     final List<SimEpoch> epochs = new ArrayList<>();
     private final Long2ObjectHashMap<SimEpoch> byNumber = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<SimEntry> promised = new Long2ObjectHashMap<>();
@@ -31,7 +31,7 @@ final class SimMarket
         return byNumber.get(number);
     }
 
-    /** The frame that an epoch has numbered so, or null. */
+    /** Returns the frame with this txid in an epoch, or null. */
     SimEntry frame(final long epoch, final long txid)
     {
         final SimEpoch made = byNumber.get(epoch);
@@ -40,10 +40,10 @@ final class SimMarket
     }
 
     /**
-     * An entry was seen. An epoch begins once, and a position of an epoch is one entry; but a number that no disk has
-     * kept may be given again, since nobody can know that it was given before.
+     * Registers an observed entry, and checks that an epoch starts once and that each position of an epoch has one entry. A
+     * number that no disk has stored may be reused, since no node can know that it was used before.
      *
-     * @return the same entry when it was seen before, else itself.
+     * @return the previously registered instance of the entry, or the entry itself if it is new.
      */
     SimEntry identify(final SimEntry entry, final String where)
     {
@@ -101,21 +101,22 @@ final class SimMarket
         return promised.values();
     }
 
-    /** The promised frame with the highest txid, or null. */
+    /** Returns the acknowledged frame with the highest txid, or null. */
     SimEntry lastPromised()
     {
         return lastPromised;
     }
 
-    /** A disk holds something new, from a txid on. */
+    /** Records that the contents of a disk have changed from a txid on. */
     void changed(final long fromTxid)
     {
         changedTxid = Math.min(changedTxid, fromTxid);
     }
 
     /**
-     * What was ever on the disks of all that an epoch names, once its start was: from then on it stands for good. Not
-     * what later epochs numbered: one that names two disks commits nothing by the disk that was alone before it.
+     * Returns the committed frames. A frame is committed permanently once it, and the start of an epoch, have been on all
+     * replicas of that epoch. Frames of later epochs do not count, so that an earlier epoch with W=1 commits nothing of an epoch
+     * with W=2.
      */
     List<SimEntry> committed(final SimWorld world)
     {
@@ -165,7 +166,10 @@ final class SimMarket
         }
     }
 
-    /** A disk that came into the place of one that the epoch names does not count, whatever it was filled with. */
+    /**
+     * Returns the frame that all replicas of an epoch have at a txid, or null. A disk that has replaced one of the epoch's
+     * journals does not count, whatever it contains.
+     */
     private SimEntry onAllDisks(
         final SimWorld world, final SimEpoch epoch, final long txid, final boolean isEver)
     {
@@ -188,7 +192,7 @@ final class SimMarket
         return first;
     }
 
-    /** Whether all disks that some epoch names hold a frame, W of them at least. */
+    /** Returns whether a frame is on all replicas of some epoch that has at least {@code w} replicas. */
     boolean isOnDisks(final SimWorld world, final SimEntry frame, final int w)
     {
         for (int i = epochs.size() - 1; i >= 0; i--)

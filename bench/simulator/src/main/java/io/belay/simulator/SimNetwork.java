@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
- * The channels of the simulated world, by name: what a node is sent, what it sends itself, what clients and nodes say.
+ * The named channels of the simulated world, and the partitions between its nodes.
  */
 final class SimNetwork
 {
@@ -34,7 +34,7 @@ final class SimNetwork
         return trace;
     }
 
-    /** Whether nothing passes from one node to another. */
+    /** Returns whether messages from one node to another are blocked. */
     boolean isCut(final int fromNodeId, final int toNodeId)
     {
         return isCut[fromNodeId][toNodeId];
@@ -45,7 +45,7 @@ final class SimNetwork
         isCut[fromNodeId][toNodeId] = value;
     }
 
-    /** No partition is left. */
+    /** Removes all partitions. */
     void heal()
     {
         for (final boolean[] from : isCut)
@@ -54,7 +54,7 @@ final class SimNetwork
         }
     }
 
-    /** What one node has sent to another. */
+    /** Returns the lanes from one node to another. */
     List<SimEar.Lane> lanesBetween(final int fromNodeId, final int toNodeId)
     {
         final List<SimEar.Lane> lanes = new ArrayList<>(walTo(toNodeId).lanes());
@@ -71,7 +71,7 @@ final class SimNetwork
         return channel("wal to " + nodeId);
     }
 
-    /** The WAL of the markets that a node keeps alone. */
+    /** Returns the WAL channel of a node's markets that have no standby. */
     SimChannel soloWal(final int nodeId)
     {
         return channel("solo wal " + nodeId);
@@ -92,13 +92,13 @@ final class SimNetwork
         return channel("peers to " + nodeId);
     }
 
-    /** What the snapshots' agents of other nodes say to that of a node: in short messages, so that a snapshot takes some. */
+    /** Returns the channel to a node's snapshot agent. Its messages are short, so that a snapshot needs several. */
     SimChannel snapshotsTo(final int nodeId)
     {
         return shortChannel("snapshots to " + nodeId);
     }
 
-    /** The same between pullers and servers of files. */
+    /** Returns a channel between file pullers and file servers, also with short messages. */
     SimChannel filesTo(final String endpoint)
     {
         return shortChannel("files to " + endpoint);
@@ -114,19 +114,19 @@ final class SimNetwork
         return channel("appends to " + nodeId);
     }
 
-    /** What nodes answer to one trading process, by the number of its stream. */
+    /** Returns the response channel of one trading process, by stream id. */
     SimChannel answersTo(final int streamId)
     {
         return channel("answers to " + streamId);
     }
 
-    /** What clients ask the copy of a store beside a node. */
+    /** Returns the request channel of a node's store replica. */
     SimChannel toStore(final int nodeId)
     {
         return channel("requests to the copy at " + nodeId);
     }
 
-    /** What a copy answers to one client, by the number of its stream. */
+    /** Returns the channel from store replicas to one client, by stream id. */
     SimChannel fromStore(final int streamId)
     {
         return channel("store's answers to " + streamId);
@@ -142,19 +142,19 @@ final class SimNetwork
         return channels.computeIfAbsent(name, (key) -> new SimChannel(name, this, dice, MESSAGE_LENGTH_MAX));
     }
 
-    /** What owners have sent to the other node: there, and in acks, messages are lost and late. */
+    /** Returns the WAL lanes between nodes. Messages are lost and delayed on these and on the ack lanes. */
     List<SimEar.Lane> walLanes()
     {
         return lanesToAll(this::walTo);
     }
 
-    /** What replicas have sent to the other node. */
+    /** Returns the ack lanes between nodes. */
     List<SimEar.Lane> ackLanes()
     {
         return lanesToAll(this::acksTo);
     }
 
-    /** What the snapshots' agents have sent to each other. */
+    /** Returns the lanes between snapshot agents. */
     List<SimEar.Lane> snapshotLanes()
     {
         return lanesToAll(this::snapshotsTo);
@@ -170,7 +170,7 @@ final class SimNetwork
         return Arrays.stream(nodeIds).mapToObj(channelTo).flatMap((channel) -> channel.lanes().stream()).toList();
     }
 
-    /** The open sources of nodes, to each other and to themselves. */
+    /** Returns the open WAL and ack streams of all nodes, including those from a node to itself. */
     List<SimStream> nodeStreams()
     {
         final List<SimStream> streams = new ArrayList<>();

@@ -8,8 +8,8 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What goes wrong between nodes, and between a node and its clients: late, lost, damaged and repeated messages,
- * partitions, back pressure.
+ * Injects network faults between nodes, and between a node and its clients: delayed, lost, corrupted and duplicated messages,
+ * partitions and back pressure.
  */
 final class SimNetworkFaults
 {
@@ -27,7 +27,7 @@ final class SimNetworkFaults
         return dice.any(dice.nextBoolean() ? world.network().walLanes() : world.network().ackLanes());
     }
 
-    /** One on which something is under way, or null. */
+    /** Returns a random lane with messages in flight, or null. */
     private SimEar.Lane anyBusy(final List<SimEar.Lane> lanes)
     {
         return dice.any(lanes.stream().filter((lane) -> !lane.messages.isEmpty()).toList());
@@ -70,7 +70,7 @@ final class SimNetworkFaults
     {
         world.inject(Fault.CONNECTION_RESET, () -> lane + " ends");
         lane.end();
-        world.becomeLossy(); // What is sent until the receiver has noticed is lost.
+        world.becomeLossy(); // Messages are lost until the receiver has noticed.
     }
 
     private void lose(final SimEar.Lane lane, final int count)
@@ -83,7 +83,7 @@ final class SimNetworkFaults
         }
     }
 
-    /** Flips a bit of an entry: what has no checksum of its own is left to the network's. */
+    /** Flips a bit of an entry. Messages without their own checksum are not corrupted, because they rely on the network's. */
     void damage()
     {
         final SimEar.Lane lane = anyBusy(world.network().walLanes());
@@ -99,7 +99,7 @@ final class SimNetworkFaults
         }
     }
 
-    /** The first frames of a batch arrive singly before it, so that the batch is partly a duplicate. */
+    /** Delivers the first frames of a batch singly before the batch, so that the batch is partly a duplicate. */
     void overlapBatches()
     {
         for (final SimEar.Lane lane : world.network().walLanes())
@@ -115,7 +115,7 @@ final class SimNetworkFaults
         }
     }
 
-    /** What a snapshot travels by is late, cut off or damaged: its agents have their own ways to notice that. */
+    /** Delays, drops or corrupts messages of a snapshot transfer, or resets its stream. The snapshot agents must detect this. */
     void disturbSnapshots()
     {
         final SimEar.Lane lane = dice.any(world.network().snapshotLanes());
@@ -145,7 +145,7 @@ final class SimNetworkFaults
         }
     }
 
-    /** A request has no checksum of its own. */
+    /** Corrupts only responses, because requests have no checksum. */
     private void damageResponse(final SimEar.Lane lane)
     {
         final byte[] bytes = lane.messages.peekLast();
@@ -156,8 +156,7 @@ final class SimNetworkFaults
         }
     }
 
-    /** In a copy: other ears hold the same bytes. */
-    /** One between a puller and a server, or null. */
+    /** Disturbs a lane between a puller and a file server. Does nothing if the lane is null. */
     void disturbFiles(final SimEar.Lane lane)
     {
         if (null == lane)
@@ -186,6 +185,7 @@ final class SimNetworkFaults
         }
     }
 
+    /** Flips a bit in a copy of the last message, because other receivers share the original array. */
     private void flipLast(final SimEar.Lane lane)
     {
         final byte[] damaged = lane.messages.pollLast().clone();
@@ -203,7 +203,10 @@ final class SimNetworkFaults
         }
     }
 
-    /** Nothing passes between two nodes, or from one to the other; or it does again, late or after a reset. */
+    /**
+     * Starts or ends a partition between two nodes, in one or both directions. When it ends, the queued messages arrive late, and
+     * the connections may be reset.
+     */
     void partition()
     {
         final List<SimNode> nodes = new ArrayList<>(world.nodes());
@@ -253,7 +256,7 @@ final class SimNetworkFaults
         }
     }
 
-    /** All is delivered again, and old sources end. */
+    /** Heals all network faults and ends the sources of dead processes. */
     void stop()
     {
         world.network().heal();

@@ -27,7 +27,7 @@ import io.belay.transport.SourceListener;
 import org.agrona.DirectBuffer;
 
 /**
- * One node of the simulated world: the agents of production over simulated streams, a disk and clocks of its own.
+ * One simulated node: the production agents on simulated streams, with their own disk and clocks.
  */
 final class SimNode
 {
@@ -39,24 +39,24 @@ final class SimNode
     static final long DISK_TIMEOUT_NS = 2_000_000_000L;
     static final long RETRY_NS = 500_000_000L;
 
-    /** So long a process that is told to stop waits for the others. */
+    /** Maximum duration of a graceful shutdown. */
     static final long LEAVE_NS = 1_000_000_000L;
 
     private static final long LIFE_COUNT_MAX = 1 << 12;
     private static final int LIFE_BITS = 40;
 
-    /** The id of no node, as the standby of a market that is kept alone. */
+    /** The node id that stands for no node, such as the standby of a market that has none. */
     static final int NOBODY = 0;
 
     final int nodeId;
-    /** By market, while the process lives. */
+    /** Owner state by market, while the process is running. */
     final Map<Long, OwnerView> owned = new LinkedHashMap<>();
-    /** By market, while the process lives. */
+    /** Replica state by market, while the process is running. */
     final Map<Long, ReplicaView> replicas = new LinkedHashMap<>();
-    /** By market: the last session that this life of the process has followed. */
+    /** For each market, the last session that this incarnation of the process has followed. */
     final Map<Long, SimWire.Opened> followed = new HashMap<>();
     SimDisk disk;
-    /** Number of the present life of the process. */
+    /** Identifies the current incarnation of the process. */
     long instance;
 
     private final SimWorld world;
@@ -68,7 +68,7 @@ final class SimNode
     private long stoppedWallMs;
     private long pauseEndNs;
     private long journalPauseEndNs;
-    /** When the process ends, which was told to; 0 while it was not. */
+    /** Deadline of the graceful shutdown, or 0 if none is in progress. */
     private long leaveEndNs;
     private Replication replication;
     private OwnerAgent owner;
@@ -84,7 +84,7 @@ final class SimNode
         disk = new SimDisk(world.dice().nextLong(1, Long.MAX_VALUE), world.dice(), world.newSnapshots());
     }
 
-    /** The markets that it owns now, or believes so. */
+    /** Returns the markets that the node owns, or believes that it owns. */
     List<Long> ownedNow()
     {
         return owned.entrySet().stream()
@@ -122,7 +122,7 @@ final class SimNode
         return 0 != leaveEndNs;
     }
 
-    /** The process is told to stop. */
+    /** Starts a graceful shutdown. */
     void leave()
     {
         if (0 == leaveEndNs)
@@ -156,23 +156,23 @@ final class SimNode
         }
         else if (world.mix().renewsQuietCeilings())
         {
-            owner.ceilingRenewalTimer().tick(world.nowNs() + nanoOffset); // All that the agent does in a world without snapshots.
+            owner.ceilingRenewalTimer().tick(world.nowNs() + nanoOffset); // The agent's only duty without snapshots.
         }
     }
 
-    /** While the process lives; null in worlds without snapshots. */
+    /** Returns the node's snapshots, or null if the process is down or the mix has no snapshots. */
     SimSnapshots snapshots()
     {
         return snapshots;
     }
 
-    /** The process stands still. */
+    /** Pauses the whole process. */
     void pause(final long durationNs)
     {
         pauseEndNs = world.nowNs() + durationNs;
     }
 
-    /** The thread that waits for the disk stands still. */
+    /** Pauses the threads that wait for the disk. */
     void pauseJournal(final long durationNs)
     {
         journalPauseEndNs = world.nowNs() + durationNs;
@@ -203,7 +203,7 @@ final class SimNode
         isWallStopped = true;
     }
 
-    /** The wall clock is set: by far when two nodes may then refuse each other's timestamps. */
+    /** Sets the offset of the wall clock. After a large jump, nodes may refuse each other's timestamps. */
     void jump(final long offsetMs)
     {
         isWallStopped = false;
@@ -217,7 +217,7 @@ final class SimNode
     void start()
     {
         world.tell(() -> this + " starts");
-        // Dice that are seeded again repeat themselves; no two lives may have one number, nor one for their sessions.
+        // A reseeded generator may repeat its numbers, but instance and session ids must be unique across incarnations.
         final long life = nodeId * LIFE_COUNT_MAX + ++lifeCount;
         instance = (life << LIFE_BITS) + world.dice().nextInt(1 << 20) * LIFE_COUNT_MAX + lifeCount;
         replication = new Replication(
@@ -276,25 +276,25 @@ final class SimNode
         return true;
     }
 
-    /** Whether its journal has taken entries that it has not synced. */
+    /** Returns whether the journal has appended entries that are not fsynced yet. */
     boolean isHolding()
     {
         return isRunning() && disk.journal().appendedSequence() > disk.journal().durableSequence();
     }
 
-    /** While the process lives. */
+    /** Reports a new snapshot to the coordinators. The process must be running. */
     void onNewestSnapshot(final long marketId)
     {
         arbiter.files().onChange(marketId, FileFate.REPLACED);
     }
 
-    /** Of its heart. */
+    /** Returns the number of heartbeat intervals so far. */
     long beats()
     {
         return world.nowNs() / HEARTBEAT_NS;
     }
 
-    /** While the process lives: what it shows of a market to readers. */
+    /** Returns the watermarks that the node publishes to readers of a market. The process must be running. */
     Watermarks marks(final long marketId)
     {
         return replication.watermarks(marketId);
@@ -305,7 +305,7 @@ final class SimNode
         world.onError(this, error);
     }
 
-    /** Each message that leaves is seen by the world. */
+    /** The node's streams, which let the simulator observe the messages that are sent. */
     private final class SimStreams implements ReplicationStreams
     {
         private final Map<Integer, SimStream> wals = new HashMap<>();
@@ -412,7 +412,7 @@ final class SimNode
         return ear;
     }
 
-    /** The process ends at once: its ears and its memory are gone, its sources end sooner or later. */
+    /** Crashes the process. Its receivers and memory are gone immediately, and its sources end now or later. */
     void die()
     {
         world.inject(Fault.PROCESS_DEATH, () -> this + " dies");
@@ -433,7 +433,7 @@ final class SimNode
         world.durable(nodeId).onRestart(disk.journal());
     }
 
-    /** What the process had open in files. */
+    /** Closes the files that the process has open. */
     void close()
     {
         if (null != snapshots)
@@ -443,7 +443,7 @@ final class SimNode
         }
     }
 
-    /** An empty disk in place of the old one; between two lives of the process. */
+    /** Replaces the disk with an empty one. The process must be down. */
     void replaceDisk()
     {
         world.check();
@@ -452,7 +452,7 @@ final class SimNode
         world.durable(nodeId).onReplaced(disk.journal());
     }
 
-    /** A copy of another node's disk in place of the old one; between two lives of the process. */
+    /** Replaces the disk with a copy of another node's disk. The process must be down. */
     void copyDisk(final SimNode other)
     {
         world.check();
@@ -460,7 +460,7 @@ final class SimNode
         world.durable(nodeId).onReplaced(disk.journal());
     }
 
-    /** The same disk without its last entries; between two lives of the process. */
+    /** Drops the last entries of the disk. The process must be down. */
     void loseTail()
     {
         world.check();

@@ -21,7 +21,7 @@ final class SimNodeFollower implements NodeFollower
     private long instance;
     private boolean isAtHead;
 
-    /** @param afterEach sees each frame after the handler of the poll. */
+    /** @param afterEach called for each frame after the handler of the poll. */
     SimNodeFollower(
         final SimWorld world, final SimNode node, final SimMarket market, final ReadPosition from, final FrameHandler afterEach)
     {
@@ -92,6 +92,6 @@ final class SimNodeFollower implements NodeFollower
     @Override
     public void close()
     {
-        // It holds nothing but memory.
+        // Nothing to release.
     }
 }

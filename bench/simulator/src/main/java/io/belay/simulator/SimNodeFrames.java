@@ -7,13 +7,13 @@ import io.belay.fanout.FrameHandler;
 import io.belay.fanout.FrameSource;
 import io.belay.fanout.ReadPosition;
 
-/** What a node's journal gives to whoever reads beside it. */
+/** The frame source of a reader that reads a simulated node's journal on the same machine. */
 final class SimNodeFrames implements FrameSource
 {
     private final CommittedFrames frames;
     private final SimNode node;
 
-    /** As a journal needs them when they are to be whole. */
+    /** @param isWhole whether control entries are delivered too, as a reader's own journal requires. */
     SimNodeFrames(final SimNode node, final Map<String, ReadPosition> from, final SimWorld world, final boolean isWhole)
     {
         this.node = node;
@@ -38,7 +38,7 @@ final class SimNodeFrames implements FrameSource
     @Override
     public void reset()
     {
-        // Nobody waits here.
+        // A simulated reader never idles.
     }
 
     @Override
@@ -68,6 +68,6 @@ final class SimNodeFrames implements FrameSource
     @Override
     public void close()
     {
-        // The journal is the node's.
+        // The node owns the journal.
     }
 }

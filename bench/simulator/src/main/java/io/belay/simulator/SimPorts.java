@@ -9,8 +9,8 @@ import io.belay.transport.Nodes;
 import io.belay.transport.SourceListener;
 
 /**
- * The nodes of the machine on which a trading process runs, and its streams to and from them. They are in shared memory:
- * nothing is lost there, but a node that died is noticed late.
+ * A trading process's view of the nodes on its machine, and its streams to and from them. These model IPC: no message is lost,
+ * but the death of a node is noticed late.
  */
 final class SimPorts implements Nodes
 {
@@ -19,7 +19,7 @@ final class SimPorts implements Nodes
     private final SimWorld world;
     private final List<Port> ports = new ArrayList<>();
 
-    /** To one node, and back. */
+    /** The request and response streams for one node. */
     private static final class Port
     {
         private final SimNode node;
@@ -50,7 +50,7 @@ final class SimPorts implements Nodes
         return world.nodes().stream().filter(SimNode::isRunning).map(SimPorts::counter).toList();
     }
 
-    /** A node as it shows itself now. */
+    /** Returns the counter by which a running node advertises itself. */
     static NodeCounter counter(final SimNode node)
     {
         return new NodeCounter(node.nodeId, node.nodeId, "n" + node.nodeId, node.instance);
@@ -73,7 +73,7 @@ final class SimPorts implements Nodes
         return new NodeConnection(counter, port.requests, port.ear, streamId);
     }
 
-    /** The node opens the stream of a client's outcomes. */
+    /** Opens the stream on which a node sends the client's outcomes. */
     SimStream openResponse(final SimNode node, final int streamId)
     {
         final SimChannel answers = world.network().answersTo(streamId);
@@ -88,7 +88,7 @@ final class SimPorts implements Nodes
             }
         }
 
-        response.disconnect(); // The client has given up meanwhile.
+        response.disconnect(); // The client has closed the connection meanwhile.
 
         return response;
     }
@@ -106,13 +106,13 @@ final class SimPorts implements Nodes
         }
     }
 
-    /** The driver has noticed by now which nodes have died. */
+    /** Makes the simulated media driver notice all dead nodes immediately. */
     void noticeDeaths()
     {
         ports.forEach((port) -> port.deathNoticedNs = Math.min(port.deathNoticedNs, port.diedNs));
     }
 
-    /** What the driver of the machine does: ends streams whose other end is gone. */
+    /** Acts as the media driver: ends the streams whose other end is gone. */
     void step()
     {
         for (int i = ports.size() - 1; i >= 0; i--)
@@ -134,7 +134,7 @@ final class SimPorts implements Nodes
         }
     }
 
-    /** The process that uses them was killed. */
+    /** Closes all streams because the trading process was killed. */
     void die()
     {
         ports.forEach(this::close);

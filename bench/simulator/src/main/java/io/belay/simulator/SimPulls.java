@@ -28,8 +28,9 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerConnection;
 
 /**
- * Three machines with the puller, server and shelf of production, and files that are added, replaced and removed at any of them.
- * Oracle: what a folder shows is a version that was announced, and once all is healed each has the newest ones and no others.
+ * Simulates file distribution: three machines run the production puller, file server and local file store, and files are added,
+ * replaced and removed at any of them. Invariants: a directory contains only published versions, and once all faults are healed
+ * it contains exactly the newest ones.
  */
 final class SimPulls implements AutoCloseable
 {
@@ -37,7 +38,7 @@ final class SimPulls implements AutoCloseable
     private static final int MACHINE_COUNT = 3;
     private static final int LENGTH_MAX = 5_000;
     private static final long HEAL_NS = TimeUnit.MINUTES.toNanos(15);
-    /** The network of this world has no nodes, so no partitions: lanes stand still in their place. */
+    /** This mix has no nodes and therefore no partitions; lanes are paused instead. */
     private static final int NO_NODE = 0;
 
     private final SimWorld world;
@@ -71,7 +72,7 @@ final class SimPulls implements AutoCloseable
     {
         final Machine at = dice.any(machines);
         final String name = dice.any(NAMES);
-        world.advance(1_000_000); // As timestamps of frames rise.
+        world.advance(1_000_000); // The timestamps of frames always increase.
         final Announcement made = dice.oneIn(5) ? Announcement.removal(name, at.name()) : stage(at, name);
         final Announcement next =
             new Announcement(name, made.length(), made.sha256(), made.origin(), made.isRemoved(), world.wallMs());
@@ -115,7 +116,7 @@ final class SimPulls implements AutoCloseable
             .flatMap((ear) -> ear.lanes().stream()).toList();
     }
 
-    /** Questions and answers alike. */
+    /** Disturbs a lane, of requests or of responses. */
     void disturb()
     {
         new SimNetworkFaults(world).disturbFiles(
@@ -143,7 +144,7 @@ final class SimPulls implements AutoCloseable
         folders.close();
     }
 
-    /** A process of files, and its folder, which outlives it. */
+    /** One machine: a files process, and its directory, which survives the process. */
     private final class Machine
     {
         private final int id;
@@ -174,7 +175,7 @@ final class SimPulls implements AutoCloseable
             fileDownloader.startScan();
         }
 
-        /** Only the name of a simulated channel: of the answers of a machine, or with 0 of questions. */
+        /** Returns the name of a simulated channel: for responses from machine {@code fromId}, or for requests if that is 0. */
         private String endpoint(final int fromId)
         {
             return "127.0.0." + id + ":" + (9_000 + fromId);

@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Follows the markets of a world, now at this node and now at that one, and never sees anything but their committed frames. It
- * has a random source of its own, so that worlds are what they were without it.
+ * The base class of simulated readers, which follow the markets, switch between nodes, and must receive only committed frames. A
+ * reader has its own random generator, so that it does not change the rest of the run.
  */
 abstract class SimReader
 {
@@ -17,12 +17,12 @@ abstract class SimReader
     final SimWorld world;
     final Random dice;
     final SimReads reads;
-    /** Null while the reader is at no running node. */
+    /** The node being read, or null while the reader is not attached to a running node. */
     SimNode node;
     private final int moveOneIn;
     private long instance;
 
-    /** @param moveOneIn the odds that a step moves it to another node without need. */
+    /** @param moveOneIn one in this many steps switches nodes even though the current node is running. */
     SimReader(final SimWorld world, final String name, final long seed, final int moveOneIn)
     {
         this.world = world;
@@ -31,13 +31,13 @@ abstract class SimReader
         reads = new SimReads(world, name);
     }
 
-    /** Starts again from the beginning, as a reader does that continues after a snapshot. */
+    /** Restarts from the first available frame, as a reader does that continues after a snapshot. */
     abstract void begin();
 
     /** Leaves the previous node, and connects to {@link #node} unless that is null. */
     abstract void onMoved();
 
-    /** Does one duty cycle, which reads by {@link #readFrom}. */
+    /** Runs one duty cycle, which reads through {@link #readFrom}. */
     abstract void read();
 
     /** Injects the faults of one step. */
@@ -45,7 +45,7 @@ abstract class SimReader
     {
     }
 
-    /** A step of the world has passed. */
+    /** Runs the reader after a step of the simulation. */
     final void poll()
     {
         if (null == node || !node.isRunning() || instance != node.instance || 0 == dice.nextInt(moveOneIn))
@@ -57,13 +57,13 @@ abstract class SimReader
         read();
     }
 
-    /** All is healed: what was read is what the market holds, and the rest can be read. */
+    /** Checks, once all faults are healed, that the frames read match the history and that the rest can be read. */
     final void check(final SimHistory history, final SimMarket market, final SimNode owner)
     {
         reads.check(history, market, () -> catchUp(owner));
     }
 
-    /** Does one duty cycle at the market's owner. */
+    /** Runs one duty cycle at the market's owner. */
     void catchUp(final SimNode owner)
     {
         if (node != owner || instance != owner.instance)
@@ -81,7 +81,7 @@ abstract class SimReader
         onMoved();
     }
 
-    /** Polls a few frames. Returns false if retention has deleted them, and the reader has begun again. */
+    /** Polls a few frames. Returns false if retention has deleted them and the reader has restarted. */
     final boolean readFrom(final ObjIntConsumer<FrameHandler> frames)
     {
         try

@@ -6,7 +6,7 @@ import java.util.Map;
 
 import io.belay.fanout.CommittedFrame;
 
-/** What a reader was handed, held against what it must be: each committed frame once, in order, and the same at every node. */
+/** Checks the frames delivered to one reader: each committed frame once, in order, and identical at every node. */
 final class SimReads
 {
     private final SimWorld world;
@@ -20,7 +20,7 @@ final class SimReads
         this.reader = reader;
     }
 
-    /** A new reader, from the beginning. */
+    /** Resets the positions for a reader that restarts from the beginning. */
     void begin()
     {
         lastTxids.clear();
@@ -38,7 +38,7 @@ final class SimReads
             () -> reader + " gets another txid " + frame.txid() + " of " + market + " than before");
     }
 
-    /** All is healed: what was read is what the market holds, and the rest can be read. */
+    /** Checks, once all faults are healed, that the frames read match the history and that the rest can be read. */
     void check(final SimHistory history, final SimMarket market, final Runnable read)
     {
         final List<SimEntry> held = history.frames(market);

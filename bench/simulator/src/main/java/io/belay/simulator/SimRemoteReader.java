@@ -13,8 +13,8 @@ import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 
 /**
- * A reader on a machine of its own, and the server that it asks: that dies and comes back beside another node, and the network
- * between them loses what is on its way.
+ * A reader on a separate machine, and its read server. The server crashes and restarts at another node, and the network between
+ * them loses messages.
  */
 final class SimRemoteReader extends SimReader
 {
@@ -31,7 +31,7 @@ final class SimRemoteReader extends SimReader
     private InboundStream atServer;
     private ReadServer server;
     private RemoteFrames frames;
-    /** Its own: in the end the world stands still. */
+    /** Offset of the reader's clock, which must advance during the final checks while the simulated time does not. */
     private long aheadNs;
 
     SimRemoteReader(final SimWorld world)
@@ -78,7 +78,7 @@ final class SimRemoteReader extends SimReader
         readFrom(frames::poll);
     }
 
-    /** The server dies with what is on its way, and the next one runs beside that node. */
+    /** Crashes the server, losing some messages in flight, and starts a new one at the current node. */
     @Override
     void onMoved()
     {

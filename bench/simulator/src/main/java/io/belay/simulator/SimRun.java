@@ -10,8 +10,8 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.Epoch;
 
 /**
- * One world from its first start to its end: the steps of its schedule, then all faults end, and every market must take
- * appends again and stand in equal journals.
+ * One complete simulation run. It executes the steps of a schedule, heals all faults, and then checks that every market accepts
+ * appends again and that its journals are equal.
  */
 final class SimRun
 {
@@ -32,7 +32,7 @@ final class SimRun
         world = new SimWorld(schedule.seed(), schedule.mix(), trace);
     }
 
-    /** Runs a schedule to its end, or to the first violation. */
+    /** Runs a schedule to its end or to the first violation. */
     static SimRun of(final Schedule schedule, final boolean isTold)
     {
         final SimRun run = new SimRun(schedule, isTold);
@@ -47,7 +47,7 @@ final class SimRun
         return run;
     }
 
-    /** Plays a scenario to its end, or to the first violation. */
+    /** Runs a scenario, and returns the first violation, or null. */
     static Violation of(final Scenario scenario, final Trace trace)
     {
         return violationOf(() -> scenario.play(trace));
@@ -75,7 +75,7 @@ final class SimRun
         }
     }
 
-    /** What did not hold, or null. */
+    /** Returns the violation, or null if all properties held. */
     Violation violation()
     {
         return violation;
@@ -157,7 +157,7 @@ final class SimRun
         }
     }
 
-    /** No nodes: each cut is checked as soon as the files are opened again. */
+    /** Runs the FILES mix, which has no nodes. Each power cut is checked as soon as the journal is reopened. */
     private void playFiles()
     {
         final SimActs acts = new SimActs(world);
@@ -212,7 +212,7 @@ final class SimRun
         world.passChecked(HEAL_NS);
         if (world.mix().storesSnapshots())
         {
-            // A snapshot whose transfer was disturbed is asked for again after up to ten seconds, and another one after that.
+            // A failed snapshot transfer is retried after up to ten seconds, and another may follow it.
             world.passUntil(FILL_BEATS_MAX, this::areAllLive);
         }
 
@@ -251,7 +251,10 @@ final class SimRun
             () -> market.name() + " is " + owner.state() + ", W=" + owner.w() + ": " + owner.problem());
     }
 
-    /** Else the one that is left may not go on when the other one dies. Who is promoted in vain says nothing meanwhile. */
+    /**
+     * Checks that the coordinators know both replicas of a market; otherwise the survivor of a crash could not run at W=1. A node
+     * reports nothing during a promotion that will fail, so this check waits.
+     */
     private void checkTold(final MarketDefinition market)
     {
         world.passUntil(FILL_BEATS_MAX, () -> isTold(market));
@@ -269,7 +272,7 @@ final class SimRun
             world.ownersOf(market.marketId()).get(0).epoch() == degradedPermit.replicaSet().epoch();
     }
 
-    /** Old and new clients alike have their whole window, and all they append becomes durable. */
+    /** Checks that old and new clients can fill their whole window, and that all those appends become durable. */
     private void appendAgain()
     {
         world.nodes().forEach(world::addClient);

@@ -11,7 +11,7 @@ import io.belay.sbe.client.Command;
 import io.belay.sbe.client.OutcomeKind;
 
 /**
- * The steps of each {@link Scenario}, done to the first market of a world.
+ * The steps of each {@link Scenario}, applied to the first market of a world.
  */
 final class SimScript
 {
@@ -33,7 +33,7 @@ final class SimScript
         marketId = market.marketId();
     }
 
-    /** When the market is live and holds some frames. */
+    /** Runs the steps once the market is live and has some frames. */
     void play(final Consumer<SimScript> steps)
     {
         world.becomeLossy();
@@ -75,7 +75,7 @@ final class SimScript
         });
     }
 
-    /** The owner or the standby ends, then the other one, and so on; whichever is left has gone on alone by then. */
+    /** Terminates the owner and the standby in turn, and checks each time that the remaining node runs at W=1. */
     private void endInTurn(final Consumer<SimNode> end)
     {
         world.calmDown();
@@ -94,7 +94,10 @@ final class SimScript
         }
     }
 
-    /** While both write the epoch with two disks: a round later each time, until that is established. */
+    /**
+     * Kills the returning node while both nodes start the epoch with W=2, one round later each time, until that epoch is
+     * established.
+     */
     void dieWhileItComesBack()
     {
         world.calmDown();
@@ -129,7 +132,7 @@ final class SimScript
             () -> "nobody takes the place of the dead standby");
         append(alpha, 3);
         world.kill(alpha);
-        beta.start(); // It knows nothing of the one that took its place.
+        beta.start(); // It does not know that it has been replaced.
         world.pass(2 * SimWorld.REPLACE_NS);
         Property.ALIVE.check(view(gamma).isOwner() && isLive(gamma),
             () -> "the third node does not go on");
@@ -171,7 +174,7 @@ final class SimScript
         append(beta, 3);
     }
 
-    /** The standby comes back with an empty disk, and has got the first entries of many. */
+    /** Restarts the standby with an empty disk, and lets it receive only the first of many entries. */
     private void replaceHalfFilled()
     {
         for (int i = 0; i < 40; i++)
@@ -194,7 +197,7 @@ final class SimScript
         }
     }
 
-    /** The owner is away, its standby is promoted, and it comes back. */
+    /** Kills the owner, promotes its standby, and restarts the old owner. */
     private void promoteMeanwhile()
     {
         world.kill(alpha);
@@ -248,7 +251,8 @@ final class SimScript
         final List<SimAppend> appends = new ArrayList<>();
         client.command(Command.HANDOVER, market, beta, false);
         hold(world.network().acksTo(SimWorld.ALPHA), true);
-        for (int i = 0; i < 20; i++) // Some come while clients hear of it, and some when nothing is taken any more.
+        // Some appends arrive while clients are being notified, and some after admission has stopped.
+        for (int i = 0; i < 20; i++)
         {
             appends.add(client.append(marketId));
             world.pass(SimNode.HEARTBEAT_NS / 10);
@@ -290,7 +294,7 @@ final class SimScript
         endSources();
         promote(gamma, false);
         append(gamma, 3);
-        world.network().cut(SimWorld.GAMMA, SimWorld.BETA, true); // Else the holder may come to feed it before it is asked.
+        world.network().cut(SimWorld.GAMMA, SimWorld.BETA, true); // Otherwise gamma may resynchronise beta before it is asked.
         alpha.start();
         beta.start();
         settle();
@@ -328,7 +332,7 @@ final class SimScript
         hold(world.network().acksTo(SimWorld.ALPHA), true);
         client.append(marketId);
         runRounds(4);
-        alpha.disk.journal().full(true); // So that it begins another epoch where the standby has an entry of this one.
+        alpha.disk.journal().full(true); // Makes the owner start a new epoch where the standby has an entry of the old one.
         client.append(marketId);
         runRounds(4);
         final List<byte[]> late = new ArrayList<>();
@@ -349,7 +353,7 @@ final class SimScript
         for (int i = 0; i < 20; i++)
         {
             alpha.stepJournal();
-            alpha.stepOwner(); // It has matched the standby and begun its epoch, of which that has heard nothing yet.
+            alpha.stepOwner(); // The owner has matched the standby and started its epoch; the standby does not know yet.
         }
 
         world.network().acksTo(SimWorld.ALPHA).lanes().forEach((lane) -> late.forEach(lane.messages::addLast));
@@ -372,7 +376,7 @@ final class SimScript
             alpha.stepJournal();
         }
 
-        world.network().cut(SimWorld.ALPHA, SimWorld.BETA, true); // Its answer does not arrive, so it is not matched.
+        world.network().cut(SimWorld.ALPHA, SimWorld.BETA, true); // Alpha's response is lost, so it is never matched.
         for (int i = 0; i < 8; i++)
         {
             world.pass(SimNode.HEARTBEAT_NS / 2);
@@ -391,7 +395,7 @@ final class SimScript
             world.advance(10_000);
             alpha.stepJournal();
             beta.stepJournal();
-            beta.stepOwner(); // Last, so that its own journal does not hear that the epoch is established.
+            beta.stepOwner(); // Runs last, so that its journal does not learn that the epoch is established.
         }
 
         beta.disk.journal().full(true);
@@ -414,7 +418,7 @@ final class SimScript
         return null != session && owner.nodeId == session.ownerNodeId();
     }
 
-    /** The owner dies with appends in its journal that nobody else has heard of. */
+    /** Kills the owner while its journal has appends that no other node has received. */
     private SimClient leaveUncommitted(final long clientId)
     {
         final SimClient client = addBusyClient(clientId);
@@ -518,7 +522,7 @@ final class SimScript
         world.network().heal();
     }
 
-    /** A later life of a client sends again what it does not know the outcome of. */
+    /** Starts a new incarnation of a client, which retries the appends with unknown outcomes. */
     private SimClient repeat(final SimClient former, final SimNode node)
     {
         if (!former.isGone())
@@ -538,7 +542,10 @@ final class SimScript
         return client;
     }
 
-    /** At the first node, whose clock has its ceiling by now, so that the next append is numbered at once. */
+    /**
+     * Adds a client at the first node and makes one append, so that the clock ceiling is in place and the next append is numbered
+     * immediately.
+     */
     private SimClient addBusyClient(final long clientId)
     {
         final SimClient client = world.addClient(alpha, clientId);
@@ -598,7 +605,7 @@ final class SimScript
         settle();
     }
 
-    /** What dead processes have sent arrives no more. */
+    /** Heals the network and ends the sources of dead processes. */
     private void endSources()
     {
         new SimNetworkFaults(world).stop();

@@ -26,22 +26,23 @@ import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.Entry;
 
 /**
- * What the committed frames of a shard come to. Oracle: the first copy that applies a frame does as the model does, and any
- * later one as the first. The model counts no bytes: near the capacity it takes the copy's word for FULL and for the limit.
+ * The reference model of a shard, driven by its committed frames. Invariant: the first replica that applies a frame behaves like
+ * the model, and every other replica like the first. The model does not count bytes, so near the capacity it accepts the
+ * replica's FULL result and compaction limit.
  */
 final class SimShard
 {
-    /** No command of these worlds adds as much. */
+    /** Upper bound on the bytes that one simulated command adds. */
     private static final int ADDED_BYTES_MAX = 2_000;
 
     final SimMarket market;
     final SimKeys keys = new SimKeys();
 
     private final SimWorld world;
-    /** By txid. */
+    /** The result of each frame, in txid order. */
     private final List<Applied> applied = new ArrayList<>();
     private final Map<Id, Told> firstAnswers = new HashMap<>();
-    /** Of which a client was told that they have changed nothing. */
+    /** Commands that were reported to a client as having had no effect. */
     private final Set<Id> refused = new HashSet<>();
     private final List<byte[]> commands = new ArrayList<>();
 
@@ -50,7 +51,7 @@ final class SimShard
     private long capacity;
     private long used;
 
-    /** Of a command, whatever its start. */
+    /** Identifies a command, regardless of its start timestamp. */
     record Id(long client, long sequence)
     {
         static Id of(final byte[] command)
@@ -61,7 +62,7 @@ final class SimShard
         }
     }
 
-    /** An answer. */
+    /** A response to a command. */
     record Told(String code, long timestamp, long count, String key)
     {
         Told(final KvCode code, final long timestamp, final long count, final String key)
@@ -75,12 +76,12 @@ final class SimShard
         }
     }
 
-    /** An answer, and the copy behind it. */
+    /** A response, and the replica's state after it. */
     record Step(Told told, long clock, long limit, long capacity, long used)
     {
     }
 
-    /** A frame has an answer for each of its commands. */
+    /** The result of a frame: one response per command, and the resulting state. */
     private record Applied(List<Told> told, String state)
     {
     }
@@ -111,7 +112,7 @@ final class SimShard
         return limit;
     }
 
-    /** One that stands in the log, or null. */
+    /** Returns a random command from the log, or null. */
     byte[] anyCommand()
     {
         return world.dice().any(commands.subList(world.dice().oneIn(3) ? 0 : Math.max(0, commands.size() - 8), commands.size()));
@@ -125,7 +126,7 @@ final class SimShard
             SimKeys.text(commandResult.key(), 0, commandResult.key().capacity()));
         if (state.txid() > applied.size())
         {
-            store.flush(); // The first copy is judged by each command; the others write their puts later, and must agree.
+            store.flush(); // The first replica is checked after each command; the others flush later and must agree.
         }
 
         return new Step(told, state.clock(), state.compacted(), state.capacity(), state.used());
@@ -175,7 +176,7 @@ final class SimShard
         Property.MODEL.checkEqual(keys.scan("", "", at), items, () -> "the keys of " + copy + " at " + at);
     }
 
-    /** The commands of a frame, or its upkeep; none when it is foreign. */
+    /** Returns the commands or the maintenance message in a frame, or nothing for a frame of another application. */
     private static List<byte[]> messagesOf(final byte[] payload)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(payload);
@@ -276,7 +277,7 @@ final class SimShard
         return new Told(KvCode.DONE, clock, count, "");
     }
 
-    /** A client is told how its command has ended, and not that this is unknown. */
+    /** Checks a result other than UNKNOWN that a client has received for a command. */
     void onTold(final SimStoreClient client, final Id id, final Told told)
     {
         final Told first = firstAnswers.get(id);

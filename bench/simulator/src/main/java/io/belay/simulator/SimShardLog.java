@@ -11,11 +11,11 @@ import io.belay.client.Market;
 import io.belay.kv.wire.ShardLog;
 import io.belay.sbe.client.OutcomeKind;
 
-/** The way of one process into a shard: by any node that takes itself for the owner. It sends nothing again. */
+/** One process's connection for appending to a shard, through any node that believes it is the owner. It never retries. */
 final class SimShardLog implements ShardLog
 {
     private static final long CONNECT_NS = 300_000_000L;
-    /** Then an append is in doubt, though it may still be numbered. */
+    /** After this timeout the outcome of an append is unknown, although it may still be numbered. */
     private static final long OUTCOME_NS = 700_000_000L;
 
     private final SimWorld world;
@@ -98,7 +98,7 @@ final class SimShardLog implements ShardLog
         return "";
     }
 
-    /** What the process has sent may still arrive. */
+    /** Kills the process's clients. Messages already sent may still arrive. */
     void die()
     {
         clients.values().stream().filter(SimClient::isReady).forEach(SimClient::die);

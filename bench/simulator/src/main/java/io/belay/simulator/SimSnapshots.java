@@ -17,8 +17,8 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The third agent of a simulated node, with a store in files: it takes snapshots of clients, sends them to the other node
- * and fetches what that has. Behind them goes what retention may delete.
+ * The snapshot agent of a simulated node, with a file-based snapshot store. It receives snapshots from clients and exchanges them
+ * with the other node. This class also simulates retention of the entries that they cover.
  */
 final class SimSnapshots
 {
@@ -36,7 +36,7 @@ final class SimSnapshots
             new SnapshotConfig(node.disk.snapshots(), SnapshotConfig.KEPT_COUNT_DEFAULT, 0), node::onError);
     }
 
-    /** The node has a third agent from now on. */
+    /** Adds the snapshot agent to the node. */
     void keep(final Replication replication)
     {
         replication.enableSnapshots(store, world::wallMs, (sequence) -> neededSequence = sequence, this::onNewest);
@@ -48,7 +48,7 @@ final class SimSnapshots
         return agent;
     }
 
-    /** What the agent asks of another node, and answers it. */
+    /** Traces a request or response that the agent sends to another node. */
     void onSent(final SimNode to, final byte[] message)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
@@ -79,19 +79,19 @@ final class SimSnapshots
         }
     }
 
-    /** The snapshots of a market, the newest first. */
+    /** Returns the snapshots of a market, newest first. */
     List<StoredSnapshot> list(final long marketId)
     {
         return store.list(marketId);
     }
 
-    /** The newest snapshot of a market, or null. */
+    /** Returns the newest snapshot of a market, or null. */
     StoredSnapshot newest(final long marketId)
     {
         return store.newest(marketId, 0);
     }
 
-    /** Deletes old entries, as many as a policy may ask for, but no frame that nothing else can take the place of. */
+    /** Deletes a random number of old entries, as a retention policy might, but no frame that is not covered by a snapshot. */
     void retire()
     {
         final MemoryJournal journal = node.disk.journal();

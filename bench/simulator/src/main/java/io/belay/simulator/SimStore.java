@@ -12,13 +12,13 @@ import java.util.function.Supplier;
 import io.belay.kv.serve.StoreConfig;
 import io.belay.kv.state.MemoryStore;
 
-/** A key-value store on the first market of a world: a copy beside each node, a few clients, and what may happen to them. */
+/** A key-value store on the first market of a world: one replica per node, a few clients, and their faults. */
 final class SimStore
 {
     private static final int CLIENT_COUNT = 3;
     private static final int HEAL_BEATS_MAX = 300;
     private static final List<Long> HISTORIES_NS = List.of(1_000_000_000L, 5_000_000_000L, 1_800_000_000_000L);
-    /** From one that is mostly full to one that never is. */
+    /** Capacities, from one that is usually full to one that never is. */
     private static final List<Long> SIZES = List.of(8_000L, 20_000L, 60_000L, 64_000_000L);
 
     private final SimWorld world;
@@ -26,12 +26,12 @@ final class SimStore
     private final SimShard shard;
     private final long historyNs;
     private final long sizeBytes;
-    /** Those that live. */
+    /** The running replicas. */
     private final Map<SimNode, SimStoreCopy> copies = new LinkedHashMap<>();
-    /** What the others have left. */
+    /** The files left by replicas that are not running. */
     private final Map<SimNode, MemoryStore> files = new LinkedHashMap<>();
     private final List<SimStoreClient> clients = new ArrayList<>();
-    /** Commands that have ended without an answer. */
+    /** Commands that ended without a response. */
     private final Deque<byte[]> doubts = new ArrayDeque<>();
 
     private byte[] snapshot;
@@ -48,7 +48,7 @@ final class SimStore
         sizeBytes = dice.any(SIZES);
     }
 
-    /** The processes that do not run are started. */
+    /** Starts the replicas and clients that are not running. */
     void start()
     {
         isRunning = true;
@@ -68,7 +68,10 @@ final class SimStore
             null == left ? SimStoreCopy.restore(snapshot, shard.market.definition.marketId()) : left, config));
     }
 
-    /** Other frames are passed over, but for the first one of the shard. */
+    /**
+     * Returns whether plain appends may go to a market. A shard skips frames that are not commands, unless they are its first
+     * frame.
+     */
     boolean bears(final long marketId)
     {
         return marketId != shard.market.definition.marketId() || shard.txid() > 0;
@@ -84,7 +87,7 @@ final class SimStore
         answered = Math.max(answered, timestamp);
     }
 
-    /** The newest timestamp that any client was told. */
+    /** Returns the newest timestamp that any client has received. */
     long answered()
     {
         return answered;
@@ -95,13 +98,13 @@ final class SimStore
         doubts.add(command);
     }
 
-    /** To be sent again, by any client; null when there is none. */
+    /** Returns an earlier command for any client to resend, or null if there is none. */
     byte[] anyOldCommand()
     {
         return doubts.isEmpty() ? shard.anyCommand() : doubts.poll();
     }
 
-    /** A duty cycle of every process. */
+    /** Runs a duty cycle of every replica and client. */
     void step()
     {
         if (isRunning)
@@ -159,7 +162,7 @@ final class SimStore
         snapshot = stored;
     }
 
-    /** Mostly it is started again at once. */
+    /** Kills or starts a replica. A killed replica is usually restarted immediately. */
     void killOrStart()
     {
         final SimNode node = dice.any(world.nodes());
@@ -203,7 +206,10 @@ final class SimStore
         }
     }
 
-    /** Once all faults have ended each client writes and reads, and each copy has it. Then the store rests. */
+    /**
+     * Checks, once all faults are healed, that every client can write and read and that every replica catches up. Then stops the
+     * store.
+     */
     void heal()
     {
         start();

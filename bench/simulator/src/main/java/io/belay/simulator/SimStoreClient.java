@@ -19,10 +19,10 @@ import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 
-/** A process that uses a store, with the duty cycle of the production client. It has one read at a time. */
+/** A client process of the key-value store, which runs the production client's duty cycle. It has at most one read in flight. */
 final class SimStoreClient
 {
-    /** Few, so that commands meet; some begin with others, or have bytes that are escaped or have a sign. */
+    /** Few keys, so that commands conflict. Some are prefixes of others, and some contain bytes that are escaped or negative. */
     private static final List<String> KEYS = List.of("00", "61", "6100", "610001", "6101", "6162", "62", "62ff", "80", "ff");
     private static final long TIMEOUT_NS = 3_000_000_000L;
     private static final int WISHES_MAX = 8;
@@ -36,14 +36,14 @@ final class SimStoreClient
     private final SimShardLog log;
     private final SimulatedStoreClient client;
     private final List<SimEar> ears = new ArrayList<>();
-    /** By ticket; a compaction has none. */
+    /** Command ids by ticket. Compactions have no entry. */
     private final Map<Long, SimShard.Id> ids = new HashMap<>();
 
     private int wishCount;
     private long doneCount;
-    /** The newest timestamp of an answer or a page. */
+    /** The newest timestamp of a response or page. */
     private long answered;
-    /** Of the last page: transactions begin there. */
+    /** Timestamp of the last page, at which transactions start. */
     private long readAt;
     private SimStoreRead read;
     private long readCount;
@@ -90,7 +90,7 @@ final class SimStoreClient
         }
     }
 
-    /** Commands are made up once they can be sent. */
+    /** Requests further commands, which are generated once they can be sent. */
     void write(final int count)
     {
         wishCount = Math.min(WISHES_MAX, wishCount + count);
@@ -142,7 +142,7 @@ final class SimStoreClient
         return dice.oneIn(3) ? "" : dice.any(KEYS);
     }
 
-    /** Mostly in the past. */
+    /** Returns a random timestamp near the present, usually in the past. */
     private long aboutNow()
     {
         return Math.max(1, client.seen() + Hlc.of(SPAN_MS_MAX / 20, 0) - dice.nextLong(Hlc.of(SPAN_MS_MAX, 0)));
@@ -199,7 +199,7 @@ final class SimStoreClient
         }
     }
 
-    /** A copy leaves out what finds no room in a stream. */
+    /** Drops responses, as a replica does when a stream is back-pressured. */
     void loseAnswers()
     {
         for (final SimEar ear : ears)

@@ -19,7 +19,7 @@ import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.VersionedStore;
 import io.belay.transport.OutboundStream;
 
-/** Hosts the production {@link ReplicaCycle} for one life of a store's process, and checks all that it applies. */
+/** Hosts the production {@link ReplicaCycle} for one incarnation of a store process, and checks everything that it applies. */
 final class SimStoreCopy implements ReplicaCycle.Host
 {
     final SimNode node;
@@ -56,7 +56,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
         world.tell(() -> this + " starts behind txid " + txid());
     }
 
-    /** Tables that hold a snapshot, or nothing when that is null. */
+    /** Returns tables loaded from a snapshot, or empty tables if the snapshot is null. */
     static MemoryStore restore(final byte[] snapshot, final long marketId)
     {
         final MemoryStore tables = new MemoryStore();
@@ -100,19 +100,19 @@ final class SimStoreCopy implements ReplicaCycle.Host
         shard.checkState(this, store.state());
     }
 
-    /** Leaves the open transaction without room, so that the replica commits before its next frame. */
+    /** Marks the open transaction as full, so that the replica commits before its next frame. */
     void fillTransaction()
     {
         isCommitDue = true;
     }
 
-    /** The replica stores the snapshot once it runs at the owner. */
+    /** Requests a snapshot, which the replica stores once its node is the owner. */
     void requestSnapshot()
     {
         isSnapshotDue = true;
     }
 
-    /** Which also holds the entries against their digest, as each start does. */
+    /** Serialises the tables, which also verifies the entries against their digest, as every start does. */
     private byte[] write()
     {
         final ByteArrayOutputStream stream = new ByteArrayOutputStream();
@@ -133,7 +133,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
         pauseEndNs = world.nowNs() + durationNs;
     }
 
-    /** Answers what the next life finds. */
+    /** Crashes the replica, and returns the tables that its next incarnation will find. */
     MemoryStore die()
     {
         world.inject(Fault.PROCESS_DEATH, () -> this + " dies at txid " + txid());
@@ -170,7 +170,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
     @Override
     public String onUnreadable(final RuntimeException failure, final long txid)
     {
-        throw failure; // These worlds retire no frames and accept no loss.
+        throw failure; // This mix neither deletes frames nor accepts loss.
     }
 
     @Override
@@ -194,7 +194,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
     @Override
     public void letOthersRun()
     {
-        // A world has one thread.
+        // The simulation is single-threaded.
     }
 
     @Override

@@ -10,10 +10,10 @@ import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 
 /**
- * One read of a store. Oracle: its page is what the model has at the page's timestamp, and that is not too old.
+ * One read of a store. Invariant: the page equals the model at the page's timestamp, and that timestamp is recent enough.
  *
- * @param timestamp as it is asked.
- * @param floor     below which the page would miss what was answered before the read began.
+ * @param timestamp the requested timestamp.
+ * @param floor     lowest page timestamp that reflects all responses received before the read began.
  */
 record SimStoreRead(long ticket, ReadMode mode, ReadKind kind, String from, String to, int countMax, long timestamp, long floor)
 {

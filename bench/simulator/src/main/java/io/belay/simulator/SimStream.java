@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import io.belay.transport.QueuedOutboundStream;
 
 /**
- * One source of a simulated channel. An observer sees each message at the moment at which it leaves.
+ * One source of a simulated channel. An observer is called for each message as it is sent.
  */
 final class SimStream extends QueuedOutboundStream
 {
@@ -34,7 +34,7 @@ final class SimStream extends QueuedOutboundStream
         isBlocked = value;
     }
 
-    /** The receiver is gone for good. */
+    /** Disconnects the receiver permanently. */
     void disconnect()
     {
         isConnected = false;

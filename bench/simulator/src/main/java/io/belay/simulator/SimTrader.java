@@ -18,8 +18,9 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A trading process with the client of production, which follows the owner of each market and sends again what is in
- * doubt. Oracle: each append ends once and as it is told, and all stand in the order in which they were made.
+ * A trading process that uses the production client, which follows the owner of each market and retries appends with unknown
+ * outcomes. Invariants: each append gets exactly one correct outcome, and appends are stored in the order in which they were
+ * made.
  */
 final class SimTrader
 {
@@ -27,13 +28,13 @@ final class SimTrader
     private static final long OUTCOME_TIMEOUT_NS = 2_000_000_000L;
     private static final long CONNECT_TIMEOUT_NS = 300_000_000L;
     private static final long WAIT_NS = 2_000_000L;
-    /** How many quarters of a heartbeat a healed market may take. */
+    /** Maximum wait for a healed market, in quarters of a heartbeat interval. */
     private static final int PATIENCE = 120;
 
     final long clientId;
 
     private final SimWorld world;
-    /** The process before this one, which died; null when this is the first one of its client. */
+    /** The previous incarnation of this client, or null if this is the first. */
     private final SimTrader former;
     private final int life;
     private final SimPorts ports;
@@ -46,7 +47,7 @@ final class SimTrader
     private long count;
     private RuntimeException failure;
 
-    /** One append, and how it ended. */
+    /** One append and its outcome. */
     static final class Sent
     {
         private final MarketDefinition market;
@@ -83,7 +84,7 @@ final class SimTrader
         ports = new SimPorts(world);
     }
 
-    /** False when the node does not take it now. */
+    /** Connects to a node. Returns false if the node does not accept the client. */
     boolean connect(final SimNode node)
     {
         final BelayClient.Context context = new BelayClient.Context()
@@ -117,7 +118,7 @@ final class SimTrader
         }
     }
 
-    /** While it waits for an answer the world goes on. */
+    /** Advances the simulation while the client waits for a response. */
     private final class Waiting implements IdleStrategy
     {
         @Override
@@ -137,7 +138,7 @@ final class SimTrader
         @Override
         public void reset()
         {
-            // Nothing is kept.
+            // Stateless.
         }
     }
 
@@ -151,7 +152,7 @@ final class SimTrader
         return client.isUsable();
     }
 
-    /** The process stands still. */
+    /** Pauses the process. */
     void pause(final long durationNs)
     {
         pauseEndNs = world.nowNs() + durationNs;
@@ -176,7 +177,7 @@ final class SimTrader
         }
     }
 
-    /** Null when nothing can be appended now. */
+    /** Makes an append, or returns null if that is not possible now. */
     Sent append(final MarketDefinition definition)
     {
         isWaiting = true;
@@ -216,13 +217,16 @@ final class SimTrader
         }
     }
 
-    /** The life of its client that has appended a frame. */
+    /** Returns the incarnation of the client that appended a frame. */
     static int lifeOf(final SimEntry frame)
     {
         return Integer.parseInt(frame.text().substring(1, frame.text().indexOf('.')));
     }
 
-    /** What a frame was made of, by this process or one before it: a later one may use sequences again that nobody holds. */
+    /**
+     * Returns the append from which a frame was made, by this or an earlier incarnation. A later incarnation may reuse sequences
+     * that no replica has.
+     */
     private Sent sentAs(final SimEntry frame)
     {
         final Sent sent = appends.get(frame.clientSequence);
@@ -230,7 +234,7 @@ final class SimTrader
         return null == former || (null != sent && sent.text.equals(frame.text())) ? sent : former.sentAs(frame);
     }
 
-    /** A frame is numbered for the first time. */
+    /** Checks a frame when it is first numbered. */
     void onNumbered(final SimEntry frame)
     {
         final Sent sent = sentAs(frame);
@@ -273,14 +277,16 @@ final class SimTrader
         }
     }
 
-    /** A healed market holds what was not refused, and no refused append. */
+    /** Checks that a frame of a healed market does not belong to a refused append. */
     void checkStored(final SimEntry frame)
     {
         final Sent sent = sentAs(frame);
         Property.S9.check(OutcomeKind.REFUSED != sent.outcome, () -> sent + " was refused, yet stored: " + frame);
     }
 
-    /** Once all is healed each append has ended, and new ones become durable wherever their market is owned. */
+    /**
+     * Checks, once all faults are healed, that every append has an outcome and that new appends become durable in every market.
+     */
     void checkHealed()
     {
         appends.forEach((sequence, sent) ->
@@ -293,7 +299,7 @@ final class SimTrader
         for (final MarketDefinition definition : world.markets())
         {
             final Sent first = appendOnceHealed(definition);
-            final Sent last = first.isOfAnother ? appendOnceHealed(definition) : first; // It is told what is used, once.
+            final Sent last = first.isOfAnother ? appendOnceHealed(definition) : first; // SEQUENCE_USED occurs at most once.
             Property.ALIVE.check(OutcomeKind.DURABLE == last.outcome, () -> this + ": " + last);
         }
     }
@@ -316,13 +322,13 @@ final class SimTrader
         return sent;
     }
 
-    /** The process is killed: nobody is told, and what it has sent may still arrive. */
+    /** Kills the process. No node is notified, and messages already sent may still arrive. */
     void die()
     {
         ports.die();
     }
 
-    /** The process ends in order. */
+    /** Closes the client cleanly. */
     void close()
     {
         isWaiting = true;

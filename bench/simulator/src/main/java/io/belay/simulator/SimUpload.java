@@ -10,7 +10,8 @@ import io.belay.sbe.client.SnapshotPutEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A snapshot on its way from a client to its node: all of it at once, and again from where the node says.
+ * The upload of a snapshot from a client to its node. All chunks are sent at once, and resent from the offset that the node
+ * requests.
  */
 final class SimUpload
 {
@@ -64,7 +65,7 @@ final class SimUpload
         }
     }
 
-    /** Otherwise the rest is on its way, or it has ended. */
+    /** Resends on AGAIN and notes BUSY. Any other code means that the upload is in progress or finished. */
     void onAnswer(final SnapshotPutAnswerDecoder answer)
     {
         if (SnapshotCode.AGAIN == answer.code())
@@ -75,7 +76,7 @@ final class SimUpload
         isToRepeat = SnapshotCode.BUSY == answer.code();
     }
 
-    /** Whether the node was busy with others; says so once. */
+    /** Returns whether the node refused the upload as busy, and clears that state. */
     boolean isToRepeat()
     {
         final boolean value = isToRepeat;

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sees each message at the moment at which a node sends it. Oracle: what is said to be durable or committed is, and
- * nothing is numbered before its epoch stands on W disks.
+ * Checks each message as a node sends it. Invariants: whatever is reported as durable or committed really is, and no frame is
+ * numbered before its epoch is durable on W disks.
  */
 final class SimWire
 {
-    /** Of one; a node's own journal sends those of one sync in one message. */
+    /** Length of one ack. A node's local journal sends all acks of one fsync in one message. */
     private static final int ACK_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + WalFrameAckDecoder.BLOCK_LENGTH;
 
     private final SimWorld world;
@@ -38,7 +38,7 @@ final class SimWire
     private final MarketOpenDecoder marketOpen = new MarketOpenDecoder();
     private final ReplicaStateDecoder state = new ReplicaStateDecoder();
 
-    /** A session as its owner has opened it. */
+    /** A replication session as its owner opened it. */
     record Opened(long epoch, long ownerInstance, int ownerNodeId)
     {
     }
@@ -91,7 +91,7 @@ final class SimWire
         {
             if (entry.isEpochStart() && owner.owned.get(entry.marketId).epoch() == entry.epoch)
             {
-                market.epoch(entry.epoch).makerInstance = owner.instance; // Made again, the same to the last bit.
+                market.epoch(entry.epoch).makerInstance = owner.instance; // An identical epoch start was created again.
             }
 
             return;
@@ -157,7 +157,10 @@ final class SimWire
             () -> replica + " acknowledges position " + position + ", though " + last + " is the last durable one");
     }
 
-    /** One life of a replica never goes back in epochs, and takes each from one incarnation of its owner. */
+    /**
+     * Checks that one incarnation of a replica never returns to an older epoch, and accepts each epoch from only one incarnation
+     * of its owner.
+     */
     private void onState(final SimNode replica)
     {
         world.tally().responses.add(state.code());
@@ -172,7 +175,7 @@ final class SimWire
         else if (StateReason.GAP == state.reason())
         {
             world.refreshDurable();
-            // A base that a failing disk did not take is a gap as well.
+            // A history base that a failing disk did not store also leaves a gap.
             Property.S4.check(world.durable(replica.nodeId).hasBase(ledger.market(state.marketId())) ||
                 replica.disk.isFailing() ||
                 (world.isLossy() && (null == session || session.ownerNodeId != replica.nodeId)),
@@ -180,7 +183,7 @@ final class SimWire
         }
     }
 
-    /** What replicas and owners believe to be committed, as readers and status would be told. */
+    /** Checks what replicas and owners consider committed, which is what they publish to readers and status. */
     void checkClaims()
     {
         world.refreshDurable();
@@ -203,8 +206,8 @@ final class SimWire
     }
 
     /**
-     * What a reader on this node would be shown is what was committed. A node whose disk has failed ends; one that
-     * has not synced yet shows what its disk is about to have.
+     * Checks that a reader on this node would receive the committed frame. Skips a node whose disk has failed, since it is about
+     * to exit, and a node with unsynced entries, which publishes what its disk is about to have.
      */
     private void assertShown(final SimMarket market, final long txid, final SimNode node)
     {
@@ -223,7 +226,7 @@ final class SimWire
                 committed.size() + " is the last one that stands on W disks");
     }
 
-    /** What a client is told to be durable stands on W disks at this moment, or did before one was replaced. */
+    /** Checks that a frame acknowledged as durable is on W disks now, or was before one of them was replaced. */
     void assertDurable(final SimAppend append, final SimNode owner, final int w)
     {
         final SimMarket market = append.market;

@@ -18,14 +18,14 @@ import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 
 /**
- * Nodes, their disks, clients and network in one thread, by one seed.
+ * The state of one simulation run: nodes, disks, clients, network and time, all driven by one thread and one seed.
  */
 final class SimWorld implements AutoCloseable
 {
     static final int ALPHA = 1;
     static final int BETA = 2;
     static final int GAMMA = 3;
-    /** Streams with higher numbers are answers to traders, those with lower ones to clients. */
+    /** Response streams of trading processes have higher ids than this, and those of simulated clients lower ones. */
     private static final int ANSWERS_STREAM_ID = 1 << 20;
     static final long FAILOVER_NS = 500_000_000L;
     static final long REPLACE_NS = 5_000_000_000L;
@@ -44,7 +44,7 @@ final class SimWorld implements AutoCloseable
     private final List<SimHistory> histories = new ArrayList<>();
     private final Map<Integer, SimClient> clients = new LinkedHashMap<>();
     private final List<SimTrader> traders = new ArrayList<>();
-    /** By the stream for their answers. */
+    /** The owner of each trading process's response stream, in order of stream id. */
     private final List<SimPorts> answered = new ArrayList<>();
     private final Map<OwnerView, OwnerState> states = new HashMap<>();
     private final List<String> errors = new ArrayList<>();
@@ -68,18 +68,19 @@ final class SimWorld implements AutoCloseable
         this.trace = trace;
         dice = new Dice(seed);
         group = mix.isArbitrated() ? new SimCoordinators(this, dice) :
-            mix.storesSnapshots() ? new SimCoordinators(this, new Dice(~seed)) : null; // So that its worlds stay what they were.
+            // A separate generator keeps these runs stable.
+            mix.storesSnapshots() ? new SimCoordinators(this, new Dice(~seed)) : null;
         network = new SimNetwork(dice, trace, IntStream.rangeClosed(1, mix.nodeCount).toArray());
         addMarkets();
         markets.forEach(ledger::add);
         if (mix.isOperated())
         {
-            ledger.onClocksFarApart(); // An owner that takes over alone knows nothing of what dies elsewhere.
+            ledger.onClocksFarApart(); // A node that takes over at W=1 does not know the timestamps of superseded entries.
         }
 
         for (int nodeId = 1; nodeId <= mix.nodeCount; nodeId++)
         {
-            final SimNode node = new SimNode(nodeId, this, dice.nextLong()); // Monotonic time has its origin anywhere.
+            final SimNode node = new SimNode(nodeId, this, dice.nextLong()); // Monotonic clocks have an arbitrary origin.
             nodes.add(node);
             histories.add(new SimHistory(nodeId, ledger, node.disk.journal()));
         }
@@ -149,13 +150,13 @@ final class SimWorld implements AutoCloseable
         trace.tell(nowNs, event);
     }
 
-    /** What happened without a message is to be the same in a second run, too. */
+    /** Adds a value to the hash, for effects that are not visible in any message. */
     void mix(final long value)
     {
         trace.mix(value);
     }
 
-    /** Something goes wrong now. */
+    /** Counts and traces an injected fault. */
     void inject(final Fault fault, final Supplier<String> event)
     {
         tally.faults.merge(fault, 1L, Long::sum);
@@ -192,25 +193,28 @@ final class SimWorld implements AutoCloseable
         return archive;
     }
 
-    /** Where the snapshots of a new disk are, null when there are none in this world. */
+    /** Returns a snapshot directory for a new disk, or null if the mix has no snapshots. */
     Path newSnapshots()
     {
         return mix.storesSnapshots() ? folder.next() : null;
     }
 
-    /** What agents have reported. */
+    /** Returns the errors that agents have reported. */
     List<String> errors()
     {
         return errors;
     }
 
-    /** From now on a replica may lack what a living source has sent, since it was lost or could not be stored. */
+    /**
+     * Permits gaps from now on: a replica may lack entries that a live source sent, because they were lost or could not be
+     * stored.
+     */
     void becomeLossy()
     {
         isLossy = true;
     }
 
-    /** All faults have ended. */
+    /** Records that all faults have been healed. */
     void calmDown()
     {
         isCalm = true;
@@ -221,7 +225,7 @@ final class SimWorld implements AutoCloseable
         return isCalm;
     }
 
-    /** From now on what was promised may be lost: the ledger and the oracles that rest on it are asked no more. */
+    /** Permits the loss of acknowledged appends from now on, which disables the ledger and the checks that depend on it. */
     void acceptLoss()
     {
         isLossAccepted = true;
@@ -232,13 +236,13 @@ final class SimWorld implements AutoCloseable
         return isLossAccepted;
     }
 
-    /** Who decides which node goes on alone, and knows who has which snapshots; null where there are neither. */
+    /** Returns the coordinators, which grant degraded-mode permits and track snapshots, or null if the mix needs neither. */
     SimCoordinators group()
     {
         return group;
     }
 
-    /** Null in worlds without a key-value store. */
+    /** Returns the key-value store, or null if the mix has none. */
     SimStore store()
     {
         return store;
@@ -269,7 +273,7 @@ final class SimWorld implements AutoCloseable
         return network;
     }
 
-    /** The nodes that own a market now, or believe so. */
+    /** Returns the views of the nodes that own a market, or believe that they do. */
     List<OwnerView> ownersOf(final long marketId)
     {
         return nodes.stream()
@@ -278,7 +282,7 @@ final class SimWorld implements AutoCloseable
             .toList();
     }
 
-    /** The nodes whose disks an epoch names. */
+    /** Returns the ids of the replica nodes of an epoch. */
     List<Integer> holders(final long marketId, final long epoch)
     {
         final SimEpoch begun = ledger.market(marketId).epoch(epoch);
@@ -317,7 +321,7 @@ final class SimWorld implements AutoCloseable
         return new ArrayList<>(clients.values());
     }
 
-    /** A trading process opens a stream for answers, and is given its number. */
+    /** Registers a response stream of a trading process, and returns its id. */
     int add(final SimPorts ports)
     {
         answered.add(ports);
@@ -330,13 +334,13 @@ final class SimWorld implements AutoCloseable
         return traders;
     }
 
-    /** A trading process with the client of production, unless the node does not take it now. */
+    /** Starts a trading process with the production client, unless the node does not accept it. */
     void addTrader(final SimNode node)
     {
         begin(new SimTrader(++traderCount << Integer.SIZE, null, this), node);
     }
 
-    /** A trading process is killed, and the next one comes with the same client id, unless the node does not take it now. */
+    /** Kills a trading process and starts a new one with the same client id, unless the node does not accept it. */
     void succeed(final SimTrader former, final SimNode node)
     {
         traders.remove(former);
@@ -344,7 +348,7 @@ final class SimWorld implements AutoCloseable
         begin(new SimTrader(former.clientId, former, this), node);
     }
 
-    /** Another process comes with the client id of one that lives. */
+    /** Starts a second process with the client id of one that is still running. */
     SimTrader join(final SimTrader former, final SimNode node)
     {
         final SimTrader trader = new SimTrader(former.clientId, former, this);
@@ -388,7 +392,7 @@ final class SimWorld implements AutoCloseable
         answered.forEach((ports) -> ports.onNodeDied(node));
     }
 
-    /** What an agent reports is expected in a world of faults, but for its own confusion. */
+    /** Records an error of an agent. Errors are expected under faults, except those that indicate an impossible state. */
     void onError(final SimNode node, final Throwable error)
     {
         errors.add(error.getMessage());
@@ -399,7 +403,7 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** A duty cycle of every agent. */
+    /** Runs one duty cycle of every agent. */
     void round()
     {
         nowNs += 10_000;
@@ -417,7 +421,7 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** Lets a time pass in steps small enough for heartbeats. */
+    /** Advances time in steps that are short enough for heartbeats, running all agents. */
     void pass(final long durationNs)
     {
         final long end = nowNs + durationNs;
@@ -429,7 +433,7 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** Lets a time pass, and checks after each heartbeat. */
+    /** Advances time, and checks the invariants after each heartbeat interval. */
     void passChecked(final long durationNs)
     {
         for (long passedNs = 0; passedNs < durationNs; passedNs += SimNode.HEARTBEAT_NS)
@@ -439,7 +443,7 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** The same until something holds, or so many heartbeats have passed. */
+    /** Advances time with checks until a condition holds, for at most {@code beatsMax} heartbeat intervals. */
     void passUntil(final int beatsMax, final BooleanSupplier condition)
     {
         for (int i = 0; i < beatsMax && !condition.getAsBoolean(); i++)
@@ -448,7 +452,7 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** Duty cycles until something holds, or so many have passed; checks after each. */
+    /** Runs duty cycles until a condition holds, at most {@code roundsMax} times, and checks the invariants after each. */
     void roundsUntil(final int roundsMax, final BooleanSupplier condition)
     {
         for (int i = 0; i < roundsMax && !condition.getAsBoolean(); i++)
@@ -458,7 +462,9 @@ final class SimWorld implements AutoCloseable
         }
     }
 
-    /** None where operators accept that what was committed is lost, nor where the copies of a store read. */
+    /**
+     * Returns the readers. There are none if operators accept the loss of committed frames, or if store replicas read instead.
+     */
     List<SimReader> readers()
     {
         if (null == readers)

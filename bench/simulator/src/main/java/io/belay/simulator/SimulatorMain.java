@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The command {@code belay-sim}: replays one world and tells its story, or runs many and tells their figures.
+ * The {@code belay-sim} command: replays one seed and prints its trace, or runs many seeds and prints statistics.
  */
 @Command(
     name = "belay-sim",
@@ -63,7 +63,7 @@ public final class SimulatorMain implements Callable<Integer>
     @Option(names = "--planted", hidden = true, description = "These classes have the fault already.")
     private boolean isPlanted;
 
-    /** Times as people write them. */
+    /** Parses a duration such as 90s, 30m or 2h. */
     static final class DurationConverter implements CommandLine.ITypeConverter<Duration>
     {
         @Override
@@ -83,7 +83,7 @@ public final class SimulatorMain implements Callable<Integer>
     }
 
     /**
-     * @param args as typed.
+     * @param args the command-line arguments.
      */
     public static void main(final String[] args)
     {
@@ -92,7 +92,7 @@ public final class SimulatorMain implements Callable<Integer>
         System.exit(StandardOutput.finalExitStatus(run(args), System.err));
     }
 
-    /** Called by name, too, in the class loader of a planted fault. */
+    /** Runs the command. Also called by reflection in the class loader of a planted fault. */
     static int run(final String[] args)
     {
         return new CommandLine(new SimulatorMain()).setCaseInsensitiveEnumValuesAllowed(true).execute(args);
@@ -138,7 +138,7 @@ public final class SimulatorMain implements Callable<Integer>
         return null == failing ? 0 : explain(failing, soak.violation(), out);
     }
 
-    /** The whole program once more, with other classes. */
+    /** Runs the command again in a class loader that contains the planted fault. */
     private int runFaulty(final boolean withAssertions) throws ReflectiveOperationException
     {
         final List<String> arguments = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs one world after the other on all processors, until enough are done, time is up or a property does not hold.
+ * Runs seeds on all CPUs until enough have run, the time is up or a property is violated.
  */
 final class Soak
 {
@@ -26,11 +26,11 @@ final class Soak
     private Violation violation;
 
     /**
-     * @param firstSeed that is run.
-     * @param count     of seeds.
-     * @param mix       of all worlds, or null when each seed has its own.
-     * @param duration  after which no seed is begun any more, or null.
-     * @param progress  where it is said, by the minute, how far it is.
+     * @param firstSeed the first seed to run.
+     * @param count     number of seeds.
+     * @param mix       mix of all runs, or null to derive it from each seed.
+     * @param duration  time after which no further seed starts, or null for no limit.
+     * @param progress  receives a progress line every minute.
      */
     Soak(final long firstSeed, final long count, final Mix mix, final Duration duration, final PrintStream progress)
     {
@@ -41,7 +41,7 @@ final class Soak
         durationNs = null == duration ? Long.MAX_VALUE : duration.toNanos();
     }
 
-    /** The schedule that failed first, or null when every property held. */
+    /** Runs the seeds, and returns the failing schedule with the lowest seed, or null if all properties held. */
     Schedule run() throws InterruptedException
     {
         final List<Thread> threads = new ArrayList<>();
@@ -70,7 +70,7 @@ final class Soak
         return tally;
     }
 
-    /** Of all that was sent in all worlds, in whatever order they were run: equal when code does what it did. */
+    /** Returns the combined hash of all runs, independent of their order. It stays equal as long as behaviour is unchanged. */
     long hash()
     {
         return hash;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds the sources that planted faults change.
+ * Finds the source files that planted faults change.
  */
 final class Sources
 {
@@ -24,7 +24,7 @@ final class Sources
     {
     }
 
-    /** The folder of the repository that this program was built in. */
+    /** Returns the root directory of the repository in which this program was built. */
     static Path root()
     {
         try
@@ -46,7 +46,7 @@ final class Sources
         }
     }
 
-    /** The source with a name, in whichever package it is: faults outlive the moves of what they change. */
+    /** Finds a source file by name in any package, so that moving a class does not break its planted faults. */
     static Path find(final Path root, final String name) throws IOException
     {
         final List<Path> found = new ArrayList<>();

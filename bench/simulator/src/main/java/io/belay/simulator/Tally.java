@@ -17,7 +17,7 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 
 /**
- * Figures of one world, or of many: how much was run, what went wrong, and what of the protocol was seen.
+ * Statistics of one or many runs: the amount of work, the injected faults and the protocol coverage.
  */
 final class Tally
 {
@@ -27,7 +27,7 @@ final class Tally
     long durableAppends;
     long batches;
     long heldAppends;
-    /** Of these, in one of the ways that are allowed. */
+    /** Early-acknowledged appends that were lost in a permitted way. */
     long heldAppendsLost;
     final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     final Set<OwnerState> ownerStates = EnumSet.noneOf(OwnerState.class);
@@ -36,11 +36,11 @@ final class Tally
     final Set<StateReason> reasons = EnumSet.noneOf(StateReason.class);
     final Map<String, Long> commands = new TreeMap<>();
     final Set<SnapshotCode> snapshotCodes = EnumSet.noneOf(SnapshotCode.class);
-    /** Stored by clients. */
+    /** Number of snapshots stored by clients. */
     long snapshots;
-    /** How often the history of a market went on behind a snapshot. */
+    /** Number of times that a market was restored from a snapshot. */
     long bases;
-    /** What a key-value store has answered, by kind. */
+    /** Number of key-value store responses, by kind. */
     final Map<String, Long> storeAnswers = new TreeMap<>();
 
     void add(final Tally other)
@@ -69,7 +69,7 @@ final class Tally
         return faults.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** How an operator's command ended, without its numbers. */
+    /** Counts the result of an operator's command, with its numbers masked. */
     void onCommandEnded(final String ending)
     {
         commands.merge(ending.replaceAll("[0-9]+(\\.[0-9]+)?", "#"), 1L, Long::sum);
@@ -80,7 +80,7 @@ final class Tally
         storeAnswers.merge(kind, 1L, Long::sum);
     }
 
-    /** How much was run, what went wrong in it, and how much of the protocol was seen. */
+    /** Returns the statistics as one line. */
     String inOneLine()
     {
         final String kinds = faults.entrySet().stream()
@@ -97,7 +97,7 @@ final class Tally
             responses.size(), ResponseCode.values().length - 1);
     }
 
-    /** The same for a reader with time. */
+    /** Returns the statistics as a detailed table. */
     List<String> asTable()
     {
         final List<String> rows = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * What happened in one world: a number that two runs of a schedule share, and a story when one is wanted.
+ * The record of one run: a hash that is equal for every run of the same schedule, and optionally a human-readable trace.
  */
 final class Trace
 {

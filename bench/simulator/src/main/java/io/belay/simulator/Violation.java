@@ -3,7 +3,7 @@ package io.belay.simulator;
 import java.io.Serial;
 
 /**
- * A property that did not hold in a simulated world.
+ * Thrown when a {@link Property} is violated in a simulation run.
  */
 final class Violation extends AssertionError
 {

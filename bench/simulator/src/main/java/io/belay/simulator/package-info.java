@@ -1,37 +1,37 @@
 /**
- * Whole clusters in one thread, by seed: the agents, histories and clocks of production over simulated time, network, disks,
- * clients and operators.
+ * A deterministic simulator. It runs whole clusters in one thread from a seed, with the production agents, histories and clocks
+ * on top of simulated time, network, disks, clients and operators. Start reading at {@code SimRun}.
  * <p>
- * <b>One world.</b> {@code Schedule} draws the steps from the seed. Each is an {@code Act} with a seed of its
- * own, so that {@code Shrinker} may cut out any without changing what the others throw. {@code SimActs} does them to a
- * {@code SimWorld}: two or three {@code SimNode}s, joined by {@code SimNetwork} at the seam of the transport, over a
- * {@code SimDisk} at that of the journal. Then all faults end, and {@code SimRun} asks that every market takes appends again and
- * stands in equal journals. Every message goes into a hash ({@code Trace}): the same seed has the same one, so equal hashes
- * over many worlds show that a change of code changed nothing.
+ * <b>A run.</b> {@code Schedule} generates the steps from the seed. Each step is an {@code Act} with its own seed, so
+ * {@code Shrinker} can remove any step without changing the random numbers of the others. {@code SimActs} applies the steps to a
+ * {@code SimWorld}: two or three {@code SimNode}s, in which {@code SimNetwork} implements the transport interfaces and
+ * {@code SimDisk} the journal interface. After the last step all faults are healed, and {@code SimRun} checks that every market
+ * accepts appends again and that its journals are equal. Every message, apart from its human-readable text, is added to a hash
+ * ({@code Trace}). The same seed gives the same hash, so equal hashes over many runs show that a code change has not changed
+ * behaviour.
  * <p>
- * <b>What is asked</b> after every step is in {@code Property}. {@code SimLedger} knows what clients were told, {@code SimMarket}
- * every entry that was ever made, {@code SimHistory} what each disk holds, and {@code SimWire} hears each message that leaves.
+ * <b>Invariants.</b> {@code Property} lists the invariants that are checked after every step. {@code SimLedger} records the
+ * outcomes that clients received, {@code SimMarket} every entry ever created, and {@code SimHistory} the contents of each disk.
+ * {@code SimWire} observes every message that is sent.
  * <p>
- * <b>Which world.</b> A {@code Mix} says who owns what, and so what may go wrong: disks are replaced or damaged only where
- * another one is whole. Worlds of {@code FILES} have the journal of production on real files ({@code SimFiles}); power is
- * cut between any two forces, and of what was not forced any pages and names may be left. They take a hundred times longer.
- * Worlds of {@code LEADERS} have the members of a group alone ({@code SimLeaders}), whose clocks run apart.
- * {@code TRADERS} adds trading processes with the client of production, {@code HEIRS} standbys that go on by themselves,
- * {@code RESTARTS} nodes that are told to stop. {@code COLD} adds a cold tier ({@code SimCold}), and ends with the loss of the
- * site ({@code SimDisaster}); {@code PULLS} has machines that pull files ({@code SimPulls}); {@code KV} adds a key-value
- * store ({@code SimStore}). These are run when they are asked for, so that the other seeds stay what they are.
- * In half of all worlds machines sleep for up to half an hour, after which every timeout is over. A {@code Scenario}
- * is a counterexample to one rule, step by step, where random worlds hardly meet it.
+ * <b>Mixes.</b> A {@code Mix} selects the topology and the faults that are allowed; for example, a disk is replaced or corrupted
+ * only while another replica is intact. {@code FILES} runs the production journal on real files ({@code SimFiles}) and is a
+ * hundred times slower: power is cut between any two fsyncs, and any subset of the unsynced pages and directory entries may
+ * survive. {@code LEADERS} runs only the coordinators ({@code SimLeaders}), with drifting clocks. {@code TRADERS} adds trading
+ * processes that use the production client, {@code HEIRS} automatic failover, and {@code RESTARTS} graceful shutdowns.
+ * {@code COLD} adds a cold tier ({@code SimCold}) and ends with the loss of the site ({@code SimDisaster}), {@code PULLS} runs
+ * machines that download files ({@code SimPulls}), and {@code KV} adds a key-value store ({@code SimStore}). These mixes run only
+ * on request, which keeps the default mix of each seed stable. Machines may be suspended for up to half an hour, which expires
+ * every timeout. A {@code Scenario} is a scripted counterexample to one rule, for cases that random runs rarely reach.
  * <p>
- * <b>Left out:</b> Aeron itself, LMDB, the repair of a cold tier, and a third fault at once.
- * While two disks of a market are empty, the node with the last
- * copy is kept up and reachable.
+ * <b>Not simulated:</b> Aeron itself, LMDB, the repair of a cold tier, and three simultaneous faults. While two disks of a market
+ * are empty, the node with the last replica is kept running and reachable.
  * <p>
- * <b>A planted fault</b> proves that a breach would be seen. It is an entry of {@code PlantedFaults}: a name, the rule that
- * it breaks, the mix or scenario that finds it, the first seed to try, and edits, each a piece of a production source that
- * occurs once, with its replacement. The source is compiled in memory and run in a class loader of its own, so production
- * code has no switches. Where a second line of defence would hide the fault, edits take both away. {@code PlantedFaultTest}
- * fails when a fault is not found within 1,000 seeds, or when its source has moved on. {@code belay-sim --faults} lists
- * them; the numbers of rules are those of {@code engine/ARCHITECTURE.md}.
+ * <b>Planted faults</b> (mutation tests) prove that a violation would be detected. An entry of {@code PlantedFaults} has a name,
+ * the rule that it breaks, the mix or scenario that detects it, the first seed to try, and edits. Each edit is a piece of
+ * production source that occurs exactly once, with its replacement. The edited source is compiled in memory and run in a separate
+ * class loader, so production code needs no test switches. If a second safeguard would mask the fault, the edits remove both.
+ * {@code PlantedFaultTest} fails if a fault is not detected within 1,000 seeds, or if its quoted source no longer matches.
+ * {@code belay-sim --faults} lists the faults; the rule numbers are those of {@code engine/ARCHITECTURE.md}.
  */
 package io.belay.simulator;
