@@ -31,58 +31,61 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     subcommands = KvCutsCommand.class,
     description = {
-        "Starts pairs of nodes with their drivers and trading processes, kills, stops, cuts and confuses them while " +
-            "orders flow, heals them, and checks after each round that every acknowledged append is in both journals, " +
-            "once, in order, byte for byte.",
-        "Faults that this system cannot do are skipped, by name and with the reason."},
-    footerHeading = "%nExit codes:%n",
+        "Tests durability by injecting faults into real processes. Starts pairs of nodes with their media drivers and trading " +
+            "processes, then kills, pauses and partitions them and disturbs their disks and clocks while orders flow. After " +
+            "each round it repairs them and checks that every acknowledged append is in both journals exactly once, in order " +
+            "and byte for byte.",
+        "Faults that this machine does not support are skipped, and listed with the reason."},
+    footerHeading = "%nExit status:%n",
     footer = {
-        "  0 no violation, 1 a violation, 2 usage, 6 nothing of what was asked for can",
-        "  be done here, 130 interrupted."
+        "  0 no violation, 1 violation found, 2 usage error, 6 none of the requested",
+        "  faults is supported on this machine, 130 interrupted."
     })
 public final class CrashCommand implements SubCommand, Callable<Integer>
 {
     private static final int ROUNDS = 25;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "How many at most. Default: " + ROUNDS + ", or with " +
-        "--duration no limit.")
+    @Option(names = "--rounds", paramLabel = "N",
+        description = "Maximum number of rounds. Default: " + ROUNDS + ", or no limit with --duration.")
     private Integer rounds;
 
-    @Option(names = "--faults", paramLabel = "N", defaultValue = "6", description = "Of a round, at most. Default: " +
-        "${DEFAULT-VALUE}.")
+    @Option(names = "--faults", paramLabel = "N", defaultValue = "6",
+        description = "Maximum number of faults per round. Default: ${DEFAULT-VALUE}.")
     private int faults;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Begin no round after this time, with its " +
-        "unit: 300s.")
+    @Option(names = "--duration", paramLabel = "DURATION",
+        description = "Time after which no further round starts, with a unit, such as 300s.")
     private String duration;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of all choices, though not of their timing. Default: " +
-        "chosen, and printed.")
+    @Option(names = "--seed", paramLabel = "N",
+        description = "Seed for all random choices; timing still varies between runs. Default: a random seed, which is printed.")
     private Long seed;
 
-    @Option(names = "--only", paramLabel = "KIND", split = ",", description = "Faults to inject, by name or by the " +
-        "part of it before a hyphen: kill, pause, power, disk, partition, link, clock, operator, mistake; one that is " +
-        "named twice comes twice as often. Default: all.")
+    @Option(names = "--only", paramLabel = "KIND", split = ",",
+        description = "Faults to inject, by full name or by the prefix before a hyphen: kill, pause, power, disk, partition, " +
+            "link, clock, operator, mistake. A fault that is listed twice is injected twice as often. Default: all.")
     private List<String> only;
 
-    @Option(names = "--defaults", description = "Runs every pair with the default thread layout and write mode. Without it, " +
-        "most pairs have them.")
+    @Option(names = "--defaults",
+        description = "Runs every pair with the default thread layout and write mode. Without this option, some pairs use " +
+            "other settings.")
     private boolean isDefaults;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "For journals and logs, on a disk; empty or not there " +
-        "yet. Default: a new one in the temporary folder, deleted at the end when nothing was violated.")
+    @Option(names = "--dir", paramLabel = "DIR",
+        description = "Directory for journals and logs. It must be on a disk, and be empty or not exist yet. Default: a new " +
+            "temporary directory, which is deleted if no violation is found.")
     private Path directory;
 
-    @Option(names = "--orders", paramLabel = "FILE", description = "Order events as a LOBSTER message file. Default: " +
-        "made-up events.")
+    @Option(names = "--orders", paramLabel = "FILE",
+        description = "LOBSTER message file with the order events to send. Default: synthetic events.")
     private Path orders;
 
-    @Option(names = "--keep", description = "Keeps all journals there, not only those of rounds with a violation.")
+    @Option(names = "--keep", description = "Keeps all journals, not only those of rounds with a violation.")
     private boolean isKept;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
-        description = "json: standard output gets one object at the end, and the rounds go to standard error. Default: " +
-            "${DEFAULT-VALUE}.")
+        description = "Output format. With json, one object is printed to standard output at the end, and progress goes to " +
+            "standard error. Default: ${DEFAULT-VALUE}.")
     private Format format;
 
     @Spec
@@ -154,12 +157,12 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
     {
         if (null != rounds && rounds < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--rounds " + rounds + " is not 1 or more");
+            throw new ParameterException(spec.commandLine(), "--rounds must be at least 1, but is " + rounds);
         }
 
         if (faults < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--faults " + faults + " is not 1 or more");
+            throw new ParameterException(spec.commandLine(), "--faults must be at least 1, but is " + faults);
         }
 
         final List<String> kinds = null == only ? List.of() : only;
@@ -167,7 +170,7 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
         {
             if (Faults.ALL.stream().noneMatch((fault) -> fault.name().equals(kind) || fault.name().startsWith(kind + "-")))
             {
-                throw new ParameterException(spec.commandLine(), "--only " + kind + ": no such fault; there are " +
+                throw new ParameterException(spec.commandLine(), "--only " + kind + ": no such fault; valid faults are " +
                     String.join(", ", Faults.ALL.stream().map(FaultKind::name).toList()));
             }
         }
@@ -198,7 +201,7 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
         catch (final NumberFormatException ex)
         {
             throw new ParameterException(spec.commandLine(),
-                "--duration: '" + duration + "' is no duration; say " + Durations.UNITS, ex);
+                "--duration: '" + duration + "' is not a valid duration; use " + Durations.UNITS, ex);
         }
     }
 }

@@ -61,7 +61,8 @@ final class CrashRun implements AutoCloseable
         if (deck.isEmpty())
         {
             bench.close();
-            throw new RunException(ExitCodes.PRECONDITION, "none of the faults asked for can be done here: " + deck.skipped());
+            throw new RunException(ExitCodes.PRECONDITION, "none of the requested faults is supported on this machine: " +
+                deck.skipped());
         }
 
         onExit = new ShutdownHook("crash-cleanup", this::closeOnExit);

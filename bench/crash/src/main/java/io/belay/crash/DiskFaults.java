@@ -129,7 +129,7 @@ final class DiskFaults
         {
             machine.control().disk(FaultControl.Mode.WELL, 0);
 
-            return Fault.missed(name + " of " + machine.name() + " met no sync");
+            return Fault.missed(name + " of " + machine.name() + " had no effect: no fsync occurred");
         }
 
         if (Pair.await(Machine.END_TIMEOUT_MS, () -> !machine.isNodeAlive() || isOfHousekeeping(machine, mode, before)) &&
@@ -137,19 +137,20 @@ final class DiskFaults
         {
             machine.control().disk(FaultControl.Mode.WELL, 0);
 
-            return Fault.over(name + " of " + machine.name() + " met a summary or the next file, which is written again");
+            return Fault.over(name + " of " + machine.name() + " hit the fsync of a summary or of the next file, which is " +
+                "retried");
         }
 
         machine.noticeDown("a sync failed", failedAtNs);
         if (!machine.node().awaitExit(LAST_WORDS_MS))
         {
-            pair.violations().add(Kind.PROCESS, machine.name() + "'s node goes on after a sync that failed");
+            pair.violations().add(Kind.PROCESS, machine.name() + "'s node keeps running after a failed fsync");
             machine.killNode();
         }
 
         machine.control().disk(FaultControl.Mode.WELL, 0);
 
-        return Fault.over(name + " of " + machine.name() + ", ended with " + machine.node().exitCode());
+        return Fault.over(name + " of " + machine.name() + ", exited with status " + machine.node().exitCode());
     }
 
     /**
@@ -199,13 +200,13 @@ final class DiskFaults
         {
             if (!machine.node().awaitExit(Machine.END_TIMEOUT_MS) || ExitCodes.CORRUPTION != machine.node().exitCode())
             {
-                pair.violations().add(Kind.PROCESS, place + ": its node does not start, and does not say that its journal " +
-                    "is damaged: " + machine.node().lastOutput());
+                pair.violations().add(Kind.PROCESS, place + ": the node neither starts nor reports a corrupt journal: " +
+                    machine.node().lastOutput());
             }
 
             fillAnew(pair, machine);
 
-            return Fault.over(place + ": refused, filled anew");
+            return Fault.over(place + ": journal refused, resynchronised");
         }
 
         pair.awaitLive();
@@ -214,13 +215,13 @@ final class DiskFaults
         {
             pair.follower().damaged().end();
 
-            return Fault.over(place + ": mended, or of no matter");
+            return Fault.over(place + ": repaired or harmless");
         }
 
         machine.killNode();
         fillAnew(pair, machine);
 
-        return Fault.over(place + ": found by verify, filled anew");
+        return Fault.over(place + ": found by verify, resynchronised");
     }
 
     /** Deletes the node's directory and lets the node resynchronise, as an operator does with a refused journal. */

@@ -90,7 +90,7 @@ final class Follower implements AutoCloseable
         }
         else if (!damaged.explains(process.exitCode(), process.lastOutput()))
         {
-            violations.add(Kind.PROCESS, "a reader ended with " + process.exitCode() + ": " + process.lastOutput());
+            violations.add(Kind.PROCESS, "a reader exited with status " + process.exitCode() + ": " + process.lastOutput());
         }
     }
 
@@ -116,7 +116,7 @@ final class Follower implements AutoCloseable
         }
         else if (txid > seen.size())
         {
-            violations.add(Kind.GAP, "a reader got txid " + txid + " behind " + seen.size() + ": " + line);
+            violations.add(Kind.GAP, "a reader got txid " + txid + " after " + seen.size() + ": " + line);
         }
         else if (!seen.get((int)txid - 1).equals(frame.group(3)))
         {
@@ -169,7 +169,7 @@ final class Follower implements AutoCloseable
                     final String read = frame.txid() <= seen.size() ? seen.get((int)frame.txid() - 1) : "";
                     if (!read.isEmpty() && !read.equals(Epoch.toString(frame.epoch())))
                     {
-                        violations.add(Kind.ALTERED, "a reader got another one, of epoch " + read + ", than " + frame);
+                        violations.add(Kind.ALTERED, "a reader got a frame of epoch " + read + " instead of " + frame);
                     }
                 }
             });

@@ -112,7 +112,7 @@ final class HistoryCheck
                 final Frame twin = i < others.size() ? others.get(i) : null;
                 if (null == frame || !frame.equals(twin))
                 {
-                    violations.add(Kind.ALTERED, "the journals part: " + frame + " and " + twin);
+                    violations.add(Kind.ALTERED, "the journals diverge: " + frame + " and " + twin);
                     break;
                 }
             }
@@ -135,7 +135,7 @@ final class HistoryCheck
                 final Append other = byTxid.put(append.txid(), append);
                 if (null != other)
                 {
-                    violations.add(Kind.DOUBLED, "one txid for two: " + other + " and " + append);
+                    violations.add(Kind.DOUBLED, "two appends have the same txid: " + other + " and " + append);
                 }
             }
 

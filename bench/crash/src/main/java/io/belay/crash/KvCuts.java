@@ -64,7 +64,8 @@ final class KvCuts implements AutoCloseable
         mount(kind);
         if (!startWriter(0))
         {
-            throw new RunException(ExitCodes.PRECONDITION, "no store can be written, before any cut: " + complaint());
+            throw new RunException(ExitCodes.PRECONDITION, "cannot write a store, even before the first power cut: " +
+                complaint());
         }
     }
 
@@ -77,7 +78,7 @@ final class KvCuts implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new RunException(ExitCodes.PRECONDITION, "no disk can be mounted here: " + ex.getMessage(), ex);
+            throw new RunException(ExitCodes.PRECONDITION, "cannot mount a disk on this machine: " + ex.getMessage(), ex);
         }
     }
 
@@ -89,11 +90,11 @@ final class KvCuts implements AutoCloseable
         if (writer.awaitExit(random.nextInt(WRITING_MS_MAX)))
         {
             requireOpen();
-            screen.accept("cut " + number + ": VIOLATION, the writer has ended before it: " + complaint());
+            screen.accept("cut " + number + ": VIOLATION, the writer exited before the cut: " + complaint());
             return false;
         }
 
-        final String when = isStalled ? "while a sync stalls" : "at any moment";
+        final String when = isStalled ? "during a stalled fsync" : "at a random moment";
         final long knownTxid = writeBackAndCut();
         killWriter();
         volume.powerUp();
@@ -101,7 +102,7 @@ final class KvCuts implements AutoCloseable
         final boolean isSound = startWriter(knownTxid);
         requireOpen();
         screen.accept(String.format(Locale.ROOT, "cut %d: %s, txid %d known to be stored; %s", number, when, knownTxid,
-            isSound ? "opens at " + openedTxid + ", sound" : "VIOLATION: " + complaint()));
+            isSound ? "opens at " + openedTxid + ", intact" : "VIOLATION: " + complaint()));
 
         return isSound;
     }
@@ -145,7 +146,7 @@ final class KvCuts implements AutoCloseable
         writer.kill();
         if (!writer.awaitExit(PATIENCE_MS)) // Also drains its output, which must not be attributed to the next writer.
         {
-            throw new IOException("the writer (pid " + writer.pid() + ") outlives kill -9");
+            throw new IOException("the writer (pid " + writer.pid() + ") is still running after kill -9");
         }
     }
 
@@ -193,7 +194,7 @@ final class KvCuts implements AutoCloseable
 
     private String complaint() throws InterruptedException
     {
-        final String end = writer.awaitExit(1000) ? "its process has ended with " + writer.exitCode() : "its process hangs";
+        final String end = writer.awaitExit(1000) ? "the writer exited with status " + writer.exitCode() : "the writer hangs";
 
         return writer.lastOutput().lines().filter((line) -> line.startsWith(LineProtocol.FAILED)).findFirst()
             .map((line) -> line.substring(LineProtocol.FAILED.length())).orElse(end) + "; see " + log();

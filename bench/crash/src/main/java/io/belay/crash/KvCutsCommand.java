@@ -27,29 +27,37 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-        "Cuts the power under the file of a key-value store. Needs root and loop devices.",
-        "A process applies random commands; before half of the cuts its sync stalls. Random pages and both meta pages are " +
-            "written back, and the file system is stopped without a flush. Then the store must open, be whole, be no older " +
-            "than its last checkpoint, and equal a model: at once, and after " + KvWriter.MORE_FRAMES + " more frames."},
-    footerHeading = "%nExit codes:%n",
-    footer = "  0 no violation, 1 a violation, 2 usage, 6 cannot run here, 130 interrupted.")
+        "Tests that a key-value store survives power cuts. Needs root and loop devices.",
+        "A process applies random commands; before half of the cuts its fsync is stalled. Random pages and both meta pages are " +
+            "written back, and the file system is shut down without a flush. The store must then open, be intact, be no older " +
+            "than its last checkpoint, and match a reference model, both immediately and after " + KvWriter.MORE_FRAMES +
+            " more frames."},
+    footerHeading = "%nExit status:%n",
+    footer = {
+        "  0 no violation, 1 violation found, 2 usage error, 6 not supported on this",
+        "  machine, 130 interrupted."
+    })
 final class KvCutsCommand implements Callable<Integer>
 {
     /** Stores are reused, so that most cuts hit a store that has recovered from earlier ones. */
     private static final int CUTS_OF_A_STORE = 10;
 
-    @Option(names = "--cuts", paramLabel = "N", defaultValue = "20", description = "How many. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--cuts", paramLabel = "N", defaultValue = "20",
+        description = "Number of power cuts. Default: ${DEFAULT-VALUE}.")
     private int cuts;
 
-    @Option(names = "--disk", paramLabel = "ext4|xfs", defaultValue = "ext4", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--disk", paramLabel = "ext4|xfs", defaultValue = "ext4",
+        description = "File system of the test disk. Default: ${DEFAULT-VALUE}.")
     private Volume.Kind kind;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of commands and pages, though not of the timing. Default: " +
-        "chosen, and printed.")
+    @Option(names = "--seed", paramLabel = "N",
+        description = "Seed for the commands and pages; timing still varies between runs. Default: a random seed, which is " +
+            "printed.")
     private long seed = System.nanoTime() & 0xFFFF_FFFFL;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "For images and logs, of which those with a violation stay; " +
-        "empty or not there yet. Default: a new one in the temporary folder.")
+    @Option(names = "--dir", paramLabel = "DIR",
+        description = "Directory for disk images and logs; those with a violation are kept. It must be empty or not exist " +
+            "yet. Default: a new temporary directory.")
     private Path directory;
 
     @Spec
@@ -63,7 +71,7 @@ final class KvCutsCommand implements Callable<Integer>
     {
         if (cuts < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--cuts " + cuts + " is not 1 or more");
+            throw new ParameterException(spec.commandLine(), "--cuts must be at least 1, but is " + cuts);
         }
 
         try

@@ -83,7 +83,8 @@ final class KvModel
         final List<String> wanted = values.keySet().stream().filter(this::isAlive).toList();
         if (!wanted.equals(found))
         {
-            throw new IllegalStateException("as of txid " + txid + " it has " + found.size() + " keys, not " + wanted.size());
+            throw new IllegalStateException("as of txid " + txid + " the store has " + found.size() + " keys instead of " +
+                wanted.size());
         }
     }
 
@@ -94,7 +95,7 @@ final class KvModel
         if (null == wanted || KvScript.timestampOf(wanted.txid()) != Version.timestamp(version) ||
             !Arrays.equals(wanted.put().value().getBytes(US_ASCII), Arrays.copyOfRange(bytes, Version.HEAD_LENGTH, bytes.length)))
         {
-            throw new IllegalStateException("as of txid " + txid + " key " + key + " is not what was written");
+            throw new IllegalStateException("as of txid " + txid + " key " + key + " differs from what was written");
         }
 
         return key;

@@ -88,7 +88,8 @@ public final class KvWriter
         System.out.println(OPENED + openedTxid);
         if (openedTxid < knownTxid)
         {
-            throw new IllegalStateException("it opens at txid " + openedTxid + ", though " + knownTxid + " was stored");
+            throw new IllegalStateException("the store opened at txid " + openedTxid + ", although txid " + knownTxid +
+                " was durable");
         }
 
         check();

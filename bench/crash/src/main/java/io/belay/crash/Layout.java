@@ -114,7 +114,9 @@ record Layout(
     @Override
     public String toString()
     {
-        return ("driver " + driver + ", " + (isSplit ? "each owns one" : "one owns both") + ", " + traders + "x" + rate +
+        return ("driver " + driver + ", " + (isSplit ? "each node owns one market" : "one node owns both markets") + ", " +
+            traders + "x" +
+            rate +
             "/s, " + (null == disk ? "plain" : disk) + " " + writeMode + (isWired ? ", namespaces" : ", loopback") +
             ", " + survivor)
             .toLowerCase(Locale.ROOT);

@@ -186,7 +186,7 @@ final class Machine implements AutoCloseable
     {
         if (hasDriver() && !driver.awaitReady(READY_TIMEOUT_MS))
         {
-            throw new IOException("the driver of " + name + " does not start: " + driver.lastOutput());
+            throw new IOException("the driver of " + name + " did not start: " + driver.lastOutput());
         }
     }
 

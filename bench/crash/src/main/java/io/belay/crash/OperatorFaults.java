@@ -36,12 +36,12 @@ final class OperatorFaults
         machine.node().terminate();
         if (!machine.node().awaitExit(Machine.END_TIMEOUT_MS))
         {
-            pair.violations().add(Kind.PROCESS, machine.name() + "'s node does not stop when it is told to");
+            pair.violations().add(Kind.PROCESS, machine.name() + "'s node did not stop after SIGTERM");
             machine.killNode();
         }
         else if (EXIT_TERMINATED != machine.node().exitCode())
         {
-            pair.violations().add(Kind.PROCESS, machine.name() + "'s node was told to stop and ended with " +
+            pair.violations().add(Kind.PROCESS, machine.name() + "'s node was sent SIGTERM and exited with status " +
                 machine.node().exitCode() + ": " + machine.node().lastOutput());
         }
 
@@ -67,7 +67,7 @@ final class OperatorFaults
         // After a restart a market fails back automatically, which may have just happened.
         if (isDue && !order.isDone() && pair.isAlive() && standby.index() != pair.owner(market))
         {
-            pair.violations().add(Kind.COMMAND, "nothing was wrong, but: " + order.said());
+            pair.violations().add(Kind.COMMAND, "a hand-over failed although the pair was healthy: " + order.said());
         }
 
         final String text = name + " from " + owner.name() + ": " + order.said();
@@ -110,7 +110,9 @@ final class OperatorFaults
         if (isCalm && isAnswerKnown && isDue != order.isDone() && isAsItWas(pair, standby, isOwnerKilled))
         {
             pair.violations().add(Kind.COMMAND,
-                (isDue ? "nothing was against it, but: " : "the dead owner had the right, but: ") + order.said());
+                (isDue ? "a promotion failed although it should have succeeded: " : "a promotion succeeded although the dead " +
+                    "owner had the degraded-mode permit: ") +
+                    order.said());
         }
 
         if (order.isDone())
@@ -147,10 +149,10 @@ final class OperatorFaults
             if (machine.isNodeAlive() && (!hasEnded || EXIT_PRECONDITION != second.exitCode()))
             {
                 pair.violations().add(Kind.PROCESS, "a second node in the directory of " + machine.name() + " " +
-                    (hasEnded ? "ended with " + second.exitCode() : "runs") + ": " + second.lastOutput());
+                    (hasEnded ? "exited with status " + second.exitCode() : "keeps running") + ": " + second.lastOutput());
             }
 
-            return Fault.over(name + " at " + machine.name() + (isTwin ? ", with a driver of its own" : ""));
+            return Fault.over(name + " at " + machine.name() + (isTwin ? ", with its own driver" : ""));
         }
     }
 

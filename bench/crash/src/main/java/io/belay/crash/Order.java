@@ -11,7 +11,7 @@ import io.belay.cli.Belay;
 import io.belay.node.cli.ExitCodes;
 
 /**
- * The result of a {@code belay} command that the harness runs as an operator would.
+ * A {@code belay} command that the harness has run as an operator would, and its result.
  *
  * @param command the command line.
  * @param code    its exit status.
@@ -63,7 +63,7 @@ record Order(String command, int code, String said)
         Order order = give(machine, words);
         for (int i = 1; i < TRIES_MAX && !order.isDone() && Pair.await(CALM_TIMEOUT_MS, pair::isCalm); i++)
         {
-            pair.note("asks again: " + order.said);
+            pair.note("retrying: " + order.said);
             order = give(machine, words);
         }
 

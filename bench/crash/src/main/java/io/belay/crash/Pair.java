@@ -340,7 +340,7 @@ final class Pair implements AutoCloseable
         {
             if (System.nanoTime() - deadlineNs > 0)
             {
-                throw stuck("does not start again: " + lastWords());
+                throw stuck("a node does not restart: " + lastWords());
             }
         }
 
@@ -399,14 +399,14 @@ final class Pair implements AutoCloseable
         if (null != node && !node.isAlive() && !machine.isEndExcused())
         {
             machine.excuseEnd();
-            note(machine.name() + "'s node has ended with " + node.exitCode());
+            note(machine.name() + "'s node exited with status " + node.exitCode());
             switch (node.exitCode())
             {
-                case 3 -> throw stuck(machine.name() + " says that its journal is damaged: " + node.lastOutput());
+                case 3 -> throw stuck(machine.name() + " reports a corrupt journal: " + node.lastOutput());
                 case 4, 6, 130, 143 ->
                 {
                 }
-                default -> violations.add(Kind.PROCESS, machine.name() + "'s node ended with " + node.exitCode() + ": " +
+                default -> violations.add(Kind.PROCESS, machine.name() + "'s node exited with status " + node.exitCode() + ": " +
                     node.lastOutput());
             }
         }
@@ -418,7 +418,7 @@ final class Pair implements AutoCloseable
         final ChildProcess process = trader.process();
         if (null != process && !process.isAlive() && KILLED != process.exitCode())
         {
-            violations.add(Kind.PROCESS, "ended by itself: " + trader);
+            violations.add(Kind.PROCESS, "unexpected exit: " + trader);
         }
     }
 
@@ -459,7 +459,7 @@ final class Pair implements AutoCloseable
             if (!isRested && System.nanoTime() - deadlineNs > 0)
             {
                 isRested = true;
-                note("not live while trading goes on");
+                note("not live under load; pausing trading");
                 wish(History.Wish.REST);
             }
 
@@ -536,7 +536,7 @@ final class Pair implements AutoCloseable
     /** Waits until both nodes have the same durable position in every market. */
     void awaitEqual() throws IOException, InterruptedException, StuckException
     {
-        awaitMending("not at the same place", this::replicatedPositions,
+        awaitMending("the nodes' positions differ", this::replicatedPositions,
             () -> positions(machines.get(0)).equals(positions(machines.get(1))) && isWell());
     }
 

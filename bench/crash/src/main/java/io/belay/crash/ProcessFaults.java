@@ -31,13 +31,14 @@ final class ProcessFaults
         final Machine machine = target.machine(pair, random);
         if (target.isNode())
         {
-            return pair.killNode(machine) ? Fault.over(name + " " + machine.name()) : Fault.missed(name + " found it dead");
+            return pair.killNode(machine) ? Fault.over(name + " " + machine.name()) : Fault.missed(name + " found the process " +
+                "dead");
         }
 
         final ChildProcess process = target.process(machine, random);
         if (!process.isAlive())
         {
-            return Fault.missed(name + " found it dead");
+            return Fault.missed(name + " found the process dead");
         }
 
         Machine.kill(process);
@@ -62,7 +63,7 @@ final class ProcessFaults
         final boolean wasSecondAlive = pair.killNode(pair.machine(1 - first));
 
         return wasFirstAlive || wasSecondAlive ? Fault.over(name + ", " + pair.machine(first).name() + " first") :
-            Fault.missed(name + " found them dead");
+            Fault.missed(name + " found both nodes dead");
     }
 
     /** Pauses one process with SIGSTOP for longer than some or all of the timeouts, then resumes it with SIGCONT. */
@@ -75,7 +76,7 @@ final class ProcessFaults
             random.nextInt(LONG_MS_MIN, LONG_MS_MAX) : random.nextInt(SHORT_MS_MIN, SHORT_MS_MAX);
         if (!process.isAlive())
         {
-            return Fault.missed(name + " found it dead");
+            return Fault.missed(name + " found the process dead");
         }
 
         process.signal("STOP");

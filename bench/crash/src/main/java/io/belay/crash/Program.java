@@ -71,7 +71,7 @@ final class Program
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS))
             {
                 process.destroyForcibly();
-                throw new IOException(List.of(words) + " did not end within " + TIMEOUT_S + " s");
+                throw new IOException(List.of(words) + " did not exit within " + TIMEOUT_S + " s");
             }
 
             final String text = Files.readString(said, StandardCharsets.UTF_8).strip();

@@ -43,7 +43,7 @@ final class QuorumCheck
         {
             if (append.w() < 2 && soleEpochs.stream().noneMatch((epoch) -> isBy(append, epoch)))
             {
-                violations.add(Kind.UNDUE, "on one disk in no term that says so: " + append);
+                violations.add(Kind.UNDUE, "acknowledged at W=1 outside any epoch with W=1: " + append);
             }
         }
 

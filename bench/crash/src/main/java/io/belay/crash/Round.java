@@ -75,7 +75,7 @@ final class Round
             pair.wish(History.Wish.TRADE);
             awaitStoredBatches();
             injectAll();
-            pair.note("mend");
+            pair.note("restart dead processes");
             pair.mend();
             pair.note("await live");
             pair.awaitLive();
@@ -306,7 +306,7 @@ final class Round
         final Order tool = Order.inspect(command, journals);
         if (!tool.isDone())
         {
-            violations.add(Kind.TOOL, tool.command() + " ended with " + tool.code() + ": " + tool.said());
+            violations.add(Kind.TOOL, tool.command() + " exited with status " + tool.code() + ": " + tool.said());
         }
     }
 }

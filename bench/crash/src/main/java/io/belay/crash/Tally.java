@@ -81,7 +81,7 @@ final class Tally
         Faults.ALL.stream().map(FaultKind::name).filter((name) -> done.containsKey(name) || skipped.containsKey(name))
             .forEach((name) -> counts.put(name, done.getOrDefault(name, 0)));
         counts.put("all", done.values().stream().mapToInt(Integer::intValue).sum());
-        counts.put("processes killed in them", kills);
+        counts.put("processes killed", kills);
 
         final TextTable<String> table = new TextTable<>(List.copyOf(counts.keySet()));
         table.left("fault", (name) -> name).width(26);

@@ -90,8 +90,8 @@ final class Trader implements AutoCloseable
     public String toString()
     {
         return System.lineSeparator() + "a trading process of " + machine.name() + " for " + market + ' ' +
-            (null == process ? "was never started" : process.isAlive() ? "runs" :
-                "ended with " + process.exitCode() + ": " + process.lastOutput()) + "; " + history;
+            (null == process ? "was never started" : process.isAlive() ? "is running" : "exited with status " +
+            process.exitCode() + ": " + process.lastOutput()) + "; " + history;
     }
 
     @Override

@@ -68,7 +68,7 @@ final class Workbench implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            return "cannot be mounted here: " + ex.getMessage();
+            return "cannot mount a file system: " + ex.getMessage();
         }
     }
 
@@ -87,7 +87,7 @@ final class Workbench implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            return "cannot be made here: " + ex.getMessage();
+            return "cannot create network namespaces: " + ex.getMessage();
         }
     }
 

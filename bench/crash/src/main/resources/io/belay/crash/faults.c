@@ -1,6 +1,6 @@
 /*
- * Preloaded into a process under test: lets its disk fail or be slow, and moves its wall clock, while it runs. What to do
- * stands in a file that both sides have mapped, so that a fault begins without a word to the process.
+ * Preloaded into a process under test to make its fsyncs fail or stall and to move its wall clock. The harness controls it
+ * through a file that both have mapped, so a fault can start at any time without signalling the process.
  *
  *   0               8       16       24         32
  *  +---------------+-------+--------+----------+
@@ -8,8 +8,8 @@
  *  | ns            |       | us     | at ns    |
  *  +---------------+-------+--------+----------+
  *
- * Only what makes data durable is touched: msync, fsync, fdatasync, and a write to a file that was opened for synchronous
- * writes. The monotonic clock is never touched.
+ * Only calls that make data durable are intercepted: msync, fsync, fdatasync, and writes to a file that was opened for
+ * synchronous writes. The monotonic clock is never changed.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -87,7 +87,7 @@ static int64_t monotonic_ns(void)
     return now.tv_sec * 1000000000LL + now.tv_nsec;
 }
 
-/* Whether this call is to fail. A failing call waits first, so that what was promised before it is heard before it. */
+/* Returns whether this call must fail. A failing call waits first, so that earlier acknowledgements arrive before the failure. */
 static int is_refused(void)
 {
     if (!has_disk)

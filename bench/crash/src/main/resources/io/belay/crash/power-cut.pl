@@ -1,5 +1,5 @@
-# Stops file systems at once, without a flush of their logs: what is not on the device now is gone. EXT4_IOC_SHUTDOWN and
-# XFS_IOC_SHUTDOWN are one number, and 2 says that the log is not to be flushed.
+# Shuts file systems down without flushing their logs, so data that has not reached the device is lost. EXT4_IOC_SHUTDOWN and
+# XFS_IOC_SHUTDOWN are the same ioctl, and flag 2 is NOLOGFLUSH.
 use strict;
 
 my @files;

@@ -40,9 +40,9 @@ class CrashRunTest
     {
         assertEquals(2, crash("--rounds", "0"));
         assertEquals(2, crash("--only", "kill,flood"));
-        assertTrue(err.toString().contains("--only flood: no such fault; there are kill-owner"), err::toString);
+        assertTrue(err.toString().contains("--only flood: no such fault; valid faults are kill-owner"), err::toString);
         assertEquals(2, crash("--duration", "5"));
-        assertTrue(err.toString().contains("'5' is no duration"), err::toString);
+        assertTrue(err.toString().contains("'5' is not a valid duration"), err::toString);
         assertEquals(2, crash("--orders", directory.resolve("none.csv").toString()));
     }
 

@@ -74,7 +74,7 @@ class KvCutsTest
         final int exitCode =
             cut("--cuts", "2", "--seed", System.getProperty("belay.test.seed", "1"), "--dir", directory.toString());
 
-        assumeFalse(err.toString().contains("no disk can be mounted here"), err::toString);
+        assumeFalse(err.toString().contains("cannot mount a disk on this machine"), err::toString);
         assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
         assertTrue(out.toString().contains("cuts on ext4: 2, violations: 0"), out::toString);
         assertFalse(Files.exists(directory.resolve("store-1")), "neither mount nor image stays");

@@ -20,7 +20,7 @@ class TallyTest
             "kill-owner                     12",
             "kill-standby                    0  skipped: needs root",
             "all                            12",
-            "processes killed in them        0"),
+            "processes killed                0"),
             tally.table().subList(0, 5));
     }
 

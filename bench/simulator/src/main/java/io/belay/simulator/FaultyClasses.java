@@ -126,7 +126,7 @@ final class FaultyClasses extends ClassLoader
     {
         if (null == COMPILER)
         {
-            throw new IllegalStateException("planted faults need a JDK: this Java cannot compile");
+            throw new IllegalStateException("planted faults need a JDK: this Java runtime has no compiler");
         }
 
         final List<Source> units =

@@ -27,8 +27,9 @@ record PlantedFault(String name, String breaks, Enum<?> where, long seed, List<E
             final int at = original.indexOf(text);
             if (at < 0 || original.indexOf(text, at + 1) >= 0)
             {
-                throw new IllegalStateException(source + " holds " + (at < 0 ? "no" : "more than one") + " '" + text +
-                    "': the code has changed, and the planted fault must follow it");
+                throw new IllegalStateException(source + " contains " + (at < 0 ? "no" : "more than one") + " occurrence of '" +
+                    text +
+                    "': the code has changed; update the planted fault");
             }
 
             return original.substring(0, at) + replacement + original.substring(at + text.length());

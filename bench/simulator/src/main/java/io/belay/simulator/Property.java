@@ -10,74 +10,74 @@ import java.util.function.Supplier;
 enum Property
 {
     /** An acknowledged frame stays readable as long as one of the disks that stored it survives. */
-    S1("acknowledged frames stay"),
+    S1("acknowledged frames are never lost"),
     /** A frame that is reported as durable is on W disks at that moment, and a frame that is reported as committed has been. */
-    S2("acknowledged means on W disks"),
+    S2("acknowledged frames are on W disks"),
     /** An epoch and a position identify the same entry on every disk, and the journals are equal once all faults are healed. */
     S3("journals agree"),
     /** Positions and txids have no gaps or duplicates, and each append is numbered once. */
-    S4("numbered once and in order"),
+    S4("frames are numbered once and in order"),
     /** Every acknowledged frame is in the history of every later established epoch. */
     S5("a deposed owner acknowledges nothing that is lost"),
     /** Each epoch has one owner and one start, and epochs increase. */
-    S6("one owner for each epoch"),
+    S6("each epoch has one owner"),
     /** After a failed fsync, nothing is acknowledged until the node has restarted. */
-    S7("a storage error is final"),
+    S7("nothing is acknowledged after a failed fsync"),
     /** Corrupt data is never stored or delivered. */
-    S8("damage is never served"),
+    S8("corrupt data is never delivered"),
     /** Each append gets exactly one outcome, DURABLE, REFUSED or UNKNOWN, and that outcome is correct. */
-    S9("one true outcome for each append"),
+    S9("each append has one correct outcome"),
     /** Every snapshot that a node publishes equals, byte for byte, the application's state after the snapshot's txid. */
-    S13("snapshots are whole and of the history"),
+    S13("snapshots are complete and match the log"),
     /** Timestamps increase over the whole life of a market, and stay below its committed clock ceiling. */
-    S16("timestamps rise"),
+    S16("timestamps increase"),
     /** A reader receives every committed frame once and in order, and no frame that is uncommitted or later superseded. */
-    S17("readers see what is committed"),
+    S17("readers receive exactly the committed frames"),
     /**
      * An append with an early acknowledgement is in both journals, and is lost only by crashes before the fsync; see
      * {@link SimHeld}.
      */
-    HELD("a held append outlives either node"),
+    HELD("an early-acknowledged append survives the crash of either node"),
     /** Once all faults are healed, the coordinators know the replica set of each market and the snapshots of each node. */
-    TOLD("the group knows who holds what"),
+    TOLD("the coordinators know all replica sets and snapshots"),
     /** Reads from the coordinators are linearizable: they reflect every earlier decision. */
-    CURRENT("an answer of the group is not old"),
+    CURRENT("coordinator reads are never stale"),
     /** A file under a published name equals, byte for byte, a version that was published. */
-    SHOWN("a file is shown only when it is verified"),
+    SHOWN("a file becomes visible only after verification"),
     /** Once all faults are healed, every machine has the newest version of every file, and no file that was removed. */
-    PULLED("each machine gets each file"),
+    PULLED("every machine downloads every file"),
     /** At any time, a market can be rebuilt from the cold tier, from the first entry to the last one stored. */
-    GAPLESS("a cold tier has no gap"),
+    GAPLESS("the cold tier has no gaps"),
     /** Up to the last segment boundary, each entry is in exactly one object, whichever node wrote it. */
-    ONCE("a cold tier has each entry once"),
+    ONCE("the cold tier stores each entry once"),
     /** A committed entry is uploaded within the configured interval, and every later rebuild contains it. */
-    KEPT("a cold tier keeps what it is given"),
+    KEPT("the cold tier stores and retains committed entries"),
     /** If a recovery point reports txid N, a rebuild reaches N. */
     RESTORABLE("a rebuild reaches the recovery point"),
     /** A rebuild contains only entries of the surviving history. */
-    LIVE("a rebuild passes by what was given up"),
+    LIVE("a rebuild skips discarded entries"),
     /** After a forced promotion or a rebuild, a returning node follows the new owner and adopts its history. */
-    FOLLOWS("one owner after a loss"),
+    FOLLOWS("there is one owner after a forced promotion or rebuild"),
     /**
      * For each frame, all replicas of a store give the same response and reach the same digest, even after a crash or a restore
      * from a snapshot.
      */
-    ALIKE("copies of a store are alike"),
+    ALIKE("store replicas are identical"),
     /** A command takes effect at most once however often it is sent, and gets its first response as long as that is retained. */
-    FIRST("a command keeps its first answer"),
+    FIRST("a retried command gets its first response"),
     /** Responses, pages and keys equal those of a reference model that applies the committed frames. */
-    MODEL("a store answers as its committed log says"),
+    MODEL("store responses match the committed log"),
     /**
      * No read is older than an earlier response to the same client, and no linearizable read is older than an earlier response to
      * any client.
      */
-    SEEN("a client misses no write that it was answered for"),
+    SEEN("reads reflect acknowledged writes"),
     /** Once all faults are healed, every market accepts appends again. */
-    ALIVE("a healed market takes appends"),
+    ALIVE("markets accept appends once faults are healed"),
     /** When a node can no longer store anything, every market that may fail over or run degraded does so within a time limit. */
-    GOES_ON("a market that may go on does"),
+    GOES_ON("markets fail over in time where permitted"),
     /** No agent reaches an impossible state. */
-    SANE("no agent is confused"),
+    SANE("no agent reaches an impossible state"),
     /** No {@code assert} statement of the product fails. */
     ASSERTED("internal assertions hold");
 
@@ -100,7 +100,7 @@ enum Property
     {
         if (!Objects.equals(expected, actual))
         {
-            throw new Violation(this, about.get() + ": " + actual + " in place of " + expected, null);
+            throw new Violation(this, about.get() + ": " + actual + " instead of " + expected, null);
         }
     }
 

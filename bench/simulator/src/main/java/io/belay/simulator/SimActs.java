@@ -273,19 +273,19 @@ final class SimActs
             final SimNode node = anyNode();
             if (node.isRunning() && dice.nextBoolean())
             {
-                world.inject(Fault.CLIENT_DEATH, () -> trader + " is killed, and comes again at " + node);
+                world.inject(Fault.CLIENT_DEATH, () -> trader + " is killed, and restarts at " + node);
                 world.succeed(trader, node);
             }
             else
             {
-                world.inject(Fault.CLIENT_DEATH, () -> trader + " ends");
+                world.inject(Fault.CLIENT_DEATH, () -> trader + " exits");
                 world.end(trader);
             }
         }
         else if (null != trader)
         {
             final long durationNs = dice.nextLong(3 * SimNode.REPLICA_TIMEOUT_NS);
-            world.inject(Fault.PROCESS_PAUSE, () -> trader + " stands still for " + durationNs / 1_000_000 + " ms");
+            world.inject(Fault.PROCESS_PAUSE, () -> trader + " is paused for " + durationNs / 1_000_000 + " ms");
             trader.pause(durationNs);
         }
     }
@@ -362,7 +362,7 @@ final class SimActs
         if (null != node)
         {
             final long durationNs = dice.nextLong(3 * SimNode.REPLICA_TIMEOUT_NS);
-            world.inject(Fault.PROCESS_PAUSE, () -> node + " stands still for " + durationNs / 1_000_000 + " ms");
+            world.inject(Fault.PROCESS_PAUSE, () -> node + " is paused for " + durationNs / 1_000_000 + " ms");
             node.pause(durationNs);
         }
     }
@@ -421,7 +421,7 @@ final class SimActs
         if (null != node)
         {
             world.becomeLossy();
-            world.inject(Fault.FAILED_SYNC, () -> "the next sync of " + node + " fails");
+            world.inject(Fault.FAILED_SYNC, () -> "the next fsync of " + node + " fails");
             node.disk.failNextSync();
         }
     }
@@ -431,7 +431,7 @@ final class SimActs
         final SimNode node = anyNode();
         final long maxMs = 0 == world.seed() % 4 ? FAR_JUMP_MAX_MS : WALL_JUMP_MAX_MS;
         final long offsetMs = dice.nextLong(-maxMs, maxMs);
-        world.inject(Fault.CLOCK_JUMP, () -> "the wall clock of " + node + " is set " + offsetMs + " ms off");
+        world.inject(Fault.CLOCK_JUMP, () -> "the wall clock of " + node + " is offset by " + offsetMs + " ms");
         node.jump(offsetMs);
     }
 
@@ -447,7 +447,7 @@ final class SimActs
         final SimClient client = dice.any(world.clients());
         if (null != client && client.isReady())
         {
-            world.inject(Fault.CLIENT_DEATH, () -> client + " ends");
+            world.inject(Fault.CLIENT_DEATH, () -> client + " exits");
             if (dice.nextBoolean())
             {
                 client.die();

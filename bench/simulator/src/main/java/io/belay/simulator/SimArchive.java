@@ -51,7 +51,7 @@ final class SimArchive
         world.tally().snapshotCodes.add(code);
         if (SnapshotCode.RECEIVED != code && SnapshotCode.AGAIN != code)
         {
-            world.tell(() -> "the client at " + node + " is told of its snapshot as of txid " + txid + ": " + code);
+            world.tell(() -> "the client at " + node + " gets a response for its snapshot as of txid " + txid + ": " + code);
         }
 
         if (SnapshotCode.STORED == code)
@@ -59,7 +59,7 @@ final class SimArchive
             world.tally().snapshots++;
             final StoredSnapshot newest = node.snapshots().newest(marketId);
             Property.S13.check(null != newest && newest.txid() >= txid,
-                () -> node + " says that a snapshot as of txid " + txid + " is stored, but has " + newest);
+                () -> node + " reports that a snapshot as of txid " + txid + " is stored, but has " + newest);
         }
     }
 
@@ -73,7 +73,7 @@ final class SimArchive
             () -> node + " has a snapshot of " + market + " as of txid " + snapshot.txid() + ", which is not committed");
         final SimEntry last = committed.get((int)snapshot.txid() - 1);
         Property.S13.check(last.position == snapshot.position() && last.epoch == snapshot.epoch(),
-            () -> node + " has a snapshot as of " + last + ", but takes it for position " + snapshot.position());
+            () -> node + " has a snapshot as of " + last + ", but records it at position " + snapshot.position());
 
         final byte[] stored = new byte[(int)snapshot.bytesLength()];
         try (SnapshotReader reader = store.open(snapshot))
@@ -82,11 +82,11 @@ final class SimArchive
         }
         catch (final SnapshotException ex)
         {
-            throw new Violation(Property.S13, node + " shows a snapshot that cannot be read: " + ex.getMessage(), ex);
+            throw new Violation(Property.S13, node + " publishes a snapshot that cannot be read: " + ex.getMessage(), ex);
         }
 
         Property.S13.check(Arrays.equals(stateAfter(market, snapshot.txid()), stored),
             () -> node + " has a snapshot of " + market + " as of txid " + snapshot.txid() + " with " + stored.length +
-                " bytes that are not what its client has stored");
+                " bytes that differ from what its client stored");
     }
 }

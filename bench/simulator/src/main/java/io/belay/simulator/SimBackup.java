@@ -83,7 +83,7 @@ final class SimBackup
         else if (1 == kind || names.isEmpty())
         {
             failingOneIn = dice.nextBoolean() ? 0 : 5 + dice.nextInt(20);
-            world.inject(Fault.FAILING_STORE, () -> "the store fails one call in " + failingOneIn);
+            world.inject(Fault.FAILING_STORE, () -> "the object store fails one call in " + failingOneIn);
         }
         else
         {
@@ -102,7 +102,7 @@ final class SimBackup
             // The other node's writer may have stored entries after a gap since the check.
             final long reached = Math.max(rebuild(writer.market, RebuildGoal.ALL), rebuild(writer.market, point.txid()));
             Property.RESTORABLE.check(reached >= point.txid(),
-                () -> writer + " reports txid " + point.txid() + ", and a rebuild reaches " + reached);
+                () -> writer + " reports txid " + point.txid() + ", but a rebuild reaches only " + reached);
         }
     }
 
@@ -240,7 +240,7 @@ final class SimBackup
         @Override
         public String toString()
         {
-            return "the writer of " + market.name() + " beside " + node;
+            return "the writer of " + market.name() + " at " + node;
         }
     }
 }

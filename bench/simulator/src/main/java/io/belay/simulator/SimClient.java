@@ -189,7 +189,7 @@ final class SimClient
 
     private void send(final SimAppend append, final long marketId)
     {
-        world.tell(() -> this + " sends " + append + (append.isForged ? " with other bytes" : ""));
+        world.tell(() -> this + " sends " + append + (append.isForged ? " with a different payload" : ""));
         final byte[] bytes = null != append.payload ? append.payload : append.text().getBytes(StandardCharsets.UTF_8);
         if (null != append.market && !incarnations.containsKey(marketId))
         {
@@ -232,7 +232,7 @@ final class SimClient
     {
         final SimUpload upload = new SimUpload(market, txid, state, sessionId, ++commandCount, requests);
         uploads.put(commandCount, upload);
-        world.tell(() -> this + " hands over a " + upload);
+        world.tell(() -> this + " uploads a " + upload);
         upload.send(0);
 
         return upload;
@@ -295,7 +295,7 @@ final class SimClient
     {
         if (!isGone() && null != response && response.isClosed())
         {
-            Property.S9.check(wasBlocked, () -> "client " + id + " was cut off for nothing");
+            Property.S9.check(wasBlocked, () -> "client " + id + " was disconnected without reason");
             giveUp();
         }
     }
@@ -320,8 +320,8 @@ final class SimClient
         else if (HeldDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
         {
             final HeldDecoder held = new HeldDecoder().wrapAndApplyHeader(received, 0, headerDecoder);
-            world.tell(() -> this + " is told: append " + held.clientSequence() + " is held");
-            Property.HELD.check(asksForHeld(), () -> this + " has not asked what is held");
+            world.tell(() -> this + " gets an early acknowledgement of append " + held.clientSequence());
+            Property.HELD.check(asksForHeld(), () -> this + " got an early acknowledgement without requesting it");
             world.held().onTold(held.marketId(), held.epoch(), held.txid(), held.clientSequence());
         }
         else if (MarketOpenedDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
@@ -344,7 +344,7 @@ final class SimClient
             final CommandAnswerDecoder answer = new CommandAnswerDecoder();
             answer.wrapAndApplyHeader(received, 0, headerDecoder);
             final String ending = answer.code() + " W=" + answer.w() + " " + answer.text();
-            world.tell(() -> "the operator is told: " + ending);
+            world.tell(() -> "the operator receives: " + ending);
             world.tally().onCommandEnded(ending);
         }
         else if (SnapshotPutAnswerDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
@@ -379,12 +379,12 @@ final class SimClient
         final OutcomeKind kind = outcome.kind();
         final RefusalCode code = outcome.code();
         final long sequence = outcome.clientSequence();
-        world.tell(() -> this + " is told: append " + sequence + " " + kind + " " + code);
+        world.tell(() -> this + " gets the outcome of append " + sequence + ":" + " " + kind + " " + code);
         world.tally().refusals.add(outcome.code());
         if (OutcomeKind.REFUSED == kind && RefusalCode.CLIENT_REPLACED == code)
         {
             Property.S9.check(0 != clientId && world.clients().stream().anyMatch(this::isOtherLife),
-                () -> this + " is replaced by nobody");
+                () -> this + " was refused as replaced, but has no other incarnation");
             isOutlived = true;
         }
 

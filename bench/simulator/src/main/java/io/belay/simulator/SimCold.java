@@ -85,7 +85,7 @@ final class SimCold
 
     void kill(final SimNode node)
     {
-        world.inject(Fault.PROCESS_DEATH, () -> "the writers beside " + node + " die");
+        world.inject(Fault.PROCESS_DEATH, () -> "the cold tier writers at " + node + " die");
         writers.stream().filter((writer) -> writer.node == node).forEach(Writer::end);
     }
 
@@ -95,7 +95,8 @@ final class SimCold
         store.listLate(isLate);
         failingOneIn = dice.oneIn(3) ? 0 : 2 + dice.nextInt(10);
         world.inject(Fault.FAILING_STORE, () ->
-            "the store lists " + (isLate ? "late" : "at once") + (0 == failingOneIn ? "" : ", and fails one in " + failingOneIn));
+            "the object store's listings are " + (isLate ? "stale" : "current") +
+            (0 == failingOneIn ? "" : ", and one call in " + failingOneIn + " fails"));
     }
 
     /** Ends the object store's faults and restarts the writers, which resume from the existing objects. */
@@ -134,7 +135,7 @@ final class SimCold
             }
 
             final MarketPlan plan = new MarketPlan(now, market.marketId(), names, new RebuildGoal(RebuildGoal.ALL, hlc, false));
-            Property.GAPLESS.check(null == plan.failureReason(), () -> market.name() + " is refused: " + plan.failureReason());
+            Property.GAPLESS.check(null == plan.failureReason(), () -> market.name() + " cannot be rebuilt: " + plan.failureReason());
             plan.appendTo(journal, () -> { });
 
             return plan.highestEpoch();
@@ -186,7 +187,8 @@ final class SimCold
         }
 
         Property.S4.checkEqual(live.size() + 1L, entry.position, () -> "position of " + entry);
-        Property.S16.check(live.isEmpty() || live.get(live.size() - 1).hlc < entry.hlc, () -> entry + " is stamped no higher");
+        Property.S16.check(live.isEmpty() || live.get(live.size() - 1).hlc < entry.hlc,
+            () -> entry + " has a timestamp that does not increase");
         live.add(entry);
     }
 
@@ -213,10 +215,10 @@ final class SimCold
         final List<SimEntry> rebuilt = rebuilt(market);
         final long claimed = claims.getOrDefault(market, 0L);
         Property.KEPT.check(rebuilt.size() >= claimed,
-            () -> market.name() + " was stored up to position " + claimed + ", and comes back up to " + rebuilt.size());
+            () -> market.name() + " was stored up to position " + claimed + ", but is rebuilt only up to " + rebuilt.size());
         Property.LIVE.check(
             world.nodes().stream().anyMatch((node) -> common(live(node.disk.journal(), market), rebuilt) == rebuilt.size()),
-            () -> "no disk has " + market.name() + " as it is rebuilt");
+            () -> "the rebuild of " + market.name() + " matches no node's journal");
     }
 
     /** Checks that a rebuild equals the owner's history, apart from trailing control entries. The writers must have caught up. */
@@ -226,9 +228,9 @@ final class SimCold
         final List<SimEntry> rebuilt = rebuilt(market);
         final int common = common(held, rebuilt);
         Property.LIVE.check(common == rebuilt.size(),
-            () -> market.name() + " comes back with " + rebuilt.get(common) + ", which " + owner + " has not");
+            () -> market.name() + " is rebuilt with " + rebuilt.get(common) + ", which " + owner + " does not have");
         Property.KEPT.check(held.stream().skip(common).noneMatch(SimEntry::isFrame),
-            () -> market.name() + " comes back without " + held.get(common));
+            () -> market.name() + " is rebuilt without " + held.get(common));
     }
 
     /**
@@ -322,7 +324,7 @@ final class SimCold
             final long nowNs = world.nowNs();
             while (!untaken.isEmpty())
             {
-                Property.SANE.check(cold.onEntry(untaken.get(0), nowNs), () -> this + " wants to begin anew");
+                Property.SANE.check(cold.onEntry(untaken.get(0), nowNs), () -> this + " has to resume unexpectedly");
                 untaken.remove(0);
             }
 
@@ -332,7 +334,7 @@ final class SimCold
             cold.doWork(nowNs, isOwner);
             for (final String name : store.written.subList(count, store.written.size()))
             {
-                world.tell(() -> "the store has " + name);
+                world.tell(() -> "the object store has " + name);
                 world.mix(name.hashCode());
             }
 
@@ -370,7 +372,7 @@ final class SimCold
         @Override
         public String toString()
         {
-            return "the writer of " + market.name() + " beside " + node;
+            return "the writer of " + market.name() + " at " + node;
         }
     }
 }

@@ -222,7 +222,7 @@ final class SimCoordinators
     {
         final Member member = dice.any(members);
         member.pauseEndNs = world.nowNs() + dice.nextLong(PAUSE_MAX_NS);
-        world.inject(Fault.GROUP_PAUSE, () -> "member " + member.id + " of the group lags behind");
+        world.inject(Fault.GROUP_PAUSE, () -> "coordinator " + member.id + " lags behind");
     }
 
     /** Elects a leader. Entries that a majority has not applied may be lost. */
@@ -230,7 +230,7 @@ final class SimCoordinators
     {
         final int safe = members.stream().mapToInt((member) -> member.recorded).sorted().toArray()[MEMBERS / 2];
         final int kept = safe + dice.nextInt(log.size() - safe + 1);
-        world.inject(Fault.GROUP_ELECTION, () -> "the group elects a leader, and loses " + (log.size() - kept) + " entries");
+        world.inject(Fault.GROUP_ELECTION, () -> "the coordinators elect a leader and lose " + (log.size() - kept) + " entries");
         log.subList(kept, log.size()).clear();
         term++;
         leader = dice.nextInt(MEMBERS);
@@ -264,6 +264,7 @@ final class SimCoordinators
     {
         final boolean isCut = !cutOff.getOrDefault(node.nodeId, false);
         cutOff.put(node.nodeId, isCut);
-        world.inject(Fault.GROUP_CUT_OFF, () -> node + (isCut ? " does not reach" : " reaches") + " the group");
+        world.inject(Fault.GROUP_CUT_OFF, () -> node + (isCut ? " is disconnected from" : " is reconnected to") +
+            " the coordinators");
     }
 }

@@ -90,7 +90,7 @@ final class SimDisaster
         appendUnstored(survivor);
         cold.settle();
 
-        world.tell(() -> survivor + " of the lost site comes back");
+        world.tell(() -> survivor + " of the lost site returns");
         if (dice.nextBoolean())
         {
             end(survivor);
@@ -139,7 +139,7 @@ final class SimDisaster
             final MarketDefinition each = markets.get(i);
             Property.FOLLOWS.check(isPaired(owner, each), () -> inWords(each));
             Property.FOLLOWS.checkEqual(before.get(i).size(), SimCold.common(before.get(i), live(otherThan(owner), each)),
-                () -> "entries of " + each.name() + " that both have");
+                () -> "entries of " + each.name() + " that both nodes have");
         }
 
         append(owner, 2);
@@ -223,7 +223,7 @@ final class SimDisaster
 
         world.passUntil(BEATS_MAX, () -> appends.stream().allMatch(SimAppend::isAnswered));
         Property.ALIVE.check(appends.stream().allMatch(SimAppend::isDurable),
-            () -> node + " takes no appends: " + appends + " " + node.owned.get(market.marketId()).problem());
+            () -> node + " accepts no appends: " + appends + " " + node.owned.get(market.marketId()).problem());
     }
 
     private SimNode owner(final MarketDefinition of)

@@ -35,7 +35,7 @@ final class SimDrill
             clients.forEach(SimClient::storeAgain);
         }
 
-        Property.ALIVE.check(areOnBothDisks(), () -> "a snapshot that is stored does not come to the other node");
+        Property.ALIVE.check(areOnBothDisks(), () -> "a stored snapshot is not replicated to the other node");
         for (int i = 0; i < RETIREMENT_COUNT; i++)
         {
             world.nodes().forEach((node) -> node.snapshots().retire());
@@ -61,7 +61,7 @@ final class SimDrill
                 final List<SimAppend> repeated = client.repeatDurableAppends(SimNode.CLIENT_WINDOW);
                 world.passChecked(SimNode.HEARTBEAT_NS);
                 repeated.forEach((append) -> Property.S9.check(
-                    append.isDurable(), () -> "sent again behind a snapshot: " + append));
+                    append.isDurable(), () -> "a retry after a restore from a snapshot is not DURABLE: " + append));
             }
         }
     }
@@ -74,7 +74,8 @@ final class SimDrill
             world.pass(SimNode.HEARTBEAT_NS);
         }
 
-        Property.TOLD.check(areFilesKnown(), () -> "the group believes " + world.group().state().files().all());
+        Property.TOLD.check(areFilesKnown(), () -> "the coordinators have a wrong list of snapshots: " +
+            world.group().state().files().all());
     }
 
     private boolean areFilesKnown()

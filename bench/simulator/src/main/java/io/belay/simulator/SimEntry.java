@@ -147,7 +147,7 @@ final class SimEntry
             case Entry.EPOCH_START -> "start ";
             case Entry.EPOCH_ESTABLISHED -> "established ";
             case Entry.CEILING_LEASE -> "ceiling ";
-            case Entry.CLIENT_SESSION -> "life " + Epoch.toString(clientSequence) + " of a client ";
+            case Entry.CLIENT_SESSION -> "incarnation " + Epoch.toString(clientSequence) + " of a client ";
             case Entry.SNAPSHOT_MARK -> "mark ";
             case Entry.HISTORY_BASE -> "base ";
             default -> "superseded ";

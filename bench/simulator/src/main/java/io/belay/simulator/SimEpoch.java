@@ -52,7 +52,7 @@ final class SimEpoch
     void put(final SimEntry entry)
     {
         final int index = (int)(entry.position - start().position);
-        Property.S4.check(index > 0 && index <= entries.size(), () -> entry + " leaves a gap behind " + entries);
+        Property.S4.check(index > 0 && index <= entries.size(), () -> entry + " leaves a gap after " + entries);
         if (index == entries.size())
         {
             entries.add(entry);

@@ -41,7 +41,7 @@ final class SimFailover
         }
         else
         {
-            world.inject(Fault.SLOW_DISK, () -> "the disk of " + lost + " stands still");
+            world.inject(Fault.SLOW_DISK, () -> "the disk of " + lost + " stalls");
             lost.pauseJournal(HANG_NS);
             world.addClient(lost); // Gives the journal a write that it cannot complete.
             world.pass(SimNode.HEARTBEAT_NS);
@@ -52,7 +52,7 @@ final class SimFailover
 
         orphans.forEach((market) -> Property.GOES_ON.check(
             world.nodes().stream().anyMatch((node) -> node != lost && isLive(node, market)),
-            () -> market.name() + " waits for " + lost + " after: " + way.inWords()));
+            () -> market.name() + " did not fail over from " + lost + " after: " + way.inWords()));
         lost.wake();
         lost.disk.journal().room(true);
         if (!lost.isRunning())

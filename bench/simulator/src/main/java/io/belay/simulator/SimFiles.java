@@ -87,8 +87,8 @@ final class SimFiles implements AutoCloseable
         }
         catch (final JournalException ex)
         {
-            throw new Violation(Property.S1, "what a cut has left is not opened, though " + promised +
-                " entries were synced: " + withoutPlace(ex), ex);
+            throw new Violation(Property.S1, "the journal cannot be opened after a power cut, although " + promised +
+                " entries were fsynced: " + withoutPlace(ex), ex);
         }
     }
 
@@ -111,7 +111,7 @@ final class SimFiles implements AutoCloseable
         }
         catch (final JournalFullException ex)
         {
-            world.tell(() -> "the journal is full behind sequence " + journal.appendedSequence());
+            world.tell(() -> "the journal is full after sequence " + journal.appendedSequence());
         }
         catch (final JournalFailedException ex)
         {
@@ -131,7 +131,7 @@ final class SimFiles implements AutoCloseable
             journal.sync();
             promised = journal.durableSequence();
             world.tally().durableAppends = Math.max(world.tally().durableAppends, promised);
-            world.tell(() -> "synced up to sequence " + promised);
+            world.tell(() -> "fsynced up to sequence " + promised);
             world.mix(promised);
         }
         catch (final JournalFailedException ex)
@@ -144,8 +144,8 @@ final class SimFiles implements AutoCloseable
     private void onFailed(final JournalFailedException ex)
     {
         Property.S7.check(journal.durableSequence() <= promised && isFailed(),
-            () -> "a journal goes on after " + withoutPlace(ex));
-        world.tell(() -> "the journal has failed behind sequence " + promised);
+            () -> "the journal continues after " + withoutPlace(ex));
+        world.tell(() -> "the journal has failed after sequence " + promised);
         cut();
     }
 
@@ -195,7 +195,7 @@ final class SimFiles implements AutoCloseable
 
     void refuseForce()
     {
-        world.inject(Fault.FAILED_SYNC, () -> "the disk refuses the next force");
+        world.inject(Fault.FAILED_SYNC, () -> "the next fsync fails");
         disk.refuseForce(true);
         append();
         sync();
@@ -261,7 +261,7 @@ final class SimFiles implements AutoCloseable
     /** Recovers from the disk image that a power cut left. Sometimes the power is cut again during recovery. */
     private void goOnFrom(final Path image)
     {
-        world.inject(Fault.POWER_CUT, () -> "the power is cut; synced up to sequence " + promised);
+        world.inject(Fault.POWER_CUT, () -> "the power is cut; fsynced up to sequence " + promised);
         abandon();
         SimFolder.delete(home);
         home = image;
@@ -291,8 +291,8 @@ final class SimFiles implements AutoCloseable
         final long last = opened.durableSequence();
         world.tell(() -> "opened with sequences " + opened.firstSequence() + " to " + last);
         world.mix(last);
-        Property.S1.check(last >= promised, () -> promised + " entries were synced, " + last + " are there");
-        Property.S8.checkEqual(last, readable(opened), () -> "the last entry that is right");
+        Property.S1.check(last >= promised, () -> promised + " entries were fsynced, but " + last + " were recovered");
+        Property.S8.checkEqual(last, readable(opened), () -> "the last valid entry");
         Property.S8.checkEqual(last, CutDisk.lastTxid(opened), () -> "the last txid");
         promised = last;
     }
@@ -305,7 +305,7 @@ final class SimFiles implements AutoCloseable
         }
         catch (final JournalException ex)
         {
-            throw new Violation(Property.S8, "what was opened cannot be read: " + withoutPlace(ex), ex);
+            throw new Violation(Property.S8, "the recovered journal cannot be read: " + withoutPlace(ex), ex);
         }
     }
 
@@ -321,12 +321,12 @@ final class SimFiles implements AutoCloseable
             {
                 final long last = opened.durableSequence();
                 Property.S8.checkEqual(last, other.readable(opened, opened.firstSequence()),
-                    () -> "the last entry that is right after a bit has flipped");
+                    () -> "the last valid entry after a bit flip");
             }
         }
         catch (final CorruptJournalException ex)
         {
-            world.tell(() -> "that is noticed");
+            world.tell(() -> "the corruption is detected");
         }
         catch (final IOException ex)
         {
@@ -370,7 +370,7 @@ final class SimFiles implements AutoCloseable
         }
 
         promised = journal.durableSequence();
-        world.tell(() -> "closed in order with sequence " + promised);
+        world.tell(() -> "closed cleanly at sequence " + promised);
         disk = new CutDisk();
         open();
         check(journal);

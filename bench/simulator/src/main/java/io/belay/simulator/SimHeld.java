@@ -38,9 +38,9 @@ final class SimHeld
         final SimMarket market = world.ledger().market(marketId);
         final SimEntry frame = market.frame(epoch, txid);
         Property.HELD.check(null != frame && clientSequence == frame.clientSequence,
-            () -> "append " + clientSequence + " is told to be held as txid " + txid + ", which is " + frame);
+            () -> "append " + clientSequence + " is early-acknowledged as txid " + txid + ", which is " + frame);
         Property.HELD.check(Integer.bitCount(frame.journals) > 1 || market.committed(world).contains(frame),
-            () -> frame + " is told to be held, but two journals have not taken it");
+            () -> frame + " is early-acknowledged, but is not in two journals");
         told.add(frame);
         world.tally().heldAppends++;
     }
@@ -57,7 +57,8 @@ final class SimHeld
                 final SimEntry start = history.startAfter(market, frame.epoch);
                 final boolean isAloneWithoutIt = 1 == start.holders.size() && 0 == (frame.disks & (1 << start.holders.get(0)));
                 Property.HELD.check(0 == frame.disks || isAloneWithoutIt,
-                    () -> frame + " was held and stored, and is lost to " + start + " of nodes " + start.holders);
+                    () -> frame + " was early-acknowledged and fsynced, but is superseded by " + start + " of nodes " +
+                        start.holders);
                 told.remove(frame);
                 world.tally().heldAppendsLost++;
             }

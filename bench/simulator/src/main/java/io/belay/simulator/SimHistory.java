@@ -220,9 +220,9 @@ final class SimHistory
         {
             checkOrder(live, entry);
             live.frames.add(entry);
-            Property.S4.check(live.appends.add(ledger.keyOf(entry)), () -> name + " holds an append twice: " + entry);
+            Property.S4.check(live.appends.add(ledger.keyOf(entry)), () -> name + " contains an append twice: " + entry);
             Property.S4.check(entry.incarnation >= live.lives.get(entry.clientId),
-                () -> name + " holds " + entry + " of a client that was replaced");
+                () -> name + " contains " + entry + " of a client that was replaced");
             market.changed(entry.txid);
         }
         else if (entry.isEpochStart())
@@ -233,7 +233,7 @@ final class SimHistory
         else if (entry.isClientLife())
         {
             final long before = live.lives.put(entry.clientId, entry.clientSequence);
-            Property.S4.check(before < entry.clientSequence, () -> name + " holds " + entry + " behind a later one");
+            Property.S4.check(before < entry.clientSequence, () -> name + " contains " + entry + " after a later one");
         }
 
         live.ceilingMs = Math.max(live.ceilingMs, entry.ceilingMs);
@@ -258,7 +258,7 @@ final class SimHistory
                 final int lifeBefore = SimTrader.lifeOf(before);
                 Property.S4.check(
                     lifeBefore < life || (lifeBefore == life && before.clientSequence < frame.clientSequence),
-                    () -> name + " holds " + frame + ", '" + frame.text() + "', behind '" + before.text() +
+                    () -> name + " contains " + frame + ", '" + frame.text() + "', after '" + before.text() +
                         "' of the same client");
 
                 return;
@@ -282,7 +282,7 @@ final class SimHistory
             {
                 final SimEntry entry = null == epoch ? null : epoch.at(position);
                 Property.S13.check(null != entry && position == covered.size() + 1,
-                    () -> name + " goes on behind " + base + ", whose history is none of " + market);
+                    () -> name + " continues from " + base + ", whose history does not belong to " + market);
                 covered.add(entry);
             }
         }
@@ -290,7 +290,7 @@ final class SimHistory
         final SimEntry last = covered.get(covered.size() - 1);
         final boolean isFrameless = 0 == base.txid && covered.stream().noneMatch(SimEntry::isFrame);
         Property.S13.check((isFrameless || (last.isFrame() && last.txid == base.txid)) && last.position == base.position,
-            () -> name + " goes on behind " + base + ", though " + last + " is what stands there");
+            () -> name + " continues from " + base + ", but the entry at that position is " + last);
         final List<SimEntry> dead = new ArrayList<>(live.entries);
         dead.removeAll(covered);
         dead.forEach((entry) -> ledger.onSuperseded(entry, name));
@@ -304,16 +304,16 @@ final class SimHistory
     private void check(final Live live, final SimEntry entry)
     {
         final SimEntry last = live.entries.isEmpty() ? null : live.entries.get(live.entries.size() - 1);
-        final Supplier<String> about = () -> name + " holds " + entry + " behind " + last;
+        final Supplier<String> about = () -> name + " contains " + entry + " after " + last;
         Property.S4.check(entry.position == live.entries.size() + 1, about);
         Property.S4.check(
             entry.txid == live.frames.size() + (entry.isFrame() || entry.isEpochStart() ? 1 : 0), about);
         Property.S6.check(null == last ? entry.isEpochStart() :
             entry.isEpochStart() ? entry.epoch > last.epoch : entry.epoch == last.epoch, about);
         final long below = ledger.risesOverDeadEntries() ? live.highestHlc : null == last ? 0 : last.hlc;
-        Property.S16.check(entry.hlc > below, () -> about.get() + ": timestamp " + entry.hlc + " does not rise");
+        Property.S16.check(entry.hlc > below, () -> about.get() + ": timestamp " + entry.hlc + " does not increase");
         Property.S16.check(Hlc.millis(entry.hlc) <= Math.max(live.ceilingMs, entry.ceilingMs),
-            () -> about.get() + ": stamped above the ceiling " + live.ceilingMs);
+            () -> about.get() + ": timestamp is above the clock ceiling " + live.ceilingMs);
     }
 
     private void supersede(final SimMarket market, final Live live, final SimEntry superseded)

@@ -267,8 +267,9 @@ final class SimLeaders
 
             if (isCurrent(question))
             {
-                Property.CURRENT.check(version >= question.decided, () -> "member " + id + " answers with version " + version +
-                    ", and somebody knew " + question.decided + " before it was asked");
+                Property.CURRENT.check(version >= question.decided, () -> "coordinator " + id +
+                    " responds with version " + version + ", but version " + question.decided +
+                    " was applied before the request");
                 questions.remove(question);
                 answerCount++;
             }
@@ -342,7 +343,7 @@ final class SimLeaders
             candidate.role = Role.LEADS;
             Arrays.fill(candidate.lengths, 0);
             Arrays.fill(candidate.heardOfNs, candidate.clockNs());
-            world.tell(() -> "member " + candidate.id + " leads in term " + term);
+            world.tell(() -> "coordinator " + candidate.id + " leads in term " + term);
             candidate.append(new byte[0]);
         }
     }
@@ -389,8 +390,9 @@ final class SimLeaders
             cut[from.id][to.id] = isCut;
             cut[to.id][from.id] = isCutBothWays;
         });
-        world.inject(Fault.PARTITION, () -> (cutOff.size() > 1 ? "the others do" : "member " + other.id + " does") +
-            (isCut ? " not hear member " : " hear member ") + from.id + (isCutBothWays ? ", nor the other way round" : ""));
+        world.inject(Fault.PARTITION, () -> (cutOff.size() > 1 ? "the others do" : "coordinator " + other.id + " does") +
+            (isCut ? " not receive from coordinator " : " receive from coordinator ") + from.id +
+            (isCutBothWays ? ", nor vice versa" : ""));
     }
 
     void pause()
@@ -402,8 +404,8 @@ final class SimLeaders
     {
         final long sinceNs = world.nowNs();
         member.isStandingStill = true;
-        world.inject(isSuspended ? Fault.STOPPED_CLOCK : Fault.PROCESS_PAUSE, () -> "member " + member.id +
-            (isSuspended ? " and its clock stand still for " : " stands still for ") + durationNs / 1_000_000 + " ms");
+        world.inject(isSuspended ? Fault.STOPPED_CLOCK : Fault.PROCESS_PAUSE, () -> "coordinator " + member.id +
+            (isSuspended ? " and its clock are suspended for " : " is paused for ") + durationNs / 1_000_000 + " ms");
         while (world.nowNs() - sinceNs < durationNs)
         {
             pass(TICK_MAX_NS);
@@ -417,7 +419,7 @@ final class SimLeaders
     void kill()
     {
         final Member member = dice.any(members);
-        world.inject(Fault.PROCESS_DEATH, () -> "member " + member.id + " dies and starts again");
+        world.inject(Fault.PROCESS_DEATH, () -> "coordinator " + member.id + " crashes and restarts");
         member.start();
     }
 
@@ -425,7 +427,7 @@ final class SimLeaders
     {
         members.stream().filter((member) -> Role.LEADS == member.role).findFirst().ifPresent((member) ->
         {
-            world.inject(Fault.GROUP_ELECTION, () -> "member " + member.id + " leads no longer");
+            world.inject(Fault.GROUP_ELECTION, () -> "coordinator " + member.id + " steps down");
             member.stepDown();
         });
     }
@@ -440,6 +442,6 @@ final class SimLeaders
         pass(TIMEOUT_NS);
         world.mix(decided);
         world.mix(answerCount);
-        Property.ALIVE.check(answerCount > before, () -> "nobody answers after all faults have ended");
+        Property.ALIVE.check(answerCount > before, () -> "no coordinator responds after all faults are healed");
     }
 }

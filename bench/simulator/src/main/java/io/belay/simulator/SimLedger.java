@@ -119,13 +119,13 @@ final class SimLedger
             Property.S4.check(!own.hasAppend(market, append.sequence), () -> append + " is applied again: " + entry);
             Property.S9.check(null == append.outcome || append.isRepeated,
                 () -> append + " is numbered after its outcome: " + entry);
-            Property.S9.check(!append.isStale, () -> append + " came in a session of an earlier run: " + entry);
+            Property.S9.check(!append.isStale, () -> append + " was sent in a session of a dead process: " + entry);
             Property.S8.check(append.text().equals(entry.text()) && append.market == market,
-                () -> append + " is not " + entry + " '" + entry.text() + "'");
+                () -> append + " does not match " + entry + " '" + entry.text() + "'");
             final SimEntry last = market.lastPromised();
             Property.S16.check(null == last || isOfDeposed(entry, last) || own.frame(market, last.txid) != last ||
                 entry.hlc > last.hlc,
-                () -> entry + " is stamped no higher than what was promised: " + last);
+                () -> entry + " has no higher timestamp than the last acknowledged frame: " + last);
             append.entry = entry;
             entry.incarnation =
                 append.isRepeated || append.isForged || 0 == append.incarnation ? Long.MAX_VALUE : append.incarnation;
@@ -144,7 +144,7 @@ final class SimLedger
     {
         final SimMarket market = markets.get(dead.marketId);
         Property.S1.check(!dead.isFrame() || !market.isPromised(dead),
-            () -> where + " supersedes what was promised: " + dead);
+            () -> where + " supersedes an acknowledged frame: " + dead);
         Property.S5.check(!dead.isEpochStart() || !market.epoch(dead.epoch).isEstablished,
             () -> where + " supersedes an established epoch: " + dead);
     }
@@ -159,13 +159,13 @@ final class SimLedger
     {
         final SimAppend append = append(sequence);
         final boolean isLate = append.client != client; // The outcome of an attempt by an earlier incarnation.
-        Property.S9.check(!isLate || append.isRepeated, () -> append + " is answered to another client");
+        Property.S9.check(!isLate || append.isRepeated, () -> append + ": the outcome went to another client");
         Property.S9.check(isLate || null == append.outcome, () -> append + " has a second outcome " + kind);
         Property.S9.check(append.isRepeated || append.isForged ||
             (OutcomeKind.REFUSED != kind) == (null != append.entry), () -> append + " is " + kind);
         if (append.isForged && !isLate)
         {
-            Property.S9.check(OutcomeKind.DURABLE != kind, () -> "other bytes under a known sequence are promised");
+            Property.S9.check(OutcomeKind.DURABLE != kind, () -> "a different payload with a known sequence is acknowledged");
             append.endForgery();
 
             return append;
@@ -176,7 +176,7 @@ final class SimLedger
         {
             final SimEntry frame = append.market.frame(epoch, txid);
             Property.S9.check(null != frame && sequence == frame.clientSequence && (0 == hlc || hlc == frame.hlc),
-                () -> append + " is told to be txid " + txid + ", timestamp " + hlc + ", which is " + frame);
+                () -> append + " is acknowledged as txid " + txid + ", timestamp " + hlc + ", which is " + frame);
             append.entry = frame;
             append.market.promise(frame);
         }
@@ -195,7 +195,7 @@ final class SimLedger
         for (final SimEntry promised : market.promised())
         {
             final SimEntry frame = history.frame(market, promised.txid);
-            Property.S1.check(frame == promised, () -> promised + " is lost, instead " + frame);
+            Property.S1.check(frame == promised, () -> promised + " is lost; its txid is " + frame);
         }
 
         for (final SimEntry frame : history.frames(market))
@@ -208,7 +208,7 @@ final class SimLedger
 
             final SimAppend append = append(frame.clientSequence);
             Property.S9.check(OutcomeKind.REFUSED != append.outcome || append.isRepeated,
-                () -> append + " was refused, yet stored");
+                () -> append + " was refused but is stored");
         }
     }
 }

@@ -51,7 +51,7 @@ final class SimMarket
         if (entry.isEpochStart() && (null == epoch || !epoch.start().isSame(entry)))
         {
             Property.S6.check(null == epoch || !epoch.isStored(),
-                () -> Epoch.toString(entry.epoch) + " begins twice, " + where + ": " + entry + " and " + epoch.start());
+                () -> Epoch.toString(entry.epoch) + " starts twice, " + where + ": " + entry + " and " + epoch.start());
             final SimEpoch begun = new SimEpoch(entry);
             epochs.remove(epoch);
             epochs.add(begun);
@@ -60,7 +60,7 @@ final class SimMarket
             return entry;
         }
 
-        Property.S6.check(null != epoch, () -> entry + " is of an epoch that has not begun, " + where);
+        Property.S6.check(null != epoch, () -> entry + " belongs to an epoch that has not started, " + where);
         final SimEntry same = epoch.at(entry.position);
         if (null != same && same.isSame(entry))
         {
@@ -70,7 +70,7 @@ final class SimMarket
         if (null != same)
         {
             (entry.isWhole() ? Property.S3 : Property.S8).check(0 == same.disks,
-                () -> "a position names two entries, " + where + ": " + entry + " and " + same);
+                () -> "two entries have the same position, " + where + ": " + entry + " and " + same);
         }
 
         epoch.put(entry);
@@ -87,7 +87,7 @@ final class SimMarket
     {
         final SimEntry other = promised.put(frame.txid, frame);
         Property.S1.check(null == other || other == frame,
-            () -> "one txid was promised twice: " + frame + " and " + other);
+            () -> "one txid was acknowledged twice: " + frame + " and " + other);
         lastPromised = null == lastPromised || frame.txid > lastPromised.txid ? frame : lastPromised;
     }
 

@@ -117,19 +117,19 @@ final class SimNetwork
     /** Returns the response channel of one trading process, by stream id. */
     SimChannel answersTo(final int streamId)
     {
-        return channel("answers to " + streamId);
+        return channel("responses to " + streamId);
     }
 
     /** Returns the request channel of a node's store replica. */
     SimChannel toStore(final int nodeId)
     {
-        return channel("requests to the copy at " + nodeId);
+        return channel("requests to the store replica at " + nodeId);
     }
 
     /** Returns the channel from store replicas to one client, by stream id. */
     SimChannel fromStore(final int streamId)
     {
-        return channel("store's answers to " + streamId);
+        return channel("store responses to " + streamId);
     }
 
     SimChannel responses()

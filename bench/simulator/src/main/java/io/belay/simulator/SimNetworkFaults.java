@@ -41,7 +41,7 @@ final class SimNetworkFaults
             lane.isHeld = !lane.isHeld;
             if (lane.isHeld)
             {
-                world.inject(Fault.LATE_MESSAGES, () -> lane + " stands still");
+                world.inject(Fault.LATE_MESSAGES, () -> lane + " stalls");
             }
         }
     }
@@ -68,7 +68,7 @@ final class SimNetworkFaults
 
     private void reset(final SimEar.Lane lane)
     {
-        world.inject(Fault.CONNECTION_RESET, () -> lane + " ends");
+        world.inject(Fault.CONNECTION_RESET, () -> lane + " is reset");
         lane.end();
         world.becomeLossy(); // Messages are lost until the receiver has noticed.
     }
@@ -110,7 +110,7 @@ final class SimNetworkFaults
                 final byte[] batch = lane.messages.pollLast();
                 lane.messages.addAll(frames.subList(0, 1 + dice.nextInt(frames.size() - 1)));
                 lane.messages.addLast(batch);
-                world.inject(Fault.REPEATED_MESSAGE, () -> lane + " brings the first frames of a batch twice");
+                world.inject(Fault.REPEATED_MESSAGE, () -> lane + " delivers the first frames of a batch twice");
             }
         }
     }
@@ -129,7 +129,7 @@ final class SimNetworkFaults
             case 0 ->
             {
                 lane.isHeld = !lane.isHeld;
-                world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stands still" : " moves again"));
+                world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stalls" : " resumes"));
             }
             case 1 ->
             {
@@ -139,7 +139,7 @@ final class SimNetworkFaults
             case 2 -> damageResponse(lane);
             default ->
             {
-                world.inject(Fault.CONNECTION_RESET, () -> lane + " ends");
+                world.inject(Fault.CONNECTION_RESET, () -> lane + " is reset");
                 lane.end();
             }
         }
@@ -152,7 +152,7 @@ final class SimNetworkFaults
         if (null != bytes && SnapshotResponseDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(bytes), 0))
         {
             flipLast(lane);
-            world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit of a part of a snapshot is flipped");
+            world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit of a snapshot chunk is flipped");
         }
     }
 
@@ -167,7 +167,7 @@ final class SimNetworkFaults
         if (lane.isHeld || dice.oneIn(4))
         {
             lane.isHeld = !lane.isHeld;
-            world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stands still" : " moves again"));
+            world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stalls" : " resumes"));
         }
         else if (dice.nextBoolean())
         {
@@ -177,7 +177,7 @@ final class SimNetworkFaults
         else if (dice.oneIn(3))
         {
             lane.messages.addLast(lane.messages.peekFirst());
-            world.inject(Fault.REPEATED_MESSAGE, () -> lane + " brings a message twice");
+            world.inject(Fault.REPEATED_MESSAGE, () -> lane + " delivers a message twice");
         }
         else
         {
@@ -199,7 +199,7 @@ final class SimNetworkFaults
         if (null != lane)
         {
             lane.messages.addLast(lane.messages.peekLast());
-            world.inject(Fault.REPEATED_MESSAGE, () -> lane + " brings its last message twice");
+            world.inject(Fault.REPEATED_MESSAGE, () -> lane + " delivers its last message twice");
         }
     }
 
@@ -223,7 +223,7 @@ final class SimNetworkFaults
         if (isCut)
         {
             world.inject(isOneWay ? Fault.ONE_WAY_PARTITION : Fault.PARTITION,
-                () -> "nothing passes from " + from + " to " + to + (isOneWay ? "" : ", nor back"));
+                () -> "messages from " + from + " to " + to + " are blocked" + (isOneWay ? "" : ", in both directions"));
         }
     }
 
@@ -245,7 +245,7 @@ final class SimNetworkFaults
             stream.block(isBlocked);
             if (isBlocked)
             {
-                world.inject(Fault.BACK_PRESSURE, () -> stream + " takes nothing");
+                world.inject(Fault.BACK_PRESSURE, () -> stream + " is back-pressured");
             }
         }
 

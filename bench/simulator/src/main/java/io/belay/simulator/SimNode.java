@@ -127,7 +127,7 @@ final class SimNode
     {
         if (0 == leaveEndNs)
         {
-            world.inject(Fault.PLANNED_STOP, () -> this + " is told to stop");
+            world.inject(Fault.PLANNED_STOP, () -> this + " starts a graceful shutdown");
             leaveEndNs = world.nowNs() + LEAVE_NS;
             owner.beginShutdown();
         }
@@ -427,7 +427,7 @@ final class SimNode
         graves.clear();
         if (disk.onProcessDied())
         {
-            world.inject(Fault.LOST_UNSYNCED_TAIL, () -> this + " loses entries that were not synced");
+            world.inject(Fault.LOST_UNSYNCED_TAIL, () -> this + " loses entries that were not fsynced");
         }
 
         world.durable(nodeId).onRestart(disk.journal());

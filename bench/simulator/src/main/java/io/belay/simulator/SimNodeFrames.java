@@ -32,7 +32,7 @@ final class SimNodeFrames implements FrameSource
     @Override
     public void idle(final long leftNs)
     {
-        throw new AssertionError("nobody waits here");
+        throw new AssertionError("a simulated reader never idles");
     }
 
     @Override

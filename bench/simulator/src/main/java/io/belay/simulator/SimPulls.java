@@ -232,7 +232,7 @@ final class SimPulls implements AutoCloseable
         {
             final ByteBuffer shown = shown(name);
             Property.SHOWN.check(null == shown || versions.getOrDefault(name, Set.of()).contains(shown),
-                () -> this + " shows " + shown.capacity() + " bytes as '" + name + "' that nobody has announced");
+                () -> this + " has " + shown.capacity() + " bytes as '" + name + "' that were never published");
         }
 
         boolean isComplete()
@@ -250,7 +250,7 @@ final class SimPulls implements AutoCloseable
                     () -> "'" + name + "' at " + this);
             }
 
-            Property.PULLED.check(isComplete(), () -> this + " has all, and does not say so");
+            Property.PULLED.check(isComplete(), () -> this + " has all files but does not report completion");
         }
 
         void end()

@@ -92,7 +92,8 @@ abstract class SimReader
         }
         catch (final ReaderException ex)
         {
-            Property.S17.check(ReaderException.Code.RETIRED == ex.code(), () -> node + " tells its reader: " + ex.getMessage());
+            Property.S17.check(ReaderException.Code.RETIRED == ex.code(), () -> node + " reports to its reader: " +
+                ex.getMessage());
             begin();
 
             return false;

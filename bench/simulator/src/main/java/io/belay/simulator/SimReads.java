@@ -31,11 +31,11 @@ final class SimReads
         final SimMarket market = world.ledger().market(frame.marketId());
         final Long last = lastTxids.put(frame.market(), frame.txid());
         Property.S17.check(null == last || last + 1 == frame.txid(),
-            () -> reader + " gets txid " + frame.txid() + " of " + market + " behind " + last);
+            () -> reader + " gets txid " + frame.txid() + " of " + market + " after " + last);
         final Long before =
             epochsByTxid.computeIfAbsent(market, (key) -> new HashMap<>()).put(frame.txid(), frame.epoch());
         Property.S17.check(null == before || before == frame.epoch(),
-            () -> reader + " gets another txid " + frame.txid() + " of " + market + " than before");
+            () -> reader + " gets a different frame than before for txid " + frame.txid() + " of " + market);
     }
 
     /** Checks, once all faults are healed, that the frames read match the history and that the rest can be read. */
@@ -49,12 +49,12 @@ final class SimReads
         }
 
         Property.S17.check(last <= lastTxids.getOrDefault(market.definition.name(), 0L),
-            () -> reader + " has come to txid " + lastTxids + " of " + market + ", which holds " + last);
+            () -> reader + " has reached txid " + lastTxids + " of " + market + ", whose last txid is " + last);
         epochsByTxid.getOrDefault(market, Map.of()).forEach((txid, epoch) ->
         {
             final SimEntry frame = history.frame(market, txid);
             Property.S17.check(null == frame || frame.epoch == epoch,
-                () -> reader + " has got txid " + txid + " of epoch " + epoch + ", but " + market + " holds " + frame);
+                () -> reader + " received txid " + txid + " of epoch " + epoch + ", but " + market + " contains " + frame);
         });
     }
 }

@@ -132,7 +132,7 @@ final class SimRun
             world.check();
         }
 
-        world.tell(() -> "all faults end");
+        world.tell(() -> "all faults are healed");
         acts.stop();
         checkHealed();
         if (world.mix().storesSnapshots())
@@ -199,7 +199,7 @@ final class SimRun
             acts.run(step);
         }
 
-        world.tell(() -> "all faults end");
+        world.tell(() -> "all faults are healed");
     }
 
     private void checkHealed()
@@ -241,7 +241,7 @@ final class SimRun
     private void checkAlive(final MarketDefinition market)
     {
         final List<OwnerView> owners = world.ownersOf(market.marketId());
-        Property.ALIVE.check(1 == owners.size(), () -> market.name() + " has not one owner: " +
+        Property.ALIVE.check(1 == owners.size(), () -> market.name() + " does not have exactly one owner: " +
             world.nodes().stream().map((node) -> node.owned.get(market.marketId()))
                 .map((view) -> Epoch.toString(view.epoch()) + " " + view.state() + " " + view.problem()).toList() +
             ", journals " + world.nodes().stream()
@@ -257,14 +257,14 @@ final class SimRun
      */
     private void checkTold(final MarketDefinition market)
     {
-        world.passUntil(FILL_BEATS_MAX, () -> isTold(market));
+        world.passUntil(FILL_BEATS_MAX, () -> isKnownToCoordinators(market));
 
-        Property.TOLD.check(isTold(market), () -> market.name() + " has two disks in epoch " +
-            Epoch.toString(world.ownersOf(market.marketId()).get(0).epoch()) + ", and the group knows " +
+        Property.TOLD.check(isKnownToCoordinators(market), () -> market.name() + " has two replicas in epoch " +
+            Epoch.toString(world.ownersOf(market.marketId()).get(0).epoch()) + ", but the coordinators have " +
             world.group().state().permits().get(market.name()));
     }
 
-    private boolean isTold(final MarketDefinition market)
+    private boolean isKnownToCoordinators(final MarketDefinition market)
     {
         final DegradedPermit degradedPermit = world.group().state().permits().get(market.name());
 

@@ -48,7 +48,7 @@ final class SimScript
     {
         world.kill(alpha);
         world.pass(2 * SimWorld.FAILOVER_NS);
-        Property.ALIVE.check(isLive(beta), () -> "nobody goes on in place of the dead owner");
+        Property.ALIVE.check(isLive(beta), () -> "the standby did not take over from the dead owner");
         append(beta, 3);
         endSources();
         alpha.start();
@@ -71,7 +71,8 @@ final class SimScript
             node.leave();
             world.roundsUntil(ROUNDS_MAX, () -> !node.isRunning());
             Property.ALIVE.check(
-                world.nowNs() - startNs < SimNode.LEAVE_NS, () -> node + " waits for the other one until its time is over");
+                world.nowNs() - startNs < SimNode.LEAVE_NS, () -> node + " timed out waiting for its peer during a graceful " +
+                    "shutdown");
         });
     }
 
@@ -85,7 +86,7 @@ final class SimScript
             final SimNode left = isAlphaLeft ? alpha : beta;
             final SimNode ended = isAlphaLeft ? beta : alpha;
             end.accept(ended);
-            Property.ALIVE.check(isLive(left), () -> left + " does not go on alone");
+            Property.ALIVE.check(isLive(left), () -> left + " does not continue at W=1");
             append(left, 3);
             endSources();
             ended.start();
@@ -111,7 +112,7 @@ final class SimScript
             world.pass(6 * SimWorld.FAILOVER_NS);
             final int last = rounds;
             Property.ALIVE.check(isLive(left), () ->
-                left + " does not go on alone after round " + last + ": " + view(left).problem());
+                left + " does not continue at W=1 after round " + last + ": " + view(left).problem());
             append(left, 1);
             endSources();
             dying.start();
@@ -129,13 +130,13 @@ final class SimScript
         world.kill(beta);
         world.pass(2 * SimWorld.REPLACE_NS);
         Property.ALIVE.check(2 == view(alpha).w() && isLive(alpha),
-            () -> "nobody takes the place of the dead standby");
+            () -> "the dead standby was not replaced");
         append(alpha, 3);
         world.kill(alpha);
         beta.start(); // It does not know that it has been replaced.
         world.pass(2 * SimWorld.REPLACE_NS);
         Property.ALIVE.check(view(gamma).isOwner() && isLive(gamma),
-            () -> "the third node does not go on");
+            () -> "the third node did not take over");
         append(gamma, 3);
         endSources();
         alpha.start();
@@ -310,7 +311,7 @@ final class SimScript
         append(beta, 3);
         comeBackEmpty(beta);
         settle();
-        Property.S5.check(!isLive(beta), () -> "nobody has asked the node that may hold more");
+        Property.S5.check(!isLive(beta), () -> "the market is live without a check of the node that may have more entries");
         alpha.start();
         settle();
         Property.ALIVE.check(isLive(beta), () -> view(beta).problem());
@@ -473,7 +474,7 @@ final class SimScript
         settle();
         client.repeatOpenAppends();
         settle();
-        Property.ALIVE.check(!client.isInDoubt(), () -> client + " does not know what became of its appends");
+        Property.ALIVE.check(!client.isInDoubt(), () -> client + " still has appends with unknown outcomes");
     }
 
     void takeTheSequenceOfAnother()

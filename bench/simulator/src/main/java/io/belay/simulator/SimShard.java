@@ -141,7 +141,7 @@ final class SimShard
             world.refreshDurable();
             final List<SimEntry> committed = market.committed(world);
             Property.MODEL.check(txid <= committed.size() && committed.get((int)txid - 1) == market.frame(frame.epoch(), txid),
-                () -> copy + " answers " + market.frame(frame.epoch(), txid) + ", which is not committed");
+                () -> copy + " responds to " + market.frame(frame.epoch(), txid) + ", which is not committed");
             follow(committed.get((int)txid - 1), steps);
             store.flush();
             checkKeys(copy, store, clock);
@@ -149,7 +149,7 @@ final class SimShard
             applied.add(new Applied(told, describe(store.state())));
         }
 
-        Property.ALIKE.checkEqual(applied.get((int)txid - 1).told, told, () -> "the answer of " + copy + " to txid " + txid);
+        Property.ALIKE.checkEqual(applied.get((int)txid - 1).told, told, () -> "the response of " + copy + " to txid " + txid);
     }
 
     void checkState(final SimStoreCopy copy, final ShardState state)
@@ -193,7 +193,7 @@ final class SimShard
     private void follow(final SimEntry frame, final List<Step> steps)
     {
         final List<byte[]> messages = messagesOf(frame.payload());
-        Property.MODEL.checkEqual(messages.size(), steps.size(), () -> "the number of answers to " + frame);
+        Property.MODEL.checkEqual(messages.size(), steps.size(), () -> "the number of responses to " + frame);
         for (int i = 0; i < steps.size(); i++)
         {
             final Step step = steps.get(i);
@@ -210,7 +210,7 @@ final class SimShard
             }
 
             Property.MODEL.checkEqual(List.of(clock, limit, capacity), List.of(step.clock, step.limit, step.capacity),
-                () -> "clock, limit and capacity behind " + frame);
+                () -> "clock, limit and capacity after " + frame);
             used = step.used;
         }
     }
@@ -282,7 +282,7 @@ final class SimShard
     {
         final Told first = firstAnswers.get(id);
         final boolean isJudged = told.is(KvCode.DONE) || told.is(KvCode.CONFLICT) || told.is(KvCode.FULL);
-        Property.FIRST.checkEqual(first, isJudged ? told : null, () -> client + " is told " + told + " of " + id);
+        Property.FIRST.checkEqual(first, isJudged ? told : null, () -> client + " receives " + told + " for " + id);
         if (!told.is(KvCode.DONE))
         {
             refused.add(id);

@@ -64,7 +64,7 @@ final class SimSnapshots
         {
             final SnapshotResponseDecoder response = new SnapshotResponseDecoder();
             response.wrapAndApplyHeader(buffer, 0, header);
-            world.tell(() -> node + " answers " + to + ": " + world.marketName(response.marketId()) + " " +
+            world.tell(() -> node + " responds to " + to + ": " + world.marketName(response.marketId()) + " " +
                 response.code() + ", " + response.bytesLength() + " bytes from offset " + response.chunkOffset() +
                 " of " + response.totalLength() + (BooleanType.T == response.framesRetired() ? ", frames retired" : ""));
         }

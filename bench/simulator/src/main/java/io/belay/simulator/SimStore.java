@@ -174,7 +174,7 @@ final class SimStore
 
         if (dice.oneIn(4))
         {
-            world.inject(Fault.REPLACED_DISK, () -> "the file of the copy at " + node + " is deleted");
+            world.inject(Fault.REPLACED_DISK, () -> "the file of the store replica at " + node + " is deleted");
             files.remove(node);
         }
 
@@ -196,7 +196,7 @@ final class SimStore
         else if (null != copy && dice.oneIn(4))
         {
             final long durationNs = dice.nextLong(SimNode.REPLICA_TIMEOUT_NS);
-            world.inject(Fault.PROCESS_PAUSE, () -> copy + " stands still for " + durationNs / 1_000_000 + " ms");
+            world.inject(Fault.PROCESS_PAUSE, () -> copy + " is paused for " + durationNs / 1_000_000 + " ms");
             copy.pause(durationNs);
         }
         else
@@ -216,7 +216,7 @@ final class SimStore
         for (final SimStoreClient client : clients)
         {
             final long doneCount = client.doneCount();
-            await(() -> client + " gets nothing done", () ->
+            await(() -> client + " makes no progress", () ->
             {
                 final boolean isServed = client.doneCount() > doneCount && client.hasRead();
                 client.write(!isServed && client.isIdle() ? 2 : 0);
@@ -227,7 +227,7 @@ final class SimStore
         }
 
         final long txid = shard.txid();
-        copies.values().forEach((copy) -> await(() -> copy + " stays at txid " + copy.txid(), () -> copy.txid() >= txid));
+        copies.values().forEach((copy) -> await(() -> copy + " is stuck at txid " + copy.txid(), () -> copy.txid() >= txid));
         isRunning = false;
     }
 

@@ -151,7 +151,7 @@ final class SimStoreClient
     private void onAnswer(final Answer answer)
     {
         final SimShard.Id id = ids.remove(answer.ticket());
-        world.tell(() -> this + " is told of " + (null == id ? "its compaction" : id) + ": " + answer);
+        world.tell(() -> this + " gets the response to " + (null == id ? "its compaction" : id) + ": " + answer);
         world.tally().onStoreAnswer("client " + answer.result());
         onHeard(answer.timestamp());
         doneCount += answer.isDone() ? 1 : 0;
@@ -188,7 +188,7 @@ final class SimStoreClient
 
     private void onPage(final KvPageDecoder page)
     {
-        world.tell(() -> this + " is told of " + read + ": " + page.code() + " " + page.timestamp());
+        world.tell(() -> this + " gets the response to " + read + ": " + page.code() + " " + page.timestamp());
         world.tally().onStoreAnswer("read " + read.mode() + " " + page.code());
         read.check(page, shard);
         read = null;

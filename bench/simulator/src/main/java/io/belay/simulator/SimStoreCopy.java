@@ -53,7 +53,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
         cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.name(), List.of(), -world.store().nextSession()),
             store, log, this, world.nowNs());
         requests = world.network().toStore(node.nodeId).listen(node.nodeId, null, SimEar.ALL_SOURCES);
-        world.tell(() -> this + " starts behind txid " + txid());
+        world.tell(() -> this + " starts after txid " + txid());
     }
 
     /** Returns tables loaded from a snapshot, or empty tables if the snapshot is null. */
@@ -124,7 +124,7 @@ final class SimStoreCopy implements ReplicaCycle.Host
         }
         catch (final CorruptStoreException | IOException ex)
         {
-            throw new Violation(Property.ALIKE, this + " is not as of one frame: " + ex.getMessage(), ex);
+            throw new Violation(Property.ALIKE, this + " is inconsistent: " + ex.getMessage(), ex);
         }
     }
 
@@ -251,6 +251,6 @@ final class SimStoreCopy implements ReplicaCycle.Host
     @Override
     public String toString()
     {
-        return "the copy at " + node;
+        return "the store replica at " + node;
     }
 }

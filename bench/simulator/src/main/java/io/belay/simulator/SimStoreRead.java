@@ -28,8 +28,9 @@ record SimStoreRead(long ticket, ReadMode mode, ReadKind kind, String from, Stri
             return;
         }
 
-        Property.SEEN.check(ReadMode.AT == mode ? at == timestamp : at >= floor, () -> this + " is answered as of " + at);
-        Property.MODEL.check(at <= shard.clock(), () -> this + " is answered as of " + at + ", where more may be written");
+        Property.SEEN.check(ReadMode.AT == mode ? at == timestamp : at >= floor, () -> this + " is served as of " + at);
+        Property.MODEL.check(at <= shard.clock(), () -> this + " is served as of " + at + ", which is ahead of the shard's " +
+            "clock");
         final List<SimKeys.Item> items = new ArrayList<>(shard.keys.scan(from, ReadKind.GET == kind ? from + "00" : to, at));
         if (ReadKind.REVERSE_SCAN == kind)
         {

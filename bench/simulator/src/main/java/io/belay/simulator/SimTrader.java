@@ -106,13 +106,13 @@ final class SimTrader
         try
         {
             client = SimulatedClients.open(context, null == former, world::nowNs, ports, SimPorts.counter(node));
-            world.tell(() -> this + " is a client of " + node);
+            world.tell(() -> this + " is connected to " + node);
 
             return true;
         }
         catch (final BelayException ex)
         {
-            world.tell(() -> this + " is no client of " + node + ": " + ex.getMessage());
+            world.tell(() -> this + " cannot connect to " + node + ": " + ex.getMessage());
 
             return false;
         }
@@ -246,8 +246,9 @@ final class SimTrader
     private void onHeld(final Held held)
     {
         final Sent sent = appends.get(held.clientSequence());
-        world.tell(() -> this + " is told: " + held);
-        Property.HELD.check(null == sent.outcome && !sent.isHeld, () -> this + ": " + sent + " is held twice, or after its end");
+        world.tell(() -> this + " gets an early acknowledgement: " + held);
+        Property.HELD.check(null == sent.outcome && !sent.isHeld, () -> this + ": " + sent + " is early-acknowledged twice, or " +
+            "after its outcome");
         sent.isHeld = true;
         world.held().onTold(sent.market.marketId(), held.epoch(), held.txid(), held.clientSequence());
     }
@@ -255,14 +256,16 @@ final class SimTrader
     private void onOutcome(final Outcome outcome)
     {
         final Sent sent = appends.get(outcome.clientSequence());
-        world.tell(() -> this + " is told: append " + outcome.clientSequence() + " " + outcome.kind() + " " + outcome.code());
+        world.tell(() -> this + " gets the outcome of append " + outcome.clientSequence() + ": " + outcome.kind() + " " +
+            outcome.code());
         Property.S9.check(null != sent && null == sent.outcome,
             () -> this + ": a second outcome " + outcome.kind() + " of " + sent);
         Property.S9.check(!outcome.isRefused() ||
             (RefusalCode.OTHER_CONTENT != outcome.code() && RefusalCode.TOO_OLD != outcome.code()),
-            () -> this + ": a new append is taken for an old one: " + sent + " " + outcome.code());
+            () -> this + ": a new append is mistaken for a retry: " + sent + " " + outcome.code());
         Property.HELD.check(!world.mix().asksForHeld() || (sent.isHeld ? !outcome.isRefused() : !outcome.isDurable()),
-            () -> this + ": " + sent + " is " + outcome.kind() + ", and was " + (sent.isHeld ? "held" : "never held"));
+            () -> this + ": " + sent + " is " + outcome.kind() + (sent.isHeld ? " after" : " without") +
+                " an early acknowledgement");
         sent.outcome = outcome.kind();
         sent.isOfAnother = RefusalCode.SEQUENCE_USED == outcome.code();
         if (outcome.isDurable())
@@ -272,7 +275,7 @@ final class SimTrader
             final SimEntry frame = market.frame(outcome.epoch(), outcome.txid());
             Property.S9.check(
                 null != frame && clientId == frame.clientId && sent.text.equals(frame.text()),
-                () -> sent + " is told to be txid " + outcome.txid() + ", which is " + frame);
+                () -> sent + " is acknowledged as txid " + outcome.txid() + ", which is " + frame);
             market.promise(frame);
         }
     }
@@ -281,7 +284,7 @@ final class SimTrader
     void checkStored(final SimEntry frame)
     {
         final Sent sent = sentAs(frame);
-        Property.S9.check(OutcomeKind.REFUSED != sent.outcome, () -> sent + " was refused, yet stored: " + frame);
+        Property.S9.check(OutcomeKind.REFUSED != sent.outcome, () -> sent + " was refused but is stored: " + frame);
     }
 
     /**

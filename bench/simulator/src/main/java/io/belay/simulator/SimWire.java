@@ -100,7 +100,7 @@ final class SimWire
         if (!entry.isFrame())
         {
             world.tell(() -> owner + " writes to " + market + ": " + entry + (entry.isEpochStart() ?
-                " kept by nodes " + entry.holders : ""));
+                " on nodes " + entry.holders : ""));
         }
 
         if (entry.isEpochStart())
@@ -108,7 +108,7 @@ final class SimWire
             final long ceilingMs = world.durable(owner.nodeId).ceilingMs(market);
             final SimEpoch before = market.epoch(world.durable(owner.nodeId).lastEpoch(market));
             Property.S16.check(null == before || before.makerInstance == owner.instance || Hlc.millis(entry.hlc) > ceilingMs,
-                () -> entry + " is stamped below the ceiling " + ceilingMs + " of an earlier owner");
+                () -> entry + " has a timestamp below the clock ceiling " + ceilingMs + " of an earlier owner");
         }
         else
         {
@@ -116,7 +116,7 @@ final class SimWire
             for (final int nodeId : epoch.start().holders)
             {
                 Property.S2.check(world.durable(nodeId).hasStart(market, entry.epoch),
-                    () -> entry + " is made though its epoch is not established");
+                    () -> entry + " is written before its epoch is established");
             }
         }
 
@@ -154,7 +154,7 @@ final class SimWire
         final long position = ack.position();
         (replica.disk.isFailing() ? Property.S7 : Property.S2).check(
             ResponseCode.OK != ack.code() || position <= last,
-            () -> replica + " acknowledges position " + position + ", though " + last + " is the last durable one");
+            () -> replica + " acknowledges position " + position + ", but its last durable position is " + last);
     }
 
     /**
@@ -179,7 +179,7 @@ final class SimWire
             Property.S4.check(world.durable(replica.nodeId).hasBase(ledger.market(state.marketId())) ||
                 replica.disk.isFailing() ||
                 (world.isLossy() && (null == session || session.ownerNodeId != replica.nodeId)),
-                () -> replica + " misses an entry that nobody has lost");
+                () -> replica + " reports a gap although no entry was lost");
         }
     }
 
@@ -200,7 +200,7 @@ final class SimWire
                 assertCommitted(market, view.committedTxid(), node, " as replica");
                 assertShown(market, view.committedTxid(), node);
                 Property.S2.check(view.durablePosition() <= world.durable(node.nodeId).lastPosition(market),
-                    () -> node + " says that more is durable than is");
+                    () -> node + " reports a durable position beyond the end of its durable entries");
             }
         }
     }
@@ -214,7 +214,7 @@ final class SimWire
         final SimEntry shown =
             node.disk.isFailing() || node.isHolding() ? null : world.durable(node.nodeId).frame(market, txid);
         Property.S5.check(null == shown || shown == market.committed(world).get((int)txid - 1),
-            () -> node + " shows " + shown + " as committed, in place of " +
+            () -> node + " publishes " + shown + " as committed, instead of " +
                 market.committed(world).get((int)txid - 1));
     }
 
@@ -222,8 +222,8 @@ final class SimWire
     {
         final List<SimEntry> committed = market.committed(world);
         Property.S2.check(txid <= committed.size(),
-            () -> node + " says" + where + " that txid " + txid + " of " + market + " is committed, but " +
-                committed.size() + " is the last one that stands on W disks");
+            () -> node + " reports" + where + " that txid " + txid + " of " + market + " is committed, but " +
+                committed.size() + " is the last txid on W disks");
     }
 
     /** Checks that a frame acknowledged as durable is on W disks now, or was before one of them was replaced. */
@@ -235,9 +235,9 @@ final class SimWire
         Property.S2.check(world.durable(owner.nodeId).frame(market, frame.txid) == frame,
             () -> frame + " is not on its owner's disk");
         Property.S2.check(world.mix().losesDisks() || market.isOnDisks(world, frame, w),
-            () -> frame + " is told to be on " + w + " disks, but is not");
-        Property.S2.check(frame.txid <= committed.size(), () -> frame + " is promised, but was never on all disks");
+            () -> frame + " is acknowledged as being on " + w + " disks, but is not");
+        Property.S2.check(frame.txid <= committed.size(), () -> frame + " is acknowledged, but was never on all disks");
         Property.S1.check(committed.get((int)frame.txid - 1) == frame,
-            () -> frame + " is promised, but another one was committed: " + committed.get((int)frame.txid - 1));
+            () -> frame + " is acknowledged, but a different frame was committed: " + committed.get((int)frame.txid - 1));
     }
 }

@@ -380,7 +380,7 @@ final class SimWorld implements AutoCloseable
         }
 
         final SimClient client = clients.get(responseStreamId);
-        Property.S9.check(client.node == node, () -> client + " is answered by " + node);
+        Property.S9.check(client.node == node, () -> client + " gets a response stream from " + node);
 
         return client.openResponse();
     }

@@ -23,13 +23,15 @@ import picocli.CommandLine.Spec;
     name = "belay-sim",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Runs clusters of Belay in one thread each, where all that can go wrong does, by seed.",
+    description = "Deterministic simulation testing: runs Belay clusters under random faults and checks their invariants. Each " +
+        "run uses one thread and is reproducible from its seed.",
     footer = {
         "", "Examples:",
-        "  belay-sim --seed 42                 the story of one world",
-        "  belay-sim --seed 1 --count 10000    figures of many, on all processors",
-        "  belay-sim --duration 2h             as many as two hours allow",
-        "", "Exit code 1: a property did not hold. The world is cut down to what it needs for that, and told."
+        "  belay-sim --seed 42                 print the trace of one run",
+        "  belay-sim --seed 1 --count 10000    run 10,000 seeds on all CPUs",
+        "  belay-sim --duration 2h             run seeds for two hours",
+        "", "Exit status 1: an invariant was violated. The failing run is reduced to the",
+        "steps that cause the violation, and its trace is printed."
     })
 public final class SimulatorMain implements Callable<Integer>
 {
@@ -43,24 +45,24 @@ public final class SimulatorMain implements Callable<Integer>
     @Option(names = "--seed", paramLabel = "N", defaultValue = "1", description = "First seed (default: 1).")
     private long seed;
 
-    @Option(names = "--count", paramLabel = "K", description = "How many seeds from N on.")
+    @Option(names = "--count", paramLabel = "K", description = "Number of seeds to run, starting at N.")
     private Long count;
 
     @Option(names = "--duration", paramLabel = "TIME", converter = DurationConverter.class,
-        description = "Begin no seed after this time: 90s, 30m, 2h.")
+        description = "Time after which no further seed starts, such as 90s, 30m or 2h.")
     private Duration duration;
 
     @Option(names = "--mix", paramLabel = "M",
-        description = "All worlds of one kind: ${COMPLETION-CANDIDATES} (default: by seed).")
+        description = "Topology and faults of all runs: ${COMPLETION-CANDIDATES} (default: derived from the seed).")
     private Mix mix;
 
-    @Option(names = "--fault", paramLabel = "NAME", description = "Plant a fault into the code, to see it found.")
+    @Option(names = "--fault", paramLabel = "NAME", description = "Plant a known bug in the code, to check that it is detected.")
     private String fault;
 
-    @Option(names = "--faults", description = "List what --fault may name, each with the rule that it breaks.")
+    @Option(names = "--faults", description = "List the names for --fault, each with the rule that it breaks.")
     private boolean isListing;
 
-    @Option(names = "--planted", hidden = true, description = "These classes have the fault already.")
+    @Option(names = "--planted", hidden = true, description = "The fault has already been planted in the loaded classes.")
     private boolean isPlanted;
 
     /** Parses a duration such as 90s, 30m or 2h. */
@@ -71,7 +73,7 @@ public final class SimulatorMain implements Callable<Integer>
         {
             if (!value.matches("[0-9]+[smhSMH]"))
             {
-                throw new CommandLine.TypeConversionException("'" + value + "' is no time like 90s, 30m or 2h");
+                throw new CommandLine.TypeConversionException("'" + value + "' is not a duration such as 90s, 30m or 2h");
             }
 
             return Duration.parse("PT" + value.toUpperCase(Locale.ROOT));
@@ -165,7 +167,7 @@ public final class SimulatorMain implements Callable<Integer>
     {
         if (isPlanted && Property.ASSERTED == violation.property)
         {
-            out.printf(Locale.ROOT, "%nAn assertion catches the fault in seed %d: %s%nOnce more, without assertions:%n%n",
+            out.printf(Locale.ROOT, "%nAn assertion catches the fault in seed %d: %s%nRunning again without assertions:%n%n",
                 failing.seed(), violation.getMessage());
             out.flush();
 
@@ -174,7 +176,7 @@ public final class SimulatorMain implements Callable<Integer>
 
         final Schedule smallest = Shrinker.shrink(failing, violation.property);
         final SimRun run = SimRun.of(smallest, true);
-        out.printf(Locale.ROOT, "%nVIOLATION in seed %d: %s%n%nThe same with %d of %d steps:%n",
+        out.printf(Locale.ROOT, "%nVIOLATION in seed %d: %s%n%nReproduced with %d of %d steps:%n",
             failing.seed(), violation.getMessage(), smallest.steps().size(), failing.steps().size());
         run.story().forEach(out::println);
         out.printf(Locale.ROOT, "%s%n%nReplay: belay-sim --seed %d --mix %s%s%n",

@@ -38,7 +38,8 @@ final class Sources
                 }
             }
 
-            throw new IllegalStateException("no sources of Belay above " + program + ": faults are planted into them");
+            throw new IllegalStateException("no Belay sources found in any parent directory of " + program + "; planted faults " +
+                "need them");
         }
         catch (final URISyntaxException ex)
         {
@@ -60,7 +61,7 @@ final class Sources
 
         if (1 != found.size())
         {
-            throw new IllegalStateException("not one source is named " + name + ": " + found);
+            throw new IllegalStateException("expected exactly one source file named " + name + ": " + found);
         }
 
         return found.get(0);

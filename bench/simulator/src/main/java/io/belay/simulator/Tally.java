@@ -106,8 +106,8 @@ final class Tally
         rows.add(row("simulated hours", Math.round(simulatedNs / 3_600e9)));
         rows.add(row("acknowledged appends", durableAppends));
         rows.add(row("batches sent to replicas", batches));
-        rows.add(row("appends told to be held", heldAppends));
-        rows.add(row("  lost to deaths before the sync", heldAppendsLost));
+        rows.add(row("early-acknowledged appends", heldAppends));
+        rows.add(row("  lost in crashes before the fsync", heldAppendsLost));
         rows.add(row("faults", faultCount()));
         for (final Fault fault : Fault.values())
         {
@@ -115,14 +115,14 @@ final class Tally
         }
 
         rows.add(row("snapshots stored", snapshots));
-        rows.add(row("markets filled from one", bases));
+        rows.add(row("markets restored from a snapshot", bases));
         storeAnswers.forEach((kind, count) -> rows.add(row("key-value store: " + kind, count)));
         rows.add("owner states      " + ownerStates);
         rows.add("refusal codes     " + refusals);
         rows.add("response codes    " + responses);
-        rows.add("replicas' reasons " + reasons);
+        rows.add("replica reasons   " + reasons);
         rows.add("snapshot codes    " + snapshotCodes);
-        rows.add("operators were told");
+        rows.add("results of operator commands");
         commands.forEach((ending, count) -> rows.add(row("  " + ending, count)));
 
         return rows;

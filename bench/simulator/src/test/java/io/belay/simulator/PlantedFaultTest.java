@@ -31,7 +31,7 @@ class PlantedFaultTest
     {
         final PlantedFault.Edit edit = new PlantedFault.Edit("Some.java", "a < b", "a > b");
 
-        assertTrue(message(edit, "a <= b").contains("Some.java holds no 'a < b'"));
+        assertTrue(message(edit, "a <= b").contains("Some.java contains no occurrence of 'a < b'"));
         assertTrue(message(edit, "a < b; a < b").contains("more than one"));
         assertEquals("if (a > b)", edit.applyTo("if (a < b)"));
     }
