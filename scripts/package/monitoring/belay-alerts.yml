@@ -1,5 +1,5 @@
 # Prometheus alerting rules. Severity "page" needs an immediate response; "ticket" can wait for working hours.
-# MONITORING.md describes the response to each alert.
+# The annotation "runbook" names the page of the installed manual that describes the response.
 # Use one job per cluster, and name the first job "belay". Nodes, markets and readers are identified by job and name.
 groups:
   - name: belay-page
@@ -11,7 +11,7 @@ groups:
           severity: page
         annotations:
           summary: "Node {{ $labels.node }} is not running, or is waiting for its media driver."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeDown"
+          runbook: "/usr/share/doc/belay/manual/runbooks/owner-down.md"
       # If the node's exporter cannot be scraped, BelayMetricsDown fires instead.
       - alert: BelayNodeMissing
         expr: |-
@@ -23,7 +23,7 @@ groups:
           severity: page
         annotations:
           summary: "Node {{ $labels.node }} is configured, but no exporter reports it."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeMissing"
+          runbook: "/usr/share/doc/belay/manual/runbooks/monitoring-gaps.md#a-node-is-not-reported"
       # The subquery tracks a node across changes of its instance label, for example when its pod gets a new address.
       - alert: BelayNodeCrashLoop
         expr: changes((max by (job, node) (belay_node_start_time_seconds))[15m:15s]) >= 3
@@ -32,7 +32,7 @@ groups:
           severity: page
         annotations:
           summary: "Node {{ $labels.node }} has restarted {{ $value }} times in 15 minutes."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeCrashLoop"
+          runbook: "/usr/share/doc/belay/manual/runbooks/node-errors.md#a-node-keeps-restarting"
       - alert: BelayMetricsDown
         expr: up == 0 and on (job) (up{job="belay"} or max_over_time(belay_node_up[1d]))
         for: 30s
@@ -40,7 +40,7 @@ groups:
           severity: page
         annotations:
           summary: "Cannot scrape {{ $labels.instance }}: the machine or its 'belay metrics' exporter is down."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMetricsDown"
+          runbook: "/usr/share/doc/belay/manual/runbooks/monitoring-gaps.md#an-exporter-is-down"
       # A target that service discovery has dropped has no series, not even up == 0.
       - alert: BelayTargetsMissing
         expr: |-
@@ -51,7 +51,7 @@ groups:
           severity: page
         annotations:
           summary: "Job {{ $labels.job }} has no targets: this cluster is not monitored."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayTargetsMissing"
+          runbook: "/usr/share/doc/belay/manual/runbooks/monitoring-gaps.md#the-job-has-no-targets"
       # Each market is judged by the best available report: from its owner, else from a standby that follows the owner, else
       # from a standby that has lost contact with the owner. A stalled node's last report does not show that a market is up.
       # A market without any report is down, unless a node's metrics are unavailable: then BelayMetricsDown or
@@ -74,7 +74,7 @@ groups:
           severity: page
         annotations:
           summary: "Markets not accepting appends: {{ or $value `all` }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
+          runbook: "/usr/share/doc/belay/manual/runbooks/owner-down.md"
       - alert: BelayMarketsOnOneDisk
         expr: sum by (job, instance, node) (belay_market_short_of_disks) > 0
         for: 1m
@@ -82,7 +82,7 @@ groups:
           severity: page
         annotations:
           summary: "Markets running degraded (W=1) with their only replica on {{ $labels.node }}: {{ $value }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsOnOneDisk"
+          runbook: "/usr/share/doc/belay/manual/runbooks/standby-down.md"
       - alert: BelayNodeStalled
         expr: belay_node_stalled == 1
         for: 10s
@@ -90,7 +90,7 @@ groups:
           severity: page
         annotations:
           summary: "Node {{ $labels.node }} is stalled: one of its threads is making no progress."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayNodeStalled"
+          runbook: "/usr/share/doc/belay/manual/runbooks/disk-stalled.md"
       - alert: BelayDiskFull
         expr: belay_journal_waits_for_disk == 1 or belay_journal_failed == 1
         for: 10s
@@ -98,7 +98,7 @@ groups:
           severity: page
         annotations:
           summary: "Node {{ $labels.node }} cannot write its journal: the disk is full or has failed."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDiskFull"
+          runbook: "/usr/share/doc/belay/manual/runbooks/disk-full.md#the-journal-cannot-be-written"
       - alert: BelayCoordinatorsSilent
         expr: max by (job) (belay_coordinators_silent) == 1
         for: 1m
@@ -106,7 +106,7 @@ groups:
           severity: page
         annotations:
           summary: "The coordinators have no leader: markets that depend on them stop if a node fails."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayCoordinatorsSilent"
+          runbook: "/usr/share/doc/belay/manual/runbooks/coordinators-down.md#the-coordinators-have-no-leader"
       # A report from either node is enough. The range keeps the alert firing while a restarted process reports UNKNOWN.
       - alert: BelayBackupBroken
         expr: |-
@@ -117,7 +117,7 @@ groups:
           severity: page
         annotations:
           summary: "Markets that cannot be rebuilt from the cold tier: {{ $value }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupBroken"
+          runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#a-market-cannot-be-rebuilt"
       - alert: BelayBackupConflict
         expr: |-
           count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state="CONFLICT"}[5m])
@@ -127,7 +127,7 @@ groups:
           severity: page
         annotations:
           summary: "Markets with diverged logs in the cold tier: {{ $value }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupConflict"
+          runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#two-clusters-write-to-one-cold-tier"
   - name: belay-ticket
     rules:
       # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
@@ -140,7 +140,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Markets whose uploads to the cold tier are failing or late: {{ $value }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupOld"
+          runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#uploads-fail-or-are-late"
       - alert: BelayBackupUnknown
         expr: |-
           count by (job) (max by (job, market) (belay_market_backup_info{state="UNKNOWN"})
@@ -150,7 +150,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Markets whose recovery point is unknown to all nodes: {{ $value }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayBackupUnknown"
+          runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#the-recovery-point-is-unknown"
       - alert: BelayFailover
         expr: increase(belay_failovers_total[15m]) > 0
         for: 0s
@@ -158,7 +158,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Node {{ $labels.node }} has taken over markets from an unresponsive owner."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayFailover"
+          runbook: "/usr/share/doc/belay/manual/runbooks/owner-down.md#after-a-failover"
       - alert: BelayCoordinatorAway
         expr: |-
           max by (job) (belay_coordinators_away) > 0
@@ -168,7 +168,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Coordinators that are unreachable or behind: {{ $value }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayCoordinatorAway"
+          runbook: "/usr/share/doc/belay/manual/runbooks/coordinators-down.md#one-coordinator-is-down"
       - alert: BelayDiskFillsUp
         expr: |-
           belay_disk_free_bytes < 0.1 * belay_disk_size_bytes
@@ -178,7 +178,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The disk of {{ $labels.node }} is nearly full, or will be within a day."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDiskFillsUp"
+          runbook: "/usr/share/doc/belay/manual/runbooks/disk-full.md#the-disk-is-filling-up"
       - alert: BelaySharedMemoryLow
         expr: belay_shared_memory_free_bytes < 0.1 * belay_shared_memory_size_bytes
         for: 5m
@@ -186,7 +186,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The media driver of {{ $labels.node }} has {{ $value | humanize1024 }}B of shared memory left."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelaySharedMemoryLow"
+          runbook: "/usr/share/doc/belay/manual/runbooks/driver-or-network-down.md#shared-memory-is-low"
       - alert: BelayStandbyLags
         expr: max by (job, instance, node) (belay_market_standby_lag_seconds) > 1
         for: 2m
@@ -194,7 +194,7 @@ groups:
           severity: ticket
         annotations:
           summary: "A standby of {{ $labels.node }} is {{ $value | humanizeDuration }} behind."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayStandbyLags"
+          runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#the-standby-lags"
       - alert: BelaySlowSyncs
         expr: histogram_quantile(0.99, rate(belay_sync_duration_seconds_bucket[5m])) > 0.05
         for: 10m
@@ -202,7 +202,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The p99 fsync latency on {{ $labels.node }} is {{ $value | humanizeDuration }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelaySlowSyncs"
+          runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#fsyncs-are-slow"
       - alert: BelayRefusals
         expr: rate(belay_refusals_total{code!~"NOT_OWNER|WINDOW_FULL|OUT_OF_TURN|CLOSING"}[5m]) > 0
         for: 10m
@@ -210,7 +210,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Node {{ $labels.node }} keeps refusing appends: {{ $labels.code }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayRefusals"
+          runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#appends-are-refused"
       # A reader that has moved leaves a stale record on its previous machine. If a reader was running when its exporter went
       # down, only BelayMetricsDown fires during the first hour.
       - alert: BelayReaderBehind
@@ -224,7 +224,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Reader {{ $labels.reader }} is more than a minute behind, or is not running on any machine."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayReaderBehind"
+          runbook: "/usr/share/doc/belay/manual/runbooks/reader-lagging.md"
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0
@@ -235,7 +235,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The media driver of {{ $labels.node }} is rejecting datagrams, or has rejected its secret file."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDatagramsRefused"
+          runbook: "/usr/share/doc/belay/manual/runbooks/rejected-datagrams.md#datagrams-or-the-secret-file-are-rejected"
       - alert: BelayPlaintextAccepted
         expr: belay_link_takes_plain == 1 and (belay_link_secrets > 0 or belay_link_encryption_required == 1)
         for: 15m
@@ -243,7 +243,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The media driver of {{ $labels.node }} accepts unencrypted datagrams although encryption is configured."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayPlaintextAccepted"
+          runbook: "/usr/share/doc/belay/manual/runbooks/rejected-datagrams.md#plaintext-is-accepted"
       - alert: BelayErrors
         expr: increase(belay_errors_total[10m]) > 0
         for: 30m
@@ -251,7 +251,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Node {{ $labels.node }} keeps logging errors."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayErrors"
+          runbook: "/usr/share/doc/belay/manual/runbooks/node-errors.md#a-node-keeps-logging-errors"
       - alert: BelayDriverErrors
         expr: increase(belay_driver_errors_total[10m]) > 0
         for: 30m
@@ -259,7 +259,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The {{ $labels.driver }} media driver of {{ $labels.node }} keeps logging errors."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayDriverErrors"
+          runbook: "/usr/share/doc/belay/manual/runbooks/driver-or-network-down.md#the-media-driver-logs-errors"
       # Fires after five failures in 15 minutes, each of which may be too short to trigger its own alert.
       - alert: BelayFlapping
         expr: |-
@@ -275,4 +275,4 @@ groups:
           severity: ticket
         annotations:
           summary: "Repeated brief failures on {{ $labels.instance }}: {{ $labels.what }}."
-          runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayFlapping"
+          runbook: "/usr/share/doc/belay/manual/runbooks/node-errors.md#repeated-brief-failures"

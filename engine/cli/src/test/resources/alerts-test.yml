@@ -38,7 +38,7 @@ tests:
           - exp_labels: { job: belay, severity: page }
             exp_annotations:
               summary: "Markets not accepting appends: 1."
-              runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
+              runbook: "/usr/share/doc/belay/manual/runbooks/owner-down.md"
   # No node is left to report on the markets.
   - interval: 15s
     input_series:
@@ -52,7 +52,7 @@ tests:
           - exp_labels: { job: belay, severity: page }
             exp_annotations:
               summary: "Markets not accepting appends: all."
-              runbook: "/usr/share/doc/belay/MONITORING.md, Alerts: BelayMarketsDown"
+              runbook: "/usr/share/doc/belay/manual/runbooks/owner-down.md"
   # Backups: one healthy uploader is enough, whatever the state of the other.
   - interval: 1m
     input_series:

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.Test;
 class AlertRulesTest
 {
     private static final Path CASES = Path.of("src/test/resources/alerts-test.yml");
+    private static final Path MANUAL = Path.of("../docs");
+    private static final String RUNBOOK = "\n +runbook: \"/usr/share/doc/belay/manual/(runbooks/[^\"]+)\"";
+    private static final Pattern HEADING = Pattern.compile("(?m)^(#+) (.+)$");
     private static final String METRIC = "\\b(belay_\\w+|up(?=[{ \\[]))";
 
     private static List<String> matches(final String text, final String pattern)
@@ -58,6 +63,53 @@ class AlertRulesTest
         return missing;
     }
 
+    /** Returns the alerts whose runbook page or section does not exist, or does not name the alert. */
+    private static List<String> alertsWithoutRunbook(final String rules) throws IOException
+    {
+        final List<String> missing = new ArrayList<>();
+        for (final String rule : matches(rules, "(?s)- alert: (.*?)(?=- alert: |\\z)"))
+        {
+            final String name = rule.lines().findFirst().orElseThrow();
+            final List<String> links = matches(rule, RUNBOOK);
+            if (1 != links.size() || !textAt(links.get(0)).contains("`" + name + "`"))
+            {
+                missing.add(name);
+            }
+        }
+
+        return missing;
+    }
+
+    /** Returns the page or section of the manual that a link points to, without code blocks; empty if it does not exist. */
+    private static String textAt(final String link) throws IOException
+    {
+        final String[] parts = link.split("#", 2);
+        final Path file = MANUAL.resolve(parts[0]);
+        final String page = Files.isRegularFile(file) ? Files.readString(file).replaceAll("(?s)```.*?```", "") : "";
+
+        return 1 == parts.length ? page : section(page, parts[1]);
+    }
+
+    /** Returns the text from the heading with the given anchor to the next heading of the same or a higher level. */
+    private static String section(final String page, final String anchor)
+    {
+        MatchResult start = null;
+        for (final MatchResult heading : HEADING.matcher(page).results().toList())
+        {
+            if (null != start && heading.group(1).length() <= start.group(1).length())
+            {
+                return page.substring(start.end(), heading.start());
+            }
+
+            if (anchor.equals(heading.group(2).toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-')))
+            {
+                start = heading;
+            }
+        }
+
+        return null == start ? "" : page.substring(start.end());
+    }
+
     private static void promtool(final String... args)
     {
         try (Child child = Child.start(
@@ -86,10 +138,26 @@ class AlertRulesTest
     }
 
     @Test
-    void shouldHaveAdviceInTheManualForEachRule() throws IOException
+    void shouldLinkEachRuleToARunbookThatNamesIt() throws IOException
     {
-        assertEquals(matches(rules(), "alert: (\\w+)"),
-            matches(Files.readString(Path.of("../MONITORING.md")), "\n\\| `(Belay\\w+)` \\|"));
+        assertEquals(List.of(), alertsWithoutRunbook(rules()));
+    }
+
+    @Test
+    void shouldNoticeAWrongRunbookLink() throws IOException
+    {
+        assertEquals(List.of("BelayNodeStalled"), alertsWithoutRunbook(rules().replace("disk-stalled.md", "none.md")));
+        assertEquals(List.of("BelayFailover"), alertsWithoutRunbook(rules().replace("#after-a-failover", "#none")));
+        assertEquals(List.of("BelayFailover"), alertsWithoutRunbook(rules().replace("#after-a-failover", "#symptoms")));
+    }
+
+    @Test
+    void shouldListEachRuleInTheManualWithItsRunbook() throws IOException
+    {
+        final String page = Files.readString(MANUAL.resolve("reference/alerts.md"));
+
+        assertEquals(matches(rules(), "alert: (\\w+)"), matches(page, "\n\\| `(Belay\\w+)` \\|"));
+        assertEquals(matches(rules(), RUNBOOK), matches(page, "\n\\| `Belay\\w+` \\|.*\\(\\.\\./(runbooks/[^)]+)\\) \\|"));
     }
 
     @Test

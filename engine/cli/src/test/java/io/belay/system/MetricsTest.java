@@ -156,9 +156,9 @@ class MetricsTest
         assertTrue(open.headers().firstValue("Content-Type").orElseThrow().startsWith("application/openmetrics-text"));
         assertTrue(open.body().contains("# TYPE belay_acks counter\n") && open.body().endsWith("\n# EOF\n"), open::body);
 
-        final List<String> named = Pattern.compile("belay_[a-z0-9_]+").matcher(Files.readString(
+        final List<String> named = Pattern.compile("belay_[a-z][a-z0-9_]*").matcher(Files.readString(
             MONITORING.resolve("belay-alerts.yml")) + Files.readString(MONITORING.resolve("belay-grafana.json")) +
-            Files.readString(Path.of("../MONITORING.md"))).results().map(MatchResult::group).distinct().toList();
+            monitoringPages()).results().map(MatchResult::group).distinct().toList();
         assertTrue(named.size() > 25, named::toString);
         assertEquals(List.of(), named.stream().filter((name) -> !text.contains('\n' + name + '{')).toList());
 
@@ -171,6 +171,26 @@ class MetricsTest
         Programs.assumeInstalled("promtool");
         run(text, "promtool", "check", "metrics");
         run(after, "promtool", "check", "metrics");
+    }
+
+    /** Returns the text of the manual's pages about monitoring, including all runbooks. */
+    private static String monitoringPages() throws IOException
+    {
+        final Path manual = Path.of("../docs");
+        final List<Path> pages = new ArrayList<>(
+            Stream.of("guides/monitoring.md", "reference/alerts.md", "reference/status.md").map(manual::resolve).toList());
+        try (Stream<Path> runbooks = Files.list(manual.resolve("runbooks")))
+        {
+            runbooks.forEach(pages::add);
+        }
+
+        final StringBuilder text = new StringBuilder();
+        for (final Path page : pages)
+        {
+            text.append(Files.readString(page));
+        }
+
+        return text.toString();
     }
 
     /** As the page is once its script has run, without that script and its data. */

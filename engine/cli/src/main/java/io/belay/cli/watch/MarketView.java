@@ -57,7 +57,8 @@ public record MarketView(
         if (owners.size() > 1 && acceptsAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
         {
             return new MarketView(name, owner, standby, "2 OWNERS", row, "loses data", ClusterHealth.AT_RISK,
-                owners.get(1).getKey() + " also accepts appends, so the logs diverge: see 'Two histories' in the manual");
+                owners.get(1).getKey() +
+                " also accepts appends, so the logs diverge: see runbooks/diverged-logs.md in the manual");
         }
 
         final String nextFailureEffect = nextFailureEffectOf(row, rows.get(standby), owner, other, effectWithArbiter);
