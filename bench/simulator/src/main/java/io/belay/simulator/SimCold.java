@@ -135,7 +135,8 @@ final class SimCold
             }
 
             final MarketPlan plan = new MarketPlan(now, market.marketId(), names, new RebuildGoal(RebuildGoal.ALL, hlc, false));
-            Property.GAPLESS.check(null == plan.failureReason(), () -> market.name() + " cannot be rebuilt: " + plan.failureReason());
+            Property.GAPLESS.check(null == plan.failureReason(), () -> market.name() + " cannot be rebuilt: " +
+                plan.failureReason());
             plan.appendTo(journal, () -> { });
 
             return plan.highestEpoch();
