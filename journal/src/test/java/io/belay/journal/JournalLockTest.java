@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class JournalLockTest
 {
-    private static LockOutsider outsider;
+    private static LockContender outsider;
 
     @TempDir
     private Path root;
@@ -39,7 +39,7 @@ class JournalLockTest
     @BeforeAll
     static void startOutsider() throws IOException
     {
-        outsider = new LockOutsider();
+        outsider = new LockContender();
     }
 
     @AfterAll
@@ -131,7 +131,7 @@ class JournalLockTest
             }
 
             lock.close();
-            assertEquals(LockOutsider.TAKEN, outsider.tryToTake(directory));
+            assertEquals(LockContender.TAKEN, outsider.tryToTake(directory));
             final AutoCloseable second = (AutoCloseable)acquire.invoke(null, directory);
             assertRefused(directory);
             assertStillHeld();
@@ -146,7 +146,7 @@ class JournalLockTest
         lock.close();
         assertFalse(JournalLock.isHeld(directory));
         assertFalse(outsider.seesHolder(directory));
-        assertEquals(LockOutsider.TAKEN, outsider.tryToTake(directory));
+        assertEquals(LockContender.TAKEN, outsider.tryToTake(directory));
         lock = JournalLock.acquire(directory);
 
         assertStillHeld();
@@ -168,7 +168,7 @@ class JournalLockTest
 
         lock.close();
         kept.close();
-        assertEquals(LockOutsider.TAKEN, outsider.tryToTake(directory));
+        assertEquals(LockContender.TAKEN, outsider.tryToTake(directory));
     }
 
     @Test

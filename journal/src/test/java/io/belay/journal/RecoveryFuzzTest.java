@@ -62,7 +62,7 @@ class RecoveryFuzzTest
         {
             final Path copy = image.copy(nextCopy());
             assertEquals(0, FuzzImage.verify(copy));
-            assertTrue(Survivors.in(copy).count() >= image.syncedSequence() - image.firstSequence() + 1);
+            assertTrue(IntactEntries.in(copy).count() >= image.syncedSequence() - image.firstSequence() + 1);
             try (ChronicleJournal journal = open(copy, Long.MAX_VALUE))
             {
                 assertTrue(journal.durableSequence() >= image.syncedSequence());
@@ -78,7 +78,7 @@ class RecoveryFuzzTest
         {
             final FuzzImage image = images.get(random.nextInt(images.size()));
             final Path copy = image.copy(nextCopy());
-            final String what = Damage.to(copy, random);
+            final String what = JournalCorruptor.to(copy, random);
             try
             {
                 return assertTimeoutPreemptively(OPENED_WITHIN, () -> isRefused(image, copy, random), what);
@@ -106,7 +106,7 @@ class RecoveryFuzzTest
 
     private boolean isRefused(final FuzzImage image, final Path root, final Random random) throws IOException
     {
-        final Survivors survivors = Survivors.in(root);
+        final IntactEntries intactEntries = IntactEntries.in(root);
         final int verified = FuzzImage.verify(root);
         assertTrue(0 == verified || 3 == verified || 6 == verified, () -> "verify answers " + verified);
         final long checkedBytes = random.nextBoolean() ? Long.MAX_VALUE : 0;
@@ -114,7 +114,7 @@ class RecoveryFuzzTest
         {
             FuzzImage.checkHeap(() -> open(root, checkedBytes), journal ->
             {
-                checkContent(journal, image, survivors);
+                checkContent(journal, image, intactEntries);
                 checkGoesOn(journal);
             });
         }
@@ -131,7 +131,7 @@ class RecoveryFuzzTest
     }
 
     private static void checkContent(
-        final ChronicleJournal journal, final FuzzImage image, final Survivors survivors)
+        final ChronicleJournal journal, final FuzzImage image, final IntactEntries intactEntries)
     {
         final long last = journal.durableSequence();
         final long first = journal.cycles().get(0).firstSequence();
@@ -143,10 +143,10 @@ class RecoveryFuzzTest
             assertEquals(last, journal.markets().get(Frames.MARKET).lastTxid());
         }
 
-        assertTrue(last >= survivors.sealedSequence(), () -> last + " of " + survivors.sealedSequence() + " sealed");
+        assertTrue(last >= intactEntries.sealedSequence(), () -> last + " of " + intactEntries.sealedSequence() + " sealed");
         final List<Cycle> cycles = journal.cycles();
         final String file = cycles.size() < 2 ? "" : "" + cycles.get(cycles.size() - 2).path().getFileName();
-        assertNull(survivors.proofOf(last + 1, file), () -> "opened up to sequence " + last);
+        assertNull(intactEntries.proofOf(last + 1, file), () -> "opened up to sequence " + last);
     }
 
     private static void checkGoesOn(final ChronicleJournal journal)

@@ -25,7 +25,7 @@ class MessageGuardFuzzTest
     {
         FuzzRun.of("message guard", ROUNDS, random ->
         {
-            final MessageDamage damage = new MessageDamage(random);
+            final MessageCorruptor damage = new MessageCorruptor(random);
             final byte[] message = damage.of(damage.anySample());
             final Defect defect = MessageGuard.check(new UnsafeBuffer(message), 0, message.length);
             try

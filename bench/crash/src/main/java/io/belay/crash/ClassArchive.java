@@ -23,35 +23,35 @@ import io.belay.support.child.Jvm;
  */
 final class ClassArchive
 {
-    private final Path folder;
+    private final Path directory;
     private final JavaCommand java;
     private final List<Path> lists = new ArrayList<>();
     private final Path archive;
-    private boolean isThere;
+    private boolean exists;
     private boolean isTried;
 
     /**
-     * @param folder directory for the archive.
+     * @param directory directory for the archive.
      * @param java   command that started this process.
      * @param flags  JVM flags of all processes under test.
      * @throws IOException if the modification time of an existing archive cannot be read.
      */
-    ClassArchive(final Path folder, final JavaCommand java, final List<String> flags) throws IOException
+    ClassArchive(final Path directory, final JavaCommand java, final List<String> flags) throws IOException
     {
-        this.folder = folder;
+        this.directory = directory;
         this.java = java.withFlags(flags);
         final Path jar = Path.of(java.classPath().split(File.pathSeparator, -1)[0]).toAbsolutePath();
         isTried = java.classPath().contains(File.pathSeparator); // The tests of a build have their own archive.
         archive = Files.isWritable(jar.getParent()) ?
-            jar.resolveSibling(jar.getFileName() + ".jsa") : folder.resolve("classes.jsa");
-        isThere = Files.exists(archive) &&
+            jar.resolveSibling(jar.getFileName() + ".jsa") : directory.resolve("classes.jsa");
+        exists = Files.exists(archive) &&
             Files.getLastModifiedTime(archive).compareTo(Files.getLastModifiedTime(jar)) > 0;
     }
 
     /** Returns the command for starting the next process. */
     JavaCommand java()
     {
-        if (isThere)
+        if (exists)
         {
             return java.withFlags(List.of("-XX:SharedArchiveFile=" + archive));
         }
@@ -61,7 +61,7 @@ final class ClassArchive
             return java;
         }
 
-        lists.add(folder.resolve("loaded-" + lists.size() + ".txt"));
+        lists.add(directory.resolve("loaded-" + lists.size() + ".txt"));
 
         return java.withFlags(List.of("-XX:DumpLoadedClassList=" + lists.get(lists.size() - 1)));
     }
@@ -69,18 +69,18 @@ final class ClassArchive
     /** Creates the archive from the classes loaded so far. Only the first call has an effect. */
     void make() throws IOException, InterruptedException
     {
-        if (isThere || isTried)
+        if (exists || isTried)
         {
             return;
         }
 
         isTried = true;
-        final Path list = folder.resolve("loaded.txt");
+        final Path list = directory.resolve("loaded.txt");
         Files.write(list, loaded(), StandardCharsets.UTF_8, StandardOpenOption.CREATE);
         try
         {
             Jvm.createArchive(java.with(List.of()), list, archive);
-            isThere = true;
+            exists = true;
         }
         catch (final IOException ignore)
         {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     header = "Injects faults into real nodes and checks for data loss.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    subcommands = KvCutsCommand.class,
+    subcommands = KvPowerCutsCommand.class,
     description = {
         "Tests durability by injecting faults into real processes. Starts pairs of nodes with their media drivers and trading " +
             "processes, then kills, pauses and partitions them and disturbs their disks and clocks while orders flow. After " +
@@ -122,7 +122,7 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
         {
             Thread.currentThread().interrupt();
 
-            return Order.EXIT_INTERRUPTED; // The summary so far has been printed.
+            return BelayInvocation.EXIT_INTERRUPTED; // The summary so far has been printed.
         }
     }
 

@@ -32,8 +32,8 @@ final class CrashRun implements AutoCloseable
 
     private final Settings settings;
     private final Consumer<String> screen;
-    private final Workbench bench;
-    private final Deck deck;
+    private final CrashEnvironment bench;
+    private final FaultDeck deck;
     private final Tally tally;
     private final CountDownLatch isDown = new CountDownLatch(1);
     private final ShutdownHook onExit;
@@ -53,8 +53,8 @@ final class CrashRun implements AutoCloseable
     {
         this.settings = settings;
         this.screen = screen;
-        bench = Workbench.open(settings);
-        deck = new Deck(
+        bench = CrashEnvironment.open(settings);
+        deck = new FaultDeck(
             Faults.ALL.stream().flatMap((kind) -> Collections.nCopies(settings.turns(kind.name()), kind).stream()).toList(),
             (kind) -> kind.whyNot(bench));
         tally = new Tally(settings.seed(), deck.skipped());
@@ -122,7 +122,7 @@ final class CrashRun implements AutoCloseable
             roundsLeft--;
             final RoundResult result = round.run();
             tally.add(result);
-            tell(result);
+            printResult(result);
             if (!result.violations().isEmpty())
             {
                 pair.keep();
@@ -184,7 +184,7 @@ final class CrashRun implements AutoCloseable
         }
     }
 
-    private void tell(final RoundResult result)
+    private void printResult(final RoundResult result)
     {
         screen.accept(String.format(Locale.ROOT, "round %d: %s | %,d acknowledged, %s, %.1f s", result.number(),
             String.join("; ", result.faults()), result.durable(),

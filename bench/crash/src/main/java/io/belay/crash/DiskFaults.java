@@ -26,7 +26,7 @@ final class DiskFaults
     private static final long REFUSAL_DELAY_US = 300_000;
     /** Maximum wait for an fsync. None occurs while nothing is appended. */
     private static final long SYNC_TIMEOUT_MS = 3_000;
-    private static final long LAST_WORDS_MS = 1_000;
+    private static final long EXIT_WAIT_MS = 1_000;
     private static final int SLOW_US_MIN = 20_000;
     private static final int SLOW_US_MAX = 1_500_000;
     private static final int SLOW_MS_MIN = 1_000;
@@ -76,11 +76,11 @@ final class DiskFaults
     {
         final Machine machine = pair.machine(random.nextInt(2));
         machine.volume().fill();
-        pair.wish(History.Wish.HURRY);
+        pair.wish(History.Instruction.HURRY);
 
         return Fault.of(name + " of " + machine.name(), random.nextInt(FULL_MS_MIN, FULL_MS_MAX), () ->
         {
-            pair.wish(History.Wish.TRADE);
+            pair.wish(History.Instruction.TRADE);
             machine.volume().free();
         });
     }
@@ -104,7 +104,7 @@ final class DiskFaults
 
         return Fault.of(
             name + " of " + machine.name() + " by " + delayUs / 1000 + " ms", random.nextInt(SLOW_MS_MIN, SLOW_MS_MAX),
-            () -> machine.control().disk(FaultControl.Mode.WELL, 0));
+            () -> machine.control().disk(FaultControl.Mode.HEALTHY, 0));
     }
 
     private static Fault refuse(final String name, final Pair pair, final Machine machine, final FaultControl.Mode mode)
@@ -127,7 +127,7 @@ final class DiskFaults
         final long failedAtNs = machine.control().failedAtNs();
         if (0 == failedAtNs)
         {
-            machine.control().disk(FaultControl.Mode.WELL, 0);
+            machine.control().disk(FaultControl.Mode.HEALTHY, 0);
 
             return Fault.missed(name + " of " + machine.name() + " had no effect: no fsync occurred");
         }
@@ -135,20 +135,20 @@ final class DiskFaults
         if (Pair.await(Machine.END_TIMEOUT_MS, () -> !machine.isNodeAlive() || isOfHousekeeping(machine, mode, before)) &&
             machine.isNodeAlive())
         {
-            machine.control().disk(FaultControl.Mode.WELL, 0);
+            machine.control().disk(FaultControl.Mode.HEALTHY, 0);
 
             return Fault.over(name + " of " + machine.name() + " hit the fsync of a summary or of the next file, which is " +
                 "retried");
         }
 
         machine.noticeDown("a sync failed", failedAtNs);
-        if (!machine.node().awaitExit(LAST_WORDS_MS))
+        if (!machine.node().awaitExit(EXIT_WAIT_MS))
         {
             pair.violations().add(Kind.PROCESS, machine.name() + "'s node keeps running after a failed fsync");
             machine.killNode();
         }
 
-        machine.control().disk(FaultControl.Mode.WELL, 0);
+        machine.control().disk(FaultControl.Mode.HEALTHY, 0);
 
         return Fault.over(name + " of " + machine.name() + ", exited with status " + machine.node().exitCode());
     }
@@ -185,7 +185,7 @@ final class DiskFaults
      * refuse it. In the latter case the journal is deleted, as an operator would do, and the node is resynchronised. The checks
      * verify that corrupt data is never delivered.
      */
-    static Fault rot(final String name, final Pair pair, final Random random)
+    static Fault corrupt(final String name, final Pair pair, final Random random)
         throws IOException, InterruptedException, StuckException
     {
         final Machine machine = pair.machine(random.nextInt(2));
@@ -204,13 +204,13 @@ final class DiskFaults
                     machine.node().lastOutput());
             }
 
-            fillAnew(pair, machine);
+            wipeAndResynchronise(pair, machine);
 
             return Fault.over(place + ": journal refused, resynchronised");
         }
 
         pair.awaitLive();
-        final Order verify = Order.inspect("verify", machine.journal());
+        final BelayInvocation verify = BelayInvocation.inspect("verify", machine.journal());
         if (verify.isDone())
         {
             pair.follower().damaged().end();
@@ -219,20 +219,20 @@ final class DiskFaults
         }
 
         machine.killNode();
-        fillAnew(pair, machine);
+        wipeAndResynchronise(pair, machine);
 
         return Fault.over(place + ": found by verify, resynchronised");
     }
 
     /** Deletes the node's directory and lets the node resynchronise, as an operator does with a refused journal. */
-    private static void fillAnew(final Pair pair, final Machine machine)
+    private static void wipeAndResynchronise(final Pair pair, final Machine machine)
         throws IOException, InterruptedException, StuckException
     {
         machine.killNode();
         IoUtil.delete(machine.directory().toFile(), false);
         pair.follower().damaged().end();
         pair.checked(pair.nothingChecked());
-        pair.mend();
+        pair.restartAll();
         pair.awaitLive();
     }
 

@@ -26,7 +26,7 @@ final class FaultControl implements AutoCloseable
     enum Mode
     {
         /** Normal operation. */
-        WELL(0),
+        HEALTHY(0),
         /** The next fsync fails; later ones succeed. */
         FAIL_ONCE(1),
         /** Every fsync fails. */
@@ -68,7 +68,7 @@ final class FaultControl implements AutoCloseable
 
     void disk(final Mode mode, final long delayUs)
     {
-        buffer.putLongVolatile(MODE, Mode.WELL.code);
+        buffer.putLongVolatile(MODE, Mode.HEALTHY.code);
         buffer.putLongVolatile(FAILED_AT_NS, 0);
         buffer.putLongVolatile(DELAY_US, delayUs);
         buffer.putLongVolatile(MODE, mode.code);

@@ -47,7 +47,7 @@ record FaultKind(String name, Injection injection, List<Need> needs)
     }
 
     /** Returns the reason why this machine does not support this kind, or null if it does. */
-    String whyNot(final Workbench bench)
+    String whyNot(final CrashEnvironment bench)
     {
         return needs.stream().map(bench::whyNot).filter(Objects::nonNull).findFirst().orElse(null);
     }

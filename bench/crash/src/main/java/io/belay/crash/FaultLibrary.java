@@ -24,20 +24,20 @@ final class FaultLibrary
     /** Returns the reason why the library cannot be compiled on this machine, or null if it can. */
     static String whyNot()
     {
-        return COMPILERS.stream().anyMatch(Program::isThere) ? null : "no C compiler";
+        return COMPILERS.stream().anyMatch(SystemProgram::exists) ? null : "no C compiler";
     }
 
-    static FaultLibrary compile(final Path folder) throws IOException
+    static FaultLibrary compile(final Path directory) throws IOException
     {
-        final Path source = folder.resolve("faults.c");
+        final Path source = directory.resolve("faults.c");
         try (InputStream in = FaultLibrary.class.getResourceAsStream("faults.c"))
         {
             Files.copy(in, source);
         }
 
-        final Path library = folder.resolve("faults.so").toAbsolutePath();
-        final String compiler = COMPILERS.stream().filter(Program::isThere).findFirst().orElseThrow();
-        Program.run(compiler, "-shared", "-fPIC", "-O2", "-o", library.toString(), source.toString(), "-ldl");
+        final Path library = directory.resolve("faults.so").toAbsolutePath();
+        final String compiler = COMPILERS.stream().filter(SystemProgram::exists).findFirst().orElseThrow();
+        SystemProgram.run(compiler, "-shared", "-fPIC", "-O2", "-o", library.toString(), source.toString(), "-ldl");
 
         return new FaultLibrary(library);
     }

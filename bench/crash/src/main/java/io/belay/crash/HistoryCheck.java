@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.belay.bench.audit.Append;
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import io.belay.bench.audit.Frame;
 import io.belay.bench.audit.JournalAudit;
 import io.belay.bench.audit.Span;
@@ -33,7 +33,7 @@ final class HistoryCheck
     HistoryCheck(final List<Append> appends)
     {
         this.appends = appends.stream().sorted(Comparator.comparingLong(Append::number)).toList();
-        appends.stream().filter((append) -> Fate.DISOWNED == append.fate())
+        appends.stream().filter((append) -> AppendState.DISOWNED == append.fate())
             .forEach((append) -> violations.add(Kind.DISOWNED, append.toString()));
     }
 
@@ -66,7 +66,7 @@ final class HistoryCheck
         // truncate.
         final JournalAudit audit = new JournalAudit(node, appends.stream().filter(isToBeHeld).toList(), Map.of());
         journal.values().forEach((frames) -> frames.forEach(audit::acknowledged));
-        audit.holds((append) -> doubts.stream().noneMatch((doubt) -> isInDoubt(append, doubt)));
+        audit.checkNoneLost((append) -> doubts.stream().noneMatch((doubt) -> isInDoubt(append, doubt)));
         violations.addAll(audit.violations());
 
         return this;
@@ -78,7 +78,7 @@ final class HistoryCheck
         final boolean isMeant = Span.NO_NODE == doubt.node() ||
             (1 == append.w() && (append.isRepeated() || append.soleHolder() == doubt.node()));
 
-        return isMeant && doubt.touches(append.sentNs(), append.endedNs());
+        return isMeant && doubt.overlaps(append.sentNs(), append.endedNs());
     }
 
     /** Checks that every frame of a journal occurs once and in order, was sent by a client, and was not refused. */
@@ -91,7 +91,7 @@ final class HistoryCheck
     HistoryCheck isSound(final String node, final Map<Long, List<Frame>> journal, final Map<Long, Frame> heads)
     {
         final JournalAudit audit = new JournalAudit(node, appends, heads);
-        journal.values().forEach((frames) -> frames.forEach(audit::isSound));
+        journal.values().forEach((frames) -> frames.forEach(audit::checkFrame));
         violations.addAll(audit.violations());
 
         return this;

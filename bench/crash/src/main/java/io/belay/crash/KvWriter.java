@@ -48,12 +48,12 @@ public final class KvWriter
     private long dueTxid;
     private long stallTxid = Long.MAX_VALUE;
 
-    private KvWriter(final Path folder, final KvScript script) throws IOException
+    private KvWriter(final Path directory, final KvScript script) throws IOException
     {
         this.script = script;
         past = new KvModel(script);
         present = new KvModel(script);
-        file = LmdbStore.open(folder, SIZE_BYTES, this::sync);
+        file = LmdbStore.open(directory, SIZE_BYTES, this::sync);
         store = new VersionedStore(file, MARKET_ID);
         applier = new Applier(store, (verdict) -> { });
         committedTxid = store.state().txid();

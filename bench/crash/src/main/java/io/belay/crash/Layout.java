@@ -18,7 +18,7 @@ import java.util.Random;
  */
 record Layout(
     Driver driver, boolean isSplit, int traders, int rate, Volume.Kind disk, boolean isWired, String writeMode,
-    Survivor survivor)
+    PeerLossPolicy survivor)
 {
     /** Names of the markets. */
     static final List<String> MARKETS = List.of("CRASH-01", "CRASH-02");
@@ -28,8 +28,8 @@ record Layout(
         Driver.OWN, Driver.OWN, Driver.LENT, Driver.SHARED, Driver.OWN, Driver.EMBEDDED, Driver.OWN, Driver.LINKS,
         Driver.SHARED, Driver.OWN);
     /** STOP, the default, is chosen more often than the others. */
-    private static final List<Survivor> SURVIVORS =
-        List.of(Survivor.DEGRADE, Survivor.HEIR, Survivor.ARBITER, Survivor.STOP, Survivor.STOP);
+    private static final List<PeerLossPolicy> SURVIVORS =
+        List.of(PeerLossPolicy.DEGRADE, PeerLossPolicy.HEIR, PeerLossPolicy.ARBITER, PeerLossPolicy.STOP, PeerLossPolicy.STOP);
     /** A burst of 20 ms has at least six appends. */
     private static final int RATE_MIN = 300;
     private static final int RATE_MAX = 1_000;
@@ -37,7 +37,7 @@ record Layout(
     private static final int BUSY_RATE_MAX = 3_000;
 
     /** What a node does when it loses its peer. */
-    enum Survivor
+    enum PeerLossPolicy
     {
         /** Stops; a standby waits for an operator to promote it. */
         STOP,
@@ -75,12 +75,12 @@ record Layout(
     }
 
     /** Chooses a layout. Successive pairs rotate through the driver modes. A shared driver excludes network namespaces. */
-    static Layout choose(final Workbench bench, final int number, final Random random)
+    static Layout choose(final CrashEnvironment bench, final int number, final Random random)
     {
         final boolean isDefaults = bench.settings().isDefaults();
         final List<Driver> drivers = isDefaults ? DEFAULT_DRIVERS : DRIVERS;
         final Driver driver = drivers.get(number % drivers.size());
-        final Volume.Kind kind = random.nextBoolean() || !Volume.Kind.XFS.isThere() ? Volume.Kind.EXT4 : Volume.Kind.XFS;
+        final Volume.Kind kind = random.nextBoolean() || !Volume.Kind.XFS.exists() ? Volume.Kind.EXT4 : Volume.Kind.XFS;
 
         return new Layout(
             driver,
@@ -106,7 +106,7 @@ record Layout(
         {
             case NAMESPACES -> isWired;
             case DRIVER -> !driver.isInNode();
-            case COORDINATOR -> Survivor.ARBITER == survivor;
+            case COORDINATOR -> PeerLossPolicy.ARBITER == survivor;
             case VOLUMES, LIBRARY, NFT, LIVING, CALM -> true;
         };
     }

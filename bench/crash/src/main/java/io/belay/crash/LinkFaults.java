@@ -37,7 +37,7 @@ final class LinkFaults
 
         return Fault.of(name + (isOneWay ? " from " + pair.machine(machine).name() : "") + " " + holdMs + " ms", holdMs, () ->
         {
-            pair.silences().add(new Span(fromNs, System.nanoTime(), name));
+            pair.outages().add(new Span(fromNs, System.nanoTime(), name));
             namespaces.connect(machine);
             namespaces.connect(1 - machine);
         });
@@ -62,8 +62,8 @@ final class LinkFaults
 
         return Fault.of(name + " " + percent + " %", random.nextInt(DISTURBED_MS_MIN, DISTURBED_MS_MAX), () ->
         {
-            namespaces.quiet(0);
-            namespaces.quiet(1);
+            namespaces.clearRules(0);
+            namespaces.clearRules(1);
         });
     }
 }

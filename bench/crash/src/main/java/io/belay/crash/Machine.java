@@ -46,8 +46,8 @@ final class Machine implements AutoCloseable
         this.index = index;
         this.name = name;
         volume = null == pair.layout().disk() ? null :
-            Volume.create(pair.layout().disk(), pair.folder(), name + "-disk");
-        directory = (null == volume ? pair.folder() : volume.root()).resolve(name);
+            Volume.create(pair.layout().disk(), pair.directory(), name + "-disk");
+        directory = (null == volume ? pair.directory() : volume.root()).resolve(name);
         aeronDirectory = pair.shared().resolve(
             Layout.Driver.SHARED == pair.layout().driver() ? "aeron" : "aeron-" + name);
         control = null == pair.bench().library() ? null : FaultControl.create(pair.shared().resolve(name + ".control"));
@@ -154,7 +154,7 @@ final class Machine implements AutoCloseable
     /** Starts the coordinator if the layout has one and it is not running. The coordinator runs on the first machine. */
     void startCoordinator() throws IOException
     {
-        if (0 == index && Layout.Survivor.ARBITER == pair.layout().survivor() &&
+        if (0 == index && Layout.PeerLossPolicy.ARBITER == pair.layout().survivor() &&
             (null == coordinator || !coordinator.isAlive()))
         {
             coordinator = start("coordinator", pair.files().coordinatorCommand(), false);
@@ -201,7 +201,7 @@ final class Machine implements AutoCloseable
         noticeDown("its node was found dead");
         if (null != node)
         {
-            pair.silences().add(new Span(downSinceNs, System.nanoTime(), name + ": " + whyDown, index));
+            pair.outages().add(new Span(downSinceNs, System.nanoTime(), name + ": " + whyDown, index));
         }
 
         downSinceNs = 0;
@@ -233,9 +233,9 @@ final class Machine implements AutoCloseable
             command.addAll(pair.bench().namespaces().enter(index));
         }
 
-        final String errorFile = "-XX:ErrorFile=" + pair.folder().resolve("log").resolve("crash-of-jvm-%p.log");
+        final String errorFile = "-XX:ErrorFile=" + pair.directory().resolve("log").resolve("crash-of-jvm-%p.log");
         command.addAll(pair.bench().classes().java().withFlags(List.of(errorFile)).asChild(belay));
-        final Path log = pair.folder().resolve("log").resolve(name + "-" + ++starts + "-" + role + ".log");
+        final Path log = pair.directory().resolve("log").resolve(name + "-" + ++starts + "-" + role + ".log");
         pair.note("start " + log.getFileName());
 
         return ChildProcess.start(name + "-" + role, command, ready, log, listener);

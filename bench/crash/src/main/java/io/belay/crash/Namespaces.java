@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class Namespaces implements AutoCloseable
 {
     private static final String ADDRESS_PREFIX = "10.213.77.";
-    private static final String NOBODY = "02:00:00:00:00:fe";
+    private static final String UNUSED_MAC_ADDRESS = "02:00:00:00:00:fe";
     private static final int MTU = 9000;
     private static final String TABLE = "belay_crash";
 
@@ -31,7 +31,7 @@ final class Namespaces implements AutoCloseable
     /** Returns the reason why namespaces cannot be created on this machine, or null if they can. */
     static String whyNot()
     {
-        return Program.whyNotAsRoot("ip", "nsenter");
+        return SystemProgram.whyNotAsRoot("ip", "nsenter");
     }
 
     static Namespaces create() throws IOException
@@ -88,7 +88,7 @@ final class Namespaces implements AutoCloseable
     /** Drops all packets that a machine sends. */
     void cut(final int machine) throws IOException
     {
-        neighbour(machine, NOBODY);
+        neighbour(machine, UNUSED_MAC_ADDRESS);
     }
 
     void connect(final int machine) throws IOException
@@ -122,19 +122,19 @@ final class Namespaces implements AutoCloseable
     }
 
     /** Stops packet loss and duplication. */
-    void quiet(final int machine) throws IOException
+    void clearRules(final int machine) throws IOException
     {
         nft(machine, "flush ruleset");
     }
 
     private void nft(final int machine, final String rule) throws IOException
     {
-        Program.run("ip", "netns", "exec", names[machine], "nft", rule);
+        SystemProgram.run("ip", "netns", "exec", names[machine], "nft", rule);
     }
 
-    private static void ip(final String... words) throws IOException
+    private static void ip(final String... arguments) throws IOException
     {
-        Program.run(Stream.concat(Stream.of("ip"), Stream.of(words)).toArray(String[]::new));
+        SystemProgram.run(Stream.concat(Stream.of("ip"), Stream.of(arguments)).toArray(String[]::new));
     }
 
     @Override

@@ -62,15 +62,16 @@ final class OperatorFaults
             return Fault.missed(name + " found " + owner.name() + " dead");
         }
 
-        final String[] words = {"handover", "--market", Layout.MARKETS.get(market), "--to", standby.name()};
-        final Order order = isDue ? Order.insist(pair, owner, words) : Order.give(owner, words);
+        final String[] arguments = {"handover", "--market", Layout.MARKETS.get(market), "--to", standby.name()};
+        final BelayInvocation order = isDue ? BelayInvocation.sendWithRetries(pair, owner, arguments) :
+            BelayInvocation.send(owner, arguments);
         // After a restart a market fails back automatically, which may have just happened.
         if (isDue && !order.isDone() && pair.isAlive() && standby.index() != pair.owner(market))
         {
-            pair.violations().add(Kind.COMMAND, "a hand-over failed although the pair was healthy: " + order.said());
+            pair.violations().add(Kind.COMMAND, "a hand-over failed although the pair was healthy: " + order.output());
         }
 
-        final String text = name + " from " + owner.name() + ": " + order.said();
+        final String text = name + " from " + owner.name() + ": " + order.output();
 
         return order.isDone() ? Fault.over(text) : Fault.missed(text);
     }
@@ -101,18 +102,18 @@ final class OperatorFaults
             owner.killNode();
         }
 
-        final String[] words = {"promote", "--market", Layout.MARKETS.get(market)};
-        final Order order = isCalm && !isOwnerKilled ?
-            Order.insist(pair, standby, words) : Order.give(standby, words);
-        final boolean isDue = !isOwnerKilled || Layout.Survivor.DEGRADE != pair.layout().survivor();
+        final String[] arguments = {"promote", "--market", Layout.MARKETS.get(market)};
+        final BelayInvocation order = isCalm && !isOwnerKilled ?
+            BelayInvocation.sendWithRetries(pair, standby, arguments) : BelayInvocation.send(standby, arguments);
+        final boolean isDue = !isOwnerKilled || Layout.PeerLossPolicy.DEGRADE != pair.layout().survivor();
         // A failover may be in progress.
-        final boolean isAnswerKnown = !isOwnerKilled || Layout.Survivor.STOP == pair.layout().survivor();
+        final boolean isAnswerKnown = !isOwnerKilled || Layout.PeerLossPolicy.STOP == pair.layout().survivor();
         if (isCalm && isAnswerKnown && isDue != order.isDone() && isAsItWas(pair, standby, isOwnerKilled))
         {
             pair.violations().add(Kind.COMMAND,
                 (isDue ? "a promotion failed although it should have succeeded: " : "a promotion succeeded although the dead " +
                     "owner had the degraded-mode permit: ") +
-                    order.said());
+                    order.output());
         }
 
         if (order.isDone())
@@ -120,7 +121,7 @@ final class OperatorFaults
             pair.awaitProgress(1 + random.nextInt(PROGRESS_MAX), PROGRESS_TIMEOUT_MS);
         }
 
-        return Fault.over(name + " of " + standby.name() + ": " + order.said());
+        return Fault.over(name + " of " + standby.name() + ": " + order.output());
     }
 
     /** Returns whether no further process has died in the meantime, as a delayed effect of an earlier fault. */

@@ -51,40 +51,40 @@ final class Pair implements AutoCloseable
     private static final int RESUMED = 20;
     /** If the pair is not live after this time, trading is paused until it is, and the round reports that. */
     private static final long TRADING_TIMEOUT_MS = 60_000;
-    private static final long MEND_INTERVAL_MS = 500;
+    private static final long RESTART_INTERVAL_MS = 500;
     /** Exit status of a process that was killed by {@code kill -9}. */
     private static final int KILLED = 137;
-    private static final long LOOK_MS = 10;
+    private static final long POLL_INTERVAL_MS = 10;
 
-    private final Workbench bench;
+    private final CrashEnvironment bench;
     private final Layout layout;
-    private final Path folder;
+    private final Path directory;
     private final Path shared;
     private final List<Machine> machines = new ArrayList<>();
-    private final List<Span> silences = new ArrayList<>();
+    private final List<Span> outages = new ArrayList<>();
     private final List<Span> doubts = new ArrayList<>();
     private final Violations violations = new Violations();
-    private final NodeFiles files;
+    private final NodeConfigFiles files;
     private final int[] owners = new int[Layout.MARKETS.size()];
-    private Follower follower;
-    private Checked checked;
-    private boolean isRested;
+    private ReaderUnderTest follower;
+    private CheckedPrefix checked;
+    private boolean neededPause;
     private boolean isPaused;
     private boolean isCalm;
     private boolean isEvidence;
     private int kills;
 
-    private Pair(final Workbench bench, final Layout layout, final int number) throws IOException
+    private Pair(final CrashEnvironment bench, final Layout layout, final int number) throws IOException
     {
         this.bench = bench;
         this.layout = layout;
-        folder = bench.out().resolve("pair-" + number);
-        Files.createDirectories(folder.resolve("log"));
+        directory = bench.out().resolve("pair-" + number);
+        Files.createDirectories(directory.resolve("log"));
         shared = Files.createDirectories(bench.shared().resolve("pair-" + number));
-        files = new NodeFiles(this);
+        files = new NodeConfigFiles(this);
     }
 
-    static Pair create(final Workbench bench, final Layout layout, final int number, final Random random)
+    static Pair create(final CrashEnvironment bench, final Layout layout, final int number, final Random random)
         throws IOException
     {
         final Pair pair = new Pair(bench, layout, number);
@@ -93,7 +93,7 @@ final class Pair implements AutoCloseable
             pair.machines.add(new Machine(pair, 0, ClusterConfig.ALPHA));
             pair.machines.add(new Machine(pair, 1, ClusterConfig.BETA));
             pair.addTraders(random);
-            pair.follower = new Follower(pair, pair.machines.get(random.nextInt(2)));
+            pair.follower = new ReaderUnderTest(pair, pair.machines.get(random.nextInt(2)));
             pair.checked = pair.nothingChecked();
 
             return pair;
@@ -120,7 +120,7 @@ final class Pair implements AutoCloseable
         }
     }
 
-    Workbench bench()
+    CrashEnvironment bench()
     {
         return bench;
     }
@@ -130,9 +130,9 @@ final class Pair implements AutoCloseable
         return layout;
     }
 
-    Path folder()
+    Path directory()
     {
-        return folder;
+        return directory;
     }
 
     Path shared()
@@ -150,7 +150,8 @@ final class Pair implements AutoCloseable
         try
         {
             Files.write(
-                folder.resolve("log").resolve("diary.log"), List.of(line), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                directory.resolve("log").resolve("diary.log"), List.of(line), StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         }
         catch (final IOException ex)
         {
@@ -158,7 +159,7 @@ final class Pair implements AutoCloseable
         }
     }
 
-    NodeFiles files()
+    NodeConfigFiles files()
     {
         return files;
     }
@@ -179,14 +180,14 @@ final class Pair implements AutoCloseable
     }
 
     /** Returns the reader of committed frames. */
-    Follower follower()
+    ReaderUnderTest follower()
     {
         return follower;
     }
 
-    List<Span> silences()
+    List<Span> outages()
     {
-        return silences;
+        return outages;
     }
 
     List<Span> doubts()
@@ -211,7 +212,7 @@ final class Pair implements AutoCloseable
     }
 
     /** Returns the appends made after the given checked prefix. */
-    List<Append> appends(final Checked from)
+    List<Append> appends(final CheckedPrefix from)
     {
         final List<Append> appends = new ArrayList<>();
         for (int i = 0; i < from.appends().size(); i++)
@@ -223,24 +224,24 @@ final class Pair implements AutoCloseable
     }
 
     /** Returns the prefix that has been checked so far. */
-    Checked checked()
+    CheckedPrefix checked()
     {
         return checked;
     }
 
-    void checked(final Checked value)
+    void checked(final CheckedPrefix value)
     {
         checked = value;
     }
 
-    Checked nothingChecked()
+    CheckedPrefix nothingChecked()
     {
-        return Checked.nothing(traders().size());
+        return CheckedPrefix.nothing(traders().size());
     }
 
-    void wish(final History.Wish wish)
+    void wish(final History.Instruction wish)
     {
-        traders().forEach((trader) -> trader.history().wish(wish));
+        traders().forEach((trader) -> trader.history().instruction(wish));
     }
 
     /** Waits for {@code count} further acknowledgements, and returns whether they arrived before the timeout. */
@@ -253,7 +254,7 @@ final class Pair implements AutoCloseable
 
     static boolean await(final long timeoutMs, final BooleanSupplier condition) throws InterruptedException
     {
-        return Until.holds(LOOK_MS, TimeUnit.MILLISECONDS.toNanos(timeoutMs), condition::getAsBoolean);
+        return Until.holds(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS.toNanos(timeoutMs), condition::getAsBoolean);
     }
 
     /**
@@ -291,7 +292,7 @@ final class Pair implements AutoCloseable
     /** Returns whether no fault is active, all nodes and drivers are running, and all markets are healthy. */
     boolean isCalm()
     {
-        return isCalm && isAlive() && isWell();
+        return isCalm && isAlive() && isHealthy();
     }
 
     /** Records whether a process is paused by SIGSTOP. */
@@ -333,20 +334,20 @@ final class Pair implements AutoCloseable
     }
 
     /** Starts every process that is not running, and waits until the nodes are ready. */
-    void mend() throws IOException, InterruptedException, StuckException
+    void restartAll() throws IOException, InterruptedException, StuckException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STALL_LIMIT_MS);
         while (!isAllReady())
         {
             if (System.nanoTime() - deadlineNs > 0)
             {
-                throw stuck("a node does not restart: " + lastWords());
+                throw stuck("a node does not restart: " + lastOutput());
             }
         }
 
         for (final Trader trader : traders())
         {
-            look(trader);
+            checkExit(trader);
             trader.start();
         }
 
@@ -369,7 +370,7 @@ final class Pair implements AutoCloseable
 
         for (final Machine machine : machines)
         {
-            look(machine);
+            checkExit(machine);
             machine.startNode(files.write(machine));
         }
     }
@@ -393,7 +394,7 @@ final class Pair implements AutoCloseable
     }
 
     /** Checks that a node that has exited did so with a permitted exit status. */
-    private void look(final Machine machine) throws StuckException
+    private void checkExit(final Machine machine) throws StuckException
     {
         final ChildProcess node = machine.node();
         if (null != node && !node.isAlive() && !machine.isEndExcused())
@@ -413,7 +414,7 @@ final class Pair implements AutoCloseable
     }
 
     /** Checks that a trading process has not exited on its own. It must survive any failure of its node. */
-    private void look(final Trader trader)
+    private void checkExit(final Trader trader)
     {
         final ChildProcess process = trader.process();
         if (null != process && !process.isAlive() && KILLED != process.exitCode())
@@ -429,46 +430,46 @@ final class Pair implements AutoCloseable
         return new StuckException(text);
     }
 
-    private String lastWords()
+    private String lastOutput()
     {
-        final StringBuilder words = new StringBuilder();
+        final StringBuilder text = new StringBuilder();
         for (final Machine machine : machines)
         {
-            words.append(machine.name()).append(": ").append(null == machine.node() ? "" : machine.node().lastOutput())
+            text.append(machine.name()).append(": ").append(null == machine.node() ? "" : machine.node().lastOutput())
                 .append(System.lineSeparator());
         }
 
-        return words.toString();
+        return text.toString();
     }
 
     /** Returns whether, since the previous call, the pair became live only after trading was paused. */
-    boolean takeRested()
+    boolean takeNeededPause()
     {
-        final boolean wasRested = isRested;
-        isRested = false;
+        final boolean hadNeededPause = neededPause;
+        neededPause = false;
 
-        return wasRested;
+        return hadNeededPause;
     }
 
     /** Waits until every market accepts appends and is replicated to its standby. */
     void awaitLive() throws IOException, InterruptedException, StuckException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRADING_TIMEOUT_MS);
-        awaitMending("not live", this::replicatedPositions, () ->
+        awaitWithRestarts("not live", this::replicatedPositions, () ->
         {
-            if (!isRested && System.nanoTime() - deadlineNs > 0)
+            if (!neededPause && System.nanoTime() - deadlineNs > 0)
             {
-                isRested = true;
+                neededPause = true;
                 note("not live under load; pausing trading");
-                wish(History.Wish.REST);
+                wish(History.Instruction.REST);
             }
 
-            return isWell();
+            return isHealthy();
         });
 
-        if (isRested)
+        if (neededPause)
         {
-            wish(History.Wish.TRADE);
+            wish(History.Instruction.TRADE);
         }
     }
 
@@ -479,7 +480,7 @@ final class Pair implements AutoCloseable
         final long[] wanted = traders.stream().mapToLong((trader) -> trader.history().durableCount() + RESUMED).toArray();
         final LongSupplier acknowledged = () -> IntStream.range(0, wanted.length)
             .mapToLong((i) -> Math.min(wanted[i], traders.get(i).history().durableCount())).sum();
-        awaitMending("a trading process gets no acknowledgements", acknowledged, () ->
+        awaitWithRestarts("a trading process gets no acknowledgements", acknowledged, () ->
         {
             for (int i = 0; i < wanted.length; i++)
             {
@@ -495,21 +496,21 @@ final class Pair implements AutoCloseable
     }
 
     /** Waits for a condition, restarting any process that dies meanwhile as a delayed effect of an earlier fault. */
-    private void awaitMending(final String what, final LongSupplier progress, final BooleanSupplier condition)
+    private void awaitWithRestarts(final String what, final LongSupplier progress, final BooleanSupplier condition)
         throws IOException, InterruptedException, StuckException
     {
         final ProgressWatch watch = new ProgressWatch(STALL_LIMIT_MS);
-        while (!await(MEND_INTERVAL_MS, condition))
+        while (!await(RESTART_INTERVAL_MS, condition))
         {
-            mend();
+            restartAll();
             if (watch.hasFailed(progress.getAsLong()))
             {
-                throw stuck(what + " (" + watch.failure() + "): " + states() + traders() + lastWords());
+                throw stuck(what + " (" + watch.failure() + "): " + states() + traders() + lastOutput());
             }
         }
     }
 
-    private boolean isWell()
+    private boolean isHealthy()
     {
         for (final Machine machine : machines)
         {
@@ -521,11 +522,11 @@ final class Pair implements AutoCloseable
             }
         }
 
-        return Layout.MARKETS.stream().allMatch(this::isOnTwoDisks);
+        return Layout.MARKETS.stream().allMatch(this::isFullyReplicated);
     }
 
     /** Returns whether a market has exactly one owner and runs at W=2. */
-    private boolean isOnTwoDisks(final String name)
+    private boolean isFullyReplicated(final String name)
     {
         final List<NodeStatus.Market> owned = machines.stream().flatMap((machine) -> markets(machine).stream())
             .filter((market) -> market.name().equals(name) && market.isOwner()).toList();
@@ -536,8 +537,8 @@ final class Pair implements AutoCloseable
     /** Waits until both nodes have the same durable position in every market. */
     void awaitEqual() throws IOException, InterruptedException, StuckException
     {
-        awaitMending("the nodes' positions differ", this::replicatedPositions,
-            () -> positions(machines.get(0)).equals(positions(machines.get(1))) && isWell());
+        awaitWithRestarts("the nodes' positions differ", this::replicatedPositions,
+            () -> positions(machines.get(0)).equals(positions(machines.get(1))) && isHealthy());
     }
 
     private String states()
@@ -566,12 +567,12 @@ final class Pair implements AutoCloseable
     }
 
     /** Pauses trading and waits until no trading process has appends in flight. */
-    void rest() throws InterruptedException, StuckException
+    void pauseTrading() throws InterruptedException, StuckException
     {
-        wish(History.Wish.REST);
+        wish(History.Instruction.REST);
         final long[] counts = {-1};
         final ProgressWatch watch = new ProgressWatch(Machine.END_TIMEOUT_MS);
-        while (!await(MEND_INTERVAL_MS, () ->
+        while (!await(RESTART_INTERVAL_MS, () ->
         {
             final long before = counts[0];
             counts[0] = traders().stream().mapToLong((trader) -> trader.history().count()).sum();
@@ -595,7 +596,7 @@ final class Pair implements AutoCloseable
         IoUtil.delete(Coordinator.aeronDirectory("c1", files.coordinatorDirectory()).toFile(), true); // Left behind by the kill.
         if (!isEvidence && !bench.settings().isKept())
         {
-            IoUtil.delete(folder.toFile(), true);
+            IoUtil.delete(directory.toFile(), true);
         }
     }
 }

@@ -35,13 +35,13 @@ final class QuorumCheck
      * Checks that every acknowledgement at W=1 came from an epoch with W=1, for an append that the same owner numbered in or
      * before that epoch.
      *
-     * @param soleEpochs the epochs with W=1.
+     * @param degradedEpochs the epochs with W=1.
      */
-    QuorumCheck isAloneByRight(final Set<Long> soleEpochs)
+    QuorumCheck checkDegradedAcks(final Set<Long> degradedEpochs)
     {
         for (final Append append : durable)
         {
-            if (append.w() < 2 && soleEpochs.stream().noneMatch((epoch) -> isBy(append, epoch)))
+            if (append.w() < 2 && degradedEpochs.stream().noneMatch((epoch) -> isBy(append, epoch)))
             {
                 violations.add(Kind.UNDUE, "acknowledged at W=1 outside any epoch with W=1: " + append);
             }
@@ -60,21 +60,21 @@ final class QuorumCheck
      * Checks that no append was both sent and acknowledged while a required replica was unavailable. An append sent earlier may
      * have been stored already, with its acknowledgement delayed by a paused process or a slow disk.
      */
-    QuorumCheck isSilent(final List<Span> silences)
+    QuorumCheck checkNoAcksDuring(final List<Span> outages)
     {
         for (final Append append : durable)
         {
-            silences.stream().filter((silence) -> breaks(append, silence)).findFirst().ifPresent((silence) ->
-                violations.add(Kind.UNDUE, "acknowledged " + (append.endedNs() - silence.fromNs()) / 1_000_000 +
-                    " ms after " + silence.why() + ": " + append));
+            outages.stream().filter((outage) -> breaks(append, outage)).findFirst().ifPresent((outage) ->
+                violations.add(Kind.UNDUE, "acknowledged " + (append.endedNs() - outage.fromNs()) / 1_000_000 +
+                    " ms after " + outage.why() + ": " + append));
         }
 
         return this;
     }
 
-    private static boolean breaks(final Append append, final Span silence)
+    private static boolean breaks(final Append append, final Span outage)
     {
-        return (append.w() > 1 || (Span.NO_NODE != silence.node() && append.soleHolder() == silence.node())) &&
-            silence.contains(append.sentNs()) && silence.contains(append.endedNs());
+        return (append.w() > 1 || (Span.NO_NODE != outage.node() && append.soleHolder() == outage.node())) &&
+            outage.contains(append.sentNs()) && outage.contains(append.endedNs());
     }
 }

@@ -33,7 +33,7 @@ final class Round
 
     private final Pair pair;
     private final int number;
-    private final Deck deck;
+    private final FaultDeck deck;
     private final Random random;
     private final BooleanSupplier isLast;
     private final Deque<Fault> active = new ArrayDeque<>();
@@ -49,7 +49,7 @@ final class Round
      * @param random source of all random choices.
      * @param isLast evaluated after all faults; true if this is the pair's last round, which checks the complete journals.
      */
-    Round(final Pair pair, final int number, final Deck deck, final Random random, final BooleanSupplier isLast)
+    Round(final Pair pair, final int number, final FaultDeck deck, final Random random, final BooleanSupplier isLast)
     {
         this.pair = pair;
         this.number = number;
@@ -66,22 +66,22 @@ final class Round
         final int killsBefore = pair.kills();
         try
         {
-            pair.mend();
+            pair.restartAll();
             pair.awaitLive();
-            pair.wish(History.Wish.TRADE);
+            pair.wish(History.Instruction.TRADE);
             pair.awaitProgress(STARTED, START_TIMEOUT_MS); // A fault without traffic tests nothing.
-            pair.wish(History.Wish.REST);
+            pair.wish(History.Instruction.REST);
             pair.bench().classes().make();
-            pair.wish(History.Wish.TRADE);
+            pair.wish(History.Instruction.TRADE);
             awaitStoredBatches();
             injectAll();
             pair.note("restart dead processes");
-            pair.mend();
+            pair.restartAll();
             pair.note("await live");
             pair.awaitLive();
             pair.note("live");
             pair.awaitResumed();
-            pair.rest();
+            pair.pauseTrading();
             pair.awaitEqual();
             pair.note("check");
             checkAll();
@@ -102,7 +102,7 @@ final class Round
             throw new InterruptedException("in the middle of a round"); // The result of an interrupted wait is meaningless.
         }
 
-        if (pair.takeRested())
+        if (pair.takeNeededPause())
         {
             faults.add("LIVE ONLY AT REST");
         }
@@ -200,7 +200,7 @@ final class Round
         if (!active.isEmpty())
         {
             healAll();
-            checkHeld();
+            checkBeforeRepair();
             if (isMoreToCome && random.nextBoolean())
             {
                 isStarting = true;
@@ -209,7 +209,7 @@ final class Round
             }
             else
             {
-                mend();
+                restartAll();
             }
         }
     }
@@ -218,15 +218,15 @@ final class Round
      * Restarts dead processes. Trading is usually paused meanwhile, because starting needs CPU time; replicas catch up
      * afterwards.
      */
-    private void mend() throws IOException, InterruptedException, StuckException
+    private void restartAll() throws IOException, InterruptedException, StuckException
     {
         if (0 != random.nextInt(4))
         {
-            pair.wish(History.Wish.REST);
+            pair.wish(History.Instruction.REST);
         }
 
-        pair.mend();
-        pair.wish(History.Wish.TRADE);
+        pair.restartAll();
+        pair.wish(History.Instruction.TRADE);
     }
 
     private void healAll() throws IOException, InterruptedException, StuckException
@@ -254,7 +254,7 @@ final class Round
     }
 
     /** Checks, before any repair, that the journals of both nodes, running or not, contain the appends acknowledged so far. */
-    private void checkHeld() throws IOException
+    private void checkBeforeRepair() throws IOException
     {
         final HistoryCheck check = new HistoryCheck(pair.appends(pair.checked()));
         for (final Machine machine : pair.machines())
@@ -270,13 +270,13 @@ final class Round
     private void checkAll() throws IOException, InterruptedException
     {
         final boolean isThorough = isLast.getAsBoolean();
-        final Checked from = isThorough ? pair.nothingChecked() : pair.checked();
+        final CheckedPrefix from = isThorough ? pair.nothingChecked() : pair.checked();
         final Machine alpha = pair.machine(0);
         final Machine beta = pair.machine(1);
         final JournalFrames one = JournalFrames.read(alpha.journal(), from.sequences().get(0));
         final JournalFrames other = JournalFrames.read(beta.journal(), from.sequences().get(1));
         final List<Integer> counts = pair.traders().stream().map((trader) -> trader.history().count()).toList();
-        final Checked checked = from.and(counts, one, other);
+        final CheckedPrefix checked = from.and(counts, one, other);
         final List<Append> appends = pair.appends(from);
         violations.addAll(new HistoryCheck(appends)
             .holds(alpha.name(), one.markets(), pair.doubts())
@@ -287,7 +287,7 @@ final class Round
             .violations());
         violations.addAll(pair.follower().check(checked.heads(), one.markets()));
         violations.addAll(
-            new QuorumCheck(appends).isAloneByRight(checked.soleEpochs()).isSilent(pair.silences()).violations());
+            new QuorumCheck(appends).checkDegradedAcks(checked.degradedEpochs()).checkNoAcksDuring(pair.outages()).violations());
         if (isThorough)
         {
             tool("verify", alpha.journal());
@@ -295,7 +295,7 @@ final class Round
             // The nodes are running and keep raising the clock ceilings of markets that the paused traders have open.
             tool("diff --common", alpha.journal(), beta.journal());
         }
-        else if (appends.stream().noneMatch((append) -> append.fate().isOpen()))
+        else if (appends.stream().noneMatch((append) -> append.fate().isPending()))
         {
             pair.checked(checked);
         }
@@ -303,10 +303,10 @@ final class Round
 
     private void tool(final String command, final Path... journals) throws InterruptedException
     {
-        final Order tool = Order.inspect(command, journals);
+        final BelayInvocation tool = BelayInvocation.inspect(command, journals);
         if (!tool.isDone())
         {
-            violations.add(Kind.TOOL, tool.command() + " exited with status " + tool.code() + ": " + tool.said());
+            violations.add(Kind.TOOL, tool.command() + " exited with status " + tool.code() + ": " + tool.output());
         }
     }
 }

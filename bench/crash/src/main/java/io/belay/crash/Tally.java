@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.belay.bench.audit.Append;
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.support.text.JsonLine;
@@ -22,7 +22,7 @@ final class Tally
     private final long seed;
     private final Map<String, String> skipped;
     private final Map<String, Integer> done = new TreeMap<>();
-    private final Map<Fate, Long> fates = new TreeMap<>();
+    private final Map<AppendState, Long> fates = new TreeMap<>();
     private final Violations violations = new Violations();
     private int rounds;
     private int kills;
@@ -66,7 +66,7 @@ final class Tally
 
     long durable()
     {
-        return fates.getOrDefault(Fate.DURABLE, 0L);
+        return fates.getOrDefault(AppendState.DURABLE, 0L);
     }
 
     Violations violations()
@@ -91,7 +91,8 @@ final class Tally
         lines.add(String.format(Locale.ROOT,
             "seed %d, %,d rounds in %,d s: appends acknowledged %,d, refused %,d, unknown %,d; " +
             "lost %,d, doubled %,d, altered %,d, other violations %,d",
-            seed, rounds, ms / 1000, durable(), fates.getOrDefault(Fate.REFUSED, 0L), unknown(), violations.count(Kind.LOST),
+            seed, rounds, ms / 1000, durable(), fates.getOrDefault(AppendState.REFUSED, 0L), unknown(),
+            violations.count(Kind.LOST),
             violations.count(Kind.DOUBLED), violations.count(Kind.ALTERED), others()));
 
         return lines;
@@ -99,7 +100,7 @@ final class Tally
 
     private long unknown()
     {
-        return fates.getOrDefault(Fate.UNKNOWN, 0L) + fates.getOrDefault(Fate.IN_FLIGHT, 0L);
+        return fates.getOrDefault(AppendState.UNKNOWN, 0L) + fates.getOrDefault(AppendState.IN_FLIGHT, 0L);
     }
 
     private int others()
@@ -123,7 +124,7 @@ final class Tally
         skipped.forEach(json::text);
         json.endObject();
         json.number("acknowledged", durable());
-        json.number("refused", fates.getOrDefault(Fate.REFUSED, 0L));
+        json.number("refused", fates.getOrDefault(AppendState.REFUSED, 0L));
         json.number("unknown", unknown());
         json.beginObject("violations");
         for (final Kind kind : Kind.values())

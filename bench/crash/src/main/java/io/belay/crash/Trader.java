@@ -14,8 +14,8 @@ import io.belay.support.child.ChildProcess;
 final class Trader implements AutoCloseable
 {
     /** Range of event numbers for each incarnation of the process; more than it can use. */
-    private static final long NUMBERS_A_LIFE = 1L << 32;
-    private static final History.Room ROOM = new History.Room(1 << 19, 256, 8192, false);
+    private static final long NUMBERS_PER_INCARNATION = 1L << 32;
+    private static final History.Capacity ROOM = new History.Capacity(1 << 19, 256, 8192, false);
 
     private final Machine machine;
     private final Pair pair;
@@ -25,7 +25,7 @@ final class Trader implements AutoCloseable
     private final Path file;
     private final History history;
     private ChildProcess process;
-    private int lives;
+    private int incarnations;
 
     Trader(final Pair pair, final Machine machine, final int number, final String market, final long seed)
     {
@@ -37,7 +37,7 @@ final class Trader implements AutoCloseable
         isBatching = 1 == number % 2;
         file = pair.shared().resolve(machine.name() + "-trader-" + number + ".history");
         history = History.create(file, ROOM, 1 + (seed >>> 2), List.of(market));
-        lives = number << 16;
+        incarnations = number << 16;
     }
 
     /** Returns the machine on which the process runs, regardless of which node it is connected to. */
@@ -63,9 +63,10 @@ final class Trader implements AutoCloseable
             return;
         }
 
-        final List<String> command = TraderCommand.arguments(place(machine) + "," + place(pair.machine(1 - machine.index())),
-            List.of(market), file, seed + lives, pair.layout().rate(), pair.bench().settings().orders());
-        command.addAll(List.of("--burst-ms", "20", "--first-number", String.valueOf(++lives * NUMBERS_A_LIFE)));
+        final List<String> command =
+            TraderCommand.arguments(nodeArgument(machine) + "," + nodeArgument(pair.machine(1 - machine.index())),
+            List.of(market), file, seed + incarnations, pair.layout().rate(), pair.bench().settings().orders());
+        command.addAll(List.of("--burst-ms", "20", "--first-number", String.valueOf(++incarnations * NUMBERS_PER_INCARNATION)));
         if (isBatching)
         {
             command.add("--batch");
@@ -74,7 +75,7 @@ final class Trader implements AutoCloseable
         process = machine.start("trader", command, false);
     }
 
-    private static String place(final Machine machine)
+    private static String nodeArgument(final Machine machine)
     {
         return machine.name() + "=" + machine.aeronDirectory();
     }
@@ -82,7 +83,7 @@ final class Trader implements AutoCloseable
     /** Returns whether the process is paused or dead, and so will not append until asked to. */
     boolean isAtRest()
     {
-        return history.isAtRest() || !process.isAlive();
+        return history.isIdle() || !process.isAlive();
     }
 
     /** Describes the process for a violation report. */
@@ -97,7 +98,7 @@ final class Trader implements AutoCloseable
     @Override
     public void close()
     {
-        history.wish(History.Wish.END);
+        history.instruction(History.Instruction.END);
         if (null != process)
         {
             process.close();

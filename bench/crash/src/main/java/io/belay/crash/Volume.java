@@ -50,9 +50,9 @@ final class Volume implements AutoCloseable
         }
 
         /** Returns whether this machine can create such a file system. */
-        boolean isThere()
+        boolean exists()
         {
-            return Program.isThere(program);
+            return SystemProgram.exists(program);
         }
     }
 
@@ -65,21 +65,21 @@ final class Volume implements AutoCloseable
     /** Returns the reason why volumes cannot be created on this machine, or null if they can. */
     static String whyNot()
     {
-        final String whyNot = Program.whyNotAsRoot(Kind.EXT4.program, "mount", "umount", "perl");
+        final String whyNot = SystemProgram.whyNotAsRoot(Kind.EXT4.program, "mount", "umount", "perl");
 
         return null != whyNot || Files.exists(Path.of("/dev/loop-control")) ? whyNot : "no loop devices";
     }
 
-    static Volume create(final Kind kind, final Path folder, final String name) throws IOException
+    static Volume create(final Kind kind, final Path directory, final String name) throws IOException
     {
-        final Path image = folder.resolve(name + ".image").toAbsolutePath();
+        final Path image = directory.resolve(name + ".image").toAbsolutePath();
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw"))
         {
             file.setLength(BYTES);
         }
 
-        Program.run(kind.program, "-q", kind.force, image.toString());
-        final Volume volume = new Volume( image, Files.createDirectories(folder.resolve(name)).toAbsolutePath());
+        SystemProgram.run(kind.program, "-q", kind.force, image.toString());
+        final Volume volume = new Volume( image, Files.createDirectories(directory.resolve(name)).toAbsolutePath());
         volume.mount();
 
         return volume;
@@ -97,7 +97,7 @@ final class Volume implements AutoCloseable
             throw new IOException(image + " is closed");
         }
 
-        Program.run("mount", "-o", "loop", image.toString(), mountPoint.toString());
+        SystemProgram.run("mount", "-o", "loop", image.toString(), mountPoint.toString());
         isMounted = true;
         final Path power = mountPoint.resolve(SWITCH);
         if (!Files.exists(power))
@@ -116,7 +116,7 @@ final class Volume implements AutoCloseable
         }
 
         volumes.forEach((volume) -> command.add(volume.mountPoint.resolve(SWITCH).toString()));
-        Program.run(command.toArray(new String[0]));
+        SystemProgram.run(command.toArray(new String[0]));
     }
 
     /** Remounts the file system after a power cut, once no process uses it. */
@@ -136,7 +136,7 @@ final class Volume implements AutoCloseable
             try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw"))
             {
                 final long length = file.length() + Math.max(4096, free - (1 << 20));
-                Program.run("fallocate", "-l", String.valueOf(length), ballast.toString());
+                SystemProgram.run("fallocate", "-l", String.valueOf(length), ballast.toString());
                 final byte[] block = new byte[4096];
                 file.seek(file.length());
                 while (true)
@@ -164,9 +164,9 @@ final class Volume implements AutoCloseable
     {
         if (Files.deleteIfExists(mountPoint.resolve(BALLAST)))
         {
-            try (FileChannel folder = FileChannel.open(mountPoint))
+            try (FileChannel directory = FileChannel.open(mountPoint))
             {
-                folder.force(true);
+                directory.force(true);
             }
         }
     }
@@ -186,7 +186,7 @@ final class Volume implements AutoCloseable
             {
                 if (isMounted)
                 {
-                    Program.run("umount", mountPoint.toString());
+                    SystemProgram.run("umount", mountPoint.toString());
                     isMounted = false;
                 }
             }
@@ -266,7 +266,7 @@ final class Volume implements AutoCloseable
         {
             if (isMounted)
             {
-                Program.run("umount", "-l", mountPoint.toString());
+                SystemProgram.run("umount", "-l", mountPoint.toString());
                 isMounted = false;
             }
         }

@@ -31,7 +31,7 @@
  * owner that counts only its own replica, a retried append that is stored twice, and timestamps that follow the wall clock.
  * Repeat that experiment after changing a check.
  * <p>
- * <b>{@code belay crash kv}</b> simulates power loss under the file of a key-value store, without nodes; see {@code KvCuts}.
+ * <b>{@code belay crash kv}</b> simulates power loss under the file of a key-value store, without nodes; see {@code KvPowerCuts}.
  * <p>
  * <b>Requirements.</b> Power cuts and full disks need root, loop devices, {@code mkfs.ext4} and {@code perl}. Failing or slow
  * disks and clock jumps need a C compiler, which builds a preloaded library that is controlled through shared memory. Network

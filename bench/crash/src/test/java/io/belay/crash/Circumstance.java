@@ -81,7 +81,7 @@ enum Circumstance
         {
             site.service(part).control().disk(FaultControl.Mode.HOLD, 0);
             site.pass(HOLD_MS * steps);
-            site.service(part).control().disk(FaultControl.Mode.WELL, 0);
+            site.service(part).control().disk(FaultControl.Mode.HEALTHY, 0);
         }
     },
     /** Of the owner's machine, which may have the leading coordinator, too. */
@@ -96,8 +96,8 @@ enum Circumstance
                 site.service(coordinator).control().disk(FaultControl.Mode.HOLD, 0);
                 site.service(node).control().disk(FaultControl.Mode.HOLD, 0);
                 site.awaitAcknowledged(1);
-                site.service(coordinator).control().disk(FaultControl.Mode.WELL, 0);
-                site.service(node).control().disk(FaultControl.Mode.WELL, 0);
+                site.service(coordinator).control().disk(FaultControl.Mode.HEALTHY, 0);
+                site.service(node).control().disk(FaultControl.Mode.HEALTHY, 0);
                 site.awaitWell();
             }
         }
@@ -140,9 +140,9 @@ enum Circumstance
         @Override
         void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
         {
-            Program.run("kill", "-STOP", Long.toString(site.service(part).pid()));
+            SystemProgram.run("kill", "-STOP", Long.toString(site.service(part).pid()));
             site.pass(HOLD_MS * steps);
-            Program.run("kill", "-CONT", Long.toString(site.service(part).pid()));
+            SystemProgram.run("kill", "-CONT", Long.toString(site.service(part).pid()));
         }
     },
     DOCUMENTED_PORTS("only the documented ports open")
@@ -150,7 +150,7 @@ enum Circumstance
         @Override
         String whyNot()
         {
-            return Program.isThere("nft") ? null : "no nft";
+            return SystemProgram.exists("nft") ? null : "no nft";
         }
 
         @Override

@@ -26,7 +26,7 @@ class ClassArchiveTest
 
     private static String version(final JavaCommand java) throws IOException
     {
-        return Program.run(java.with(List.of("--version")).toArray(new String[0]));
+        return SystemProgram.run(java.with(List.of("--version")).toArray(new String[0]));
     }
 
     @Test

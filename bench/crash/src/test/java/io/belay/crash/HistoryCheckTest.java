@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.belay.bench.audit.Append;
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import io.belay.bench.audit.Frame;
 import io.belay.bench.audit.Span;
 import io.belay.bench.audit.Violations;
@@ -46,7 +46,7 @@ class HistoryCheckTest
     private static Append append(final long txid)
     {
         return new Append(
-            CLIENT, txid, MARKET, 100 + txid, crc(txid), Fate.DURABLE, txid, EPOCH, hlc(txid), txid * MS,
+            CLIENT, txid, MARKET, 100 + txid, crc(txid), AppendState.DURABLE, txid, EPOCH, hlc(txid), txid * MS,
             txid * MS + MS / 2, 2, false, 1);
     }
 
@@ -66,7 +66,7 @@ class HistoryCheckTest
         return 1000 + txid;
     }
 
-    private static Append ended(final Append append, final Fate fate)
+    private static Append ended(final Append append, final AppendState fate)
     {
         return new Append(
             append.clientId(), append.clientSequence(), append.marketId(), append.number(), append.crc(), fate,
@@ -81,7 +81,7 @@ class HistoryCheckTest
             frame.number(), frame.crc(), frame.entryCrc());
     }
 
-    private Violations check(final List<Span> doubts, final List<Span> silences)
+    private Violations check(final List<Span> doubts, final List<Span> outages)
     {
         final Violations found = new HistoryCheck(appends)
             .holds("alpha", Map.of(MARKET, alpha), doubts)
@@ -90,7 +90,7 @@ class HistoryCheckTest
             .areEqual(Map.of(MARKET, alpha), Map.of(MARKET, beta))
             .isConsistent()
             .violations();
-        found.addAll(new QuorumCheck(appends).isSilent(silences).violations());
+        found.addAll(new QuorumCheck(appends).checkNoAcksDuring(outages).violations());
 
         return found;
     }
@@ -120,7 +120,7 @@ class HistoryCheckTest
         final Frame other = new Frame(MARKET, 6, 5, EPOCH, hlc(5), CLIENT + 1, 5, 999, 1, 1);
         alpha.set(4, other);
         beta.set(4, other);
-        appends.add(new Append(CLIENT + 1, 5, MARKET, 999, 1, Fate.UNKNOWN, 0, 0, 0, MS, 2 * MS, 0, false, 1));
+        appends.add(new Append(CLIENT + 1, 5, MARKET, 999, 1, AppendState.UNKNOWN, 0, 0, 0, MS, 2 * MS, 0, false, 1));
         assertFound(Kind.LOST);
     }
 
@@ -155,7 +155,8 @@ class HistoryCheckTest
     void shouldFlagTwoEventsThatAreThereUnderOneSequence()
     {
         final Append last = appends.get(COUNT - 1);
-        appends.set(COUNT - 1, new Append(CLIENT, 4, MARKET, last.number(), last.crc(), Fate.DURABLE, COUNT, EPOCH, last.hlc(),
+        appends.set(COUNT - 1,
+            new Append(CLIENT, 4, MARKET, last.number(), last.crc(), AppendState.DURABLE, COUNT, EPOCH, last.hlc(),
             last.sentNs(), last.endedNs(), 2, true, 2));
         alpha.set(COUNT - 1, sequenced(alpha.get(COUNT - 1), 4));
         beta.set(COUNT - 1, sequenced(beta.get(COUNT - 1), 4));
@@ -165,7 +166,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagOneTxidThatWasAcknowledgedForTwoAppends()
     {
-        appends.add(new Append(CLIENT, 99, MARKET, 999, 1, Fate.DURABLE, 4, EPOCH, hlc(4), 5 * MS, 6 * MS, 2, false, 1));
+        appends.add(new Append(CLIENT, 99, MARKET, 999, 1, AppendState.DURABLE, 4, EPOCH, hlc(4), 5 * MS, 6 * MS, 2, false, 1));
         assertFound(Kind.DOUBLED);
     }
 
@@ -213,7 +214,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagJournalsThatPartWhereNothingWasAcknowledged()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), Fate.UNKNOWN));
+        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.UNKNOWN));
         beta.remove(COUNT - 1);
         assertFound(Kind.ALTERED);
         assertEquals(0, check().count(Kind.LOST));
@@ -222,7 +223,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagATxidThatIsMissing()
     {
-        appends.set(9, ended(appends.get(9), Fate.UNKNOWN));
+        appends.set(9, ended(appends.get(9), AppendState.UNKNOWN));
         alpha.remove(9);
         beta.remove(9);
         assertFound(Kind.GAP);
@@ -231,7 +232,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagATimestampThatDoesNotIncrease()
     {
-        appends.set(9, ended(appends.get(9), Fate.UNKNOWN));
+        appends.set(9, ended(appends.get(9), AppendState.UNKNOWN));
         alpha.set(9, numbered(frame(10), 10, hlc(9)));
         beta.set(9, numbered(frame(10), 10, hlc(9)));
         assertFound(Kind.TIME);
@@ -240,7 +241,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagWhatWasRefusedAndIsThereAllTheSame()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), Fate.REFUSED));
+        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.REFUSED));
         assertFound(Kind.INVENTED);
     }
 
@@ -297,7 +298,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagAnAppendThatWasRefusedForGoodWhenItWasSentAgain()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), Fate.DISOWNED));
+        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.DISOWNED));
         assertFound(Kind.DISOWNED);
     }
 
@@ -306,7 +307,7 @@ class HistoryCheckTest
     {
         final Append last = appends.get(COUNT - 1);
         appends.set(COUNT - 1, new Append(last.clientId(), COUNT + 1, last.marketId(), last.number(), last.crc(),
-            Fate.UNKNOWN, 0, 0, 0, last.sentNs(), last.endedNs(), 0, false, 2));
+            AppendState.UNKNOWN, 0, 0, 0, last.sentNs(), last.endedNs(), 0, false, 2));
         assertFound(Kind.ALTERED);
     }
 
@@ -314,10 +315,10 @@ class HistoryCheckTest
     void shouldFlagAnAppendAcknowledgedOnOneDiskInATermThatNeedsTwo()
     {
         lastAlone(false);
-        for (final Set<Long> soleEpochs : List.of(Set.<Long>of(), Set.of(ALPHAS_EPOCH - (1 << 16)), Set.of(BETAS_EPOCH)))
+        for (final Set<Long> degradedEpochs : List.of(Set.<Long>of(), Set.of(ALPHAS_EPOCH - (1 << 16)), Set.of(BETAS_EPOCH)))
         {
-            assertEquals(1, new QuorumCheck(appends).isAloneByRight(soleEpochs).violations().count(Kind.UNDUE),
-                soleEpochs::toString);
+            assertEquals(1, new QuorumCheck(appends).checkDegradedAcks(degradedEpochs).violations().count(Kind.UNDUE),
+                degradedEpochs::toString);
         }
     }
 
@@ -373,11 +374,11 @@ class HistoryCheckTest
         lastAlone(false);
         for (final long soleEpoch : new long[]{ALPHAS_EPOCH, ALPHAS_EPOCH + (1 << 16)})
         {
-            assertTrue(new QuorumCheck(appends).isAloneByRight(Set.of(soleEpoch)).violations().isEmpty());
+            assertTrue(new QuorumCheck(appends).checkDegradedAcks(Set.of(soleEpoch)).violations().isEmpty());
         }
 
         lastAlone(true);
-        assertTrue(new QuorumCheck(appends).isAloneByRight(Set.of(BETAS_EPOCH)).violations().isEmpty(),
+        assertTrue(new QuorumCheck(appends).checkDegradedAcks(Set.of(BETAS_EPOCH)).violations().isEmpty(),
             "an heir answers for what it has inherited from another node");
     }
 
@@ -399,7 +400,7 @@ class HistoryCheckTest
         }
 
         assertTrue(check().isEmpty(), () -> check().toString());
-        appends.set(COUNT - 1, alone(ended(again, Fate.UNKNOWN), false, 1));
+        appends.set(COUNT - 1, alone(ended(again, AppendState.UNKNOWN), false, 1));
         assertFound(Kind.REORDERED);
     }
 
@@ -419,7 +420,7 @@ class HistoryCheckTest
     @Test
     void shouldPassAnAppendOfUnknownFateThatIsThereOrIsNot()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), Fate.UNKNOWN));
+        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.UNKNOWN));
         assertTrue(check().isEmpty(), () -> check().toString());
         alpha.remove(COUNT - 1);
         beta.remove(COUNT - 1);
@@ -441,9 +442,9 @@ class HistoryCheckTest
     void shouldPassAnAcknowledgementThatIsHeardInASilenceOfWhatWasSentBefore()
     {
         final Append last = appends.get(COUNT - 1);
-        appends.set(COUNT - 1, new Append(CLIENT, COUNT, MARKET, last.number(), last.crc(), Fate.DURABLE, COUNT, EPOCH,
+        appends.set(COUNT - 1, new Append(CLIENT, COUNT, MARKET, last.number(), last.crc(), AppendState.DURABLE, COUNT, EPOCH,
             last.hlc(), last.sentNs(), 9_000 * MS, 2, false, 1));
-        final Span silence = new Span(COUNT * MS + 1, 10_000 * MS, "its node was killed");
-        assertTrue(check(List.of(), List.of(silence)).isEmpty(), () -> check(List.of(), List.of(silence)).toString());
+        final Span outage = new Span(COUNT * MS + 1, 10_000 * MS, "its node was killed");
+        assertTrue(check(List.of(), List.of(outage)).isEmpty(), () -> check(List.of(), List.of(outage)).toString());
     }
 }

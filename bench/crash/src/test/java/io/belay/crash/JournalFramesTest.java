@@ -1,7 +1,7 @@
 package io.belay.crash;
 
 import io.belay.bench.audit.Append;
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import io.belay.bench.audit.Frame;
 import io.belay.bench.audit.JournalFrames;
 import io.belay.bench.audit.Violations;
@@ -72,7 +72,7 @@ class JournalFramesTest
             .clientId(1).clientSequence(number).crc32c(0)
             .putBytes(bytes, 0, bytes.capacity());
         seal(journal, frame.encodedLength());
-        appends.add(new Append(1, number, MARKET, number, crc.compute(bytes, 0, bytes.capacity()), Fate.DURABLE, txid,
+        appends.add(new Append(1, number, MARKET, number, crc.compute(bytes, 0, bytes.capacity()), AppendState.DURABLE, txid,
             EPOCH, (NOW_MS << 16) + number, number * 10, number * 10 + 5, 2, false, 1));
     }
 
@@ -140,7 +140,7 @@ class JournalFramesTest
             append(journal, 2, 2);
             journal.sync();
             final JournalFrames first = JournalFrames.read(directory, 0);
-            final Checked checked = Checked.nothing(1).and(List.of(2), first, first);
+            final CheckedPrefix checked = CheckedPrefix.nothing(1).and(List.of(2), first, first);
 
             append(journal, 3, 3);
             append(journal, 5, 4);

@@ -44,7 +44,7 @@ final class PrivateMachine implements AutoCloseable
         }
 
         return List.of("unshare", "nsenter", "mount", "ip", "perl").stream()
-            .filter((name) -> !Program.isThere(name)).findFirst().map((name) -> "no " + name).orElse(null);
+            .filter((name) -> !SystemProgram.exists(name)).findFirst().map((name) -> "no " + name).orElse(null);
     }
 
     /** @param names of hosts, each behind its address. */
@@ -88,7 +88,7 @@ final class PrivateMachine implements AutoCloseable
             {
                 final PrivateMachine one = machines.get(i - 1);
                 final PrivateMachine other = machines.get(j - 1);
-                Program.run("ip", "link", "add", "to" + j, "netns", one.pid(), "type", "veth",
+                SystemProgram.run("ip", "link", "add", "to" + j, "netns", one.pid(), "type", "veth",
                     "peer", "name", "to" + i, "netns", other.pid());
                 one.plug(i, j);
                 other.plug(j, i);
@@ -122,7 +122,7 @@ final class PrivateMachine implements AutoCloseable
     {
         final List<String> words = new ArrayList<>(enter());
         words.addAll(List.of(command));
-        Program.run(words.toArray(new String[0]));
+        SystemProgram.run(words.toArray(new String[0]));
     }
 
     /** What a command begins with that is to run there. */

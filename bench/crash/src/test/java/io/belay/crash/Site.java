@@ -32,7 +32,7 @@ final class Site implements AutoCloseable
     /** Those whose files are on a disk of their own. */
     static final Set<SitePart> ON_VOLUMES = EnumSet.of(SitePart.ALPHA, SitePart.C1, SitePart.READER);
 
-    private static final History.Room ROOM = new History.Room(1 << 19, 256, 8192, false);
+    private static final History.Capacity ROOM = new History.Capacity(1 << 19, 256, 8192, false);
     private static final int SHARED_MEGABYTES = 600;
     private static final long LOOK_MS = 50;
     private static final long STALL_LIMIT_MS = 180_000;
@@ -50,7 +50,7 @@ final class Site implements AutoCloseable
     private Site(final Path folder) throws IOException, InterruptedException
     {
         this.folder = folder.toAbsolutePath();
-        classes = new ClassArchive(folder, JavaCommand.ofThisProcess(), Workbench.JVM_FLAGS);
+        classes = new ClassArchive(folder, JavaCommand.ofThisProcess(), CrashEnvironment.JVM_FLAGS);
         final FaultLibrary library = FaultLibrary.compile(folder);
         history = History.create(folder.resolve("history"), ROOM, 7, List.of(SitePart.MARKET));
         SitePart.writeConfiguration(folder.resolve("belay.properties"));

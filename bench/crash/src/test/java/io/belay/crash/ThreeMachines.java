@@ -102,7 +102,7 @@ final class ThreeMachines implements AutoCloseable
     private ThreeMachines(final Path folder) throws IOException
     {
         this.folder = folder.toAbsolutePath();
-        classes = new ClassArchive(folder, JavaCommand.ofThisProcess(), Workbench.JVM_FLAGS);
+        classes = new ClassArchive(folder, JavaCommand.ofThisProcess(), CrashEnvironment.JVM_FLAGS);
         library = FaultLibrary.compile(folder);
     }
 
@@ -163,7 +163,7 @@ final class ThreeMachines implements AutoCloseable
     {
         final List<String> command = new ArrayList<>(machines.get(2).enter());
         command.addAll(classes.java().running(
-            DistantTrader.class, List.of(MARKET, "" + APPENDS, "alpha=m1:20125", "beta=m2:20125")));
+            RemoteTraderProgram.class, List.of(MARKET, "" + APPENDS, "alpha=m1:20125", "beta=m2:20125")));
         trader = ChildProcess.start("trader", command, "READY", folder.resolve("trader.log"), acks);
         if (!trader.awaitReady(TimeUnit.NANOSECONDS.toMillis(WAIT_NS)))
         {

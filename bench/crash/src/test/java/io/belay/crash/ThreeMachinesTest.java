@@ -60,7 +60,7 @@ class ThreeMachinesTest
 
             site.service("alpha").control().disk(FaultControl.Mode.HOLD, 0);
             site.awaitW(1);
-            site.service("alpha").control().disk(FaultControl.Mode.WELL, 0);
+            site.service("alpha").control().disk(FaultControl.Mode.HEALTHY, 0);
             site.awaitW(2);
             say("the disk of the owner's machine stands still");
 

@@ -27,7 +27,7 @@ enum Act
     DEATH_OF_ALL(8, false, SimActs::killAll),
     PAUSE(8, false, SimActs::pause),
     SLOW_SYNC(10, false, SimActs::slowSync),
-    HOLD(50, false, (acts) -> acts.network().hold()),
+    HOLD(50, false, (acts) -> acts.network().togglePause()),
     LOSE_MESSAGES(40, false, (acts) -> acts.network().loseTail()),
     RESET_CONNECTION(15, false, (acts) -> acts.network().endLane()),
     DAMAGE_MESSAGE(30, false, (acts) -> acts.network().damage()),
@@ -44,8 +44,8 @@ enum Act
     LOST_DISK(6, true, SimActs::loseDisk),
     OPERATOR(14, true, SimActs::command),
     PLANNED_STOP(16, true, SimActs::leave, Mix::stopsNodes),
-    GROUP_ELECTION(20, false, (acts) -> acts.group().elect(), Mix::isArbitrated),
-    GROUP_PAUSE(40, false, (acts) -> acts.group().pause(), Mix::isArbitrated),
+    GROUP_ELECTION(20, false, (acts) -> acts.coordinators().elect(), Mix::isArbitrated),
+    GROUP_PAUSE(40, false, (acts) -> acts.coordinators().pause(), Mix::isArbitrated),
     GROUP_CUT_OFF(6, false, SimActs::cutOffFromGroup, Mix::isArbitrated),
     /** Without these, both nodes of a market would rarely compete to run at W=1. */
     MORE_PARTITIONS(40, false, (acts) -> acts.network().partition(), Mix::isArbitrated),
@@ -61,12 +61,12 @@ enum Act
     SPLIT_BATCH(6, false, SimActs::splitBatch, Mix.BATCHES::equals),
     ENTRIES(60, true, (acts) -> acts.files().append(), Mix.FILES::equals),
     SYNC(40, true, (acts) -> acts.files().sync(), Mix.FILES::equals),
-    HOUSEKEEPING(30, true, (acts) -> acts.files().keepHouse(), Mix.FILES::equals),
+    HOUSEKEEPING(30, true, (acts) -> acts.files().runHousekeeping(), Mix.FILES::equals),
     POWER_CUT(8, true, (acts) -> acts.files().cut(), Mix.FILES::equals),
     POWER_CUT_IN_A_FORCE(12, true, (acts) -> acts.files().cutAtForce(), Mix.FILES::equals),
     REFUSED_FORCE(4, false, (acts) -> acts.files().refuseForce(), Mix.FILES::equals),
     FULL_FILES(6, false, (acts) -> acts.files().fill(), Mix.FILES::equals),
-    BIT_FLIP(10, false, (acts) -> acts.files().rot(), Mix.FILES::equals),
+    BIT_FLIP(10, false, (acts) -> acts.files().flipBit(), Mix.FILES::equals),
     RESTART_IN_ORDER(4, false, (acts) -> acts.files().restart(), Mix.FILES::equals),
     TICKS(60, true, (acts) -> acts.leaders().pass(50_000_000), Mix.LEADERS::equals),
     LEADER_TIMEOUT(4, true, (acts) -> acts.leaders().pass(700_000_000), Mix.LEADERS::equals),
@@ -136,18 +136,18 @@ enum Act
     /**
      * Draws the weight of this act for one run. Acts that represent normal operation have a fixed weight.
      *
-     * @param wildness factor by which this run has more faults than the calmest runs.
+     * @param faultIntensity factor by which this run has more faults than the calmest runs.
      */
-    int weight(final Mix mix, final Dice dice, final int wildness)
+    int weight(final Mix mix, final SimRandom random, final int faultIntensity)
     {
-        final boolean isWanted = dice.nextBoolean() || isAlways;
-        final int taste = 1 + dice.nextInt(weightMax);
-        final int share = mix.storesSnapshots() || (Mix.KV == mix && !isAlways) ? (taste + 3) / 4 : taste;
+        final boolean isWanted = random.nextBoolean() || isAlways;
+        final int randomWeight = 1 + random.nextInt(weightMax);
+        final int share = mix.storesSnapshots() || (Mix.KV == mix && !isAlways) ? (randomWeight + 3) / 4 : randomWeight;
 
-        return !isIn(mix) || !isWanted ? 0 : isLife() ? weightMax : share * wildness;
+        return !isIn(mix) || !isWanted ? 0 : isNormalOperation() ? weightMax : share * faultIntensity;
     }
 
-    private boolean isLife()
+    private boolean isNormalOperation()
     {
         return switch (this)
         {

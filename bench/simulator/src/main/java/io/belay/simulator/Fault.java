@@ -35,7 +35,7 @@ enum Fault
     POWER_CUT,
     BIT_FLIP;
 
-    String inWords()
+    String describe()
     {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

@@ -142,20 +142,20 @@ final class FaultyClasses extends ClassLoader
     /** Builds the compiler's class path from the locations of loaded classes, because a test runner may hide its class path. */
     private static String classPath()
     {
-        final Set<String> places = new LinkedHashSet<>();
+        final Set<String> locations = new LinkedHashSet<>();
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
             BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarketWriter.class, BelayStore.class,
             Applier.class, CallGuard.class, DirectBuffer.class))
         {
-            places.add(placeOf(type));
+            locations.add(locationOf(type));
         }
 
         for (final String name : OF_THE_JOURNAL)
         {
             try
             {
-                places.add(placeOf(Class.forName(name, false, FaultyClasses.class.getClassLoader())));
+                locations.add(locationOf(Class.forName(name, false, FaultyClasses.class.getClassLoader())));
             }
             catch (final ClassNotFoundException ex)
             {
@@ -163,10 +163,10 @@ final class FaultyClasses extends ClassLoader
             }
         }
 
-        return String.join(java.io.File.pathSeparator, places);
+        return String.join(java.io.File.pathSeparator, locations);
     }
 
-    private static String placeOf(final Class<?> type)
+    private static String locationOf(final Class<?> type)
     {
         try
         {

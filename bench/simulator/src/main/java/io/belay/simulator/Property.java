@@ -35,7 +35,7 @@ enum Property
     S17("readers receive exactly the committed frames"),
     /**
      * An append with an early acknowledgement is in both journals, and is lost only by crashes before the fsync; see
-     * {@link SimHeld}.
+     * {@link SimEarlyAcks}.
      */
     HELD("an early-acknowledged append survives the crash of either node"),
     /** Once all faults are healed, the coordinators know the replica set of each market and the snapshots of each node. */
@@ -81,11 +81,11 @@ enum Property
     /** No {@code assert} statement of the product fails. */
     ASSERTED("internal assertions hold");
 
-    private final String words;
+    private final String text;
 
-    Property(final String words)
+    Property(final String text)
     {
-        this.words = words;
+        this.text = text;
     }
 
     void check(final boolean holds, final Supplier<String> details)
@@ -107,6 +107,6 @@ enum Property
     @Override
     public String toString()
     {
-        return name() + " (" + words + ")";
+        return name() + " (" + text + ")";
     }
 }

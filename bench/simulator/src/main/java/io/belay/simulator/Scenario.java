@@ -11,7 +11,7 @@ enum Scenario
     /**
      * R1: an owner that ran at W=1 has passed the degraded-mode permit to its standby, and has forgotten that after a restart.
      */
-    ALONE_WITHOUT_THE_RIGHT(SimScript::goAloneWithoutTheRight),
+    ALONE_WITHOUT_THE_RIGHT(SimScript::runDegradedWithoutPermit),
     /** R1: the owner crashes, and no operator intervenes. */
     OWNER_DIES_UNATTENDED(Mix.HEIRS, SimScript::dieUnattended),
     /** R20: the owner and the standby shut down gracefully in turn; the remaining node continues before the other has exited. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 record Schedule(long seed, Mix mix, List<Step> steps)
 {
     private static final int STEP_COUNT = 500;
-    private static final int WILDNESS_MAX = 4;
+    private static final int FAULT_INTENSITY_MAX = 4;
     /** Fewer steps, because each takes about a millisecond rather than microseconds. */
     private static final int FILES_STEP_COUNT = 100;
 
@@ -25,14 +25,14 @@ record Schedule(long seed, Mix mix, List<Step> steps)
 
     static Schedule of(final long seed, final Mix mix)
     {
-        final Dice dice = new Dice(Dice.mix(seed));
+        final SimRandom random = new SimRandom(SimRandom.mix(seed));
         final Act[] acts = Stream.of(Act.values()).filter((act) -> act.isKnownIn(mix)).toArray(Act[]::new);
         final int[] weights = new int[acts.length];
-        final int wildness = 1 + dice.nextInt(WILDNESS_MAX);
+        final int faultIntensity = 1 + random.nextInt(FAULT_INTENSITY_MAX);
         int sum = 0;
         for (int i = 0; i < acts.length; i++)
         {
-            weights[i] = acts[i].weight(mix, dice, wildness);
+            weights[i] = acts[i].weight(mix, random, faultIntensity);
             sum += weights[i];
         }
 
@@ -40,14 +40,14 @@ record Schedule(long seed, Mix mix, List<Step> steps)
         final List<Step> steps = new ArrayList<>(count);
         for (int i = 0; i < count; i++)
         {
-            int left = dice.nextInt(sum);
+            int left = random.nextInt(sum);
             int next = 0;
             while (left >= weights[next])
             {
                 left -= weights[next++];
             }
 
-            steps.add(new Step(acts[next], dice.nextLong()));
+            steps.add(new Step(acts[next], random.nextLong()));
         }
 
         return new Schedule(seed, mix, steps);

@@ -18,7 +18,7 @@ final class SimActs
     private static final long UNKNOWN_MARKET = 4711;
 
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final SimNetworkFaults network;
     private final SimDiskFaults disks;
     private final SimFiles files;
@@ -31,7 +31,7 @@ final class SimActs
     SimActs(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
         network = new SimNetworkFaults(world);
         disks = new SimDiskFaults(world);
         files = Mix.FILES == world.mix() ? new SimFiles(world) : null;
@@ -73,11 +73,11 @@ final class SimActs
 
     void run(final Schedule.Step step)
     {
-        dice.seed(step.seed());
+        random.seed(step.seed());
         step.act().run.accept(this);
         if (world.mix().hasNodes())
         {
-            disks.look();
+            disks.updateDiskStates();
         }
     }
 
@@ -86,9 +86,9 @@ final class SimActs
         return world.store();
     }
 
-    SimCoordinators group()
+    SimCoordinators coordinators()
     {
-        return world.group();
+        return world.coordinators();
     }
 
     SimNetworkFaults network()
@@ -103,30 +103,30 @@ final class SimActs
 
     void cutOffFromGroup()
     {
-        world.group().cutOrJoin(anyNode());
+        world.coordinators().cutOrJoin(anyNode());
     }
 
     private SimNode anyNode()
     {
-        return dice.any(world.nodes());
+        return random.any(world.nodes());
     }
 
     private SimNode anyRunningNode()
     {
-        return dice.any(world.nodes().stream().filter(SimNode::isRunning).toList());
+        return random.any(world.nodes().stream().filter(SimNode::isRunning).toList());
     }
 
     void work()
     {
         final SimNode node = anyNode();
         world.advance(10_000);
-        for (int i = dice.nextInt(3); i >= 0; i--)
+        for (int i = random.nextInt(3); i >= 0; i--)
         {
-            if (world.mix().storesSnapshots() && dice.oneIn(3))
+            if (world.mix().storesSnapshots() && random.oneIn(3))
             {
                 node.stepSnapshots();
             }
-            else if (dice.nextBoolean())
+            else if (random.nextBoolean())
             {
                 node.stepOwner();
             }
@@ -139,12 +139,12 @@ final class SimActs
 
     void moment()
     {
-        world.advance(dice.nextLong(5_000_000));
+        world.advance(random.nextLong(5_000_000));
     }
 
     void beats()
     {
-        world.pass(dice.nextLong(SimNode.HEARTBEAT_NS * 3));
+        world.pass(random.nextLong(SimNode.HEARTBEAT_NS * 3));
     }
 
     void round()
@@ -154,16 +154,16 @@ final class SimActs
 
     void timeout()
     {
-        world.pass(dice.nextLong(2 * SimNode.REPLICA_TIMEOUT_NS));
+        world.pass(random.nextLong(2 * SimNode.REPLICA_TIMEOUT_NS));
     }
 
     /** Suspends all machines for many minutes, with brief wake-ups in between. Dead nodes are not restarted. */
     void sleep()
     {
-        for (int i = dice.nextInt(4); i >= 0; i--)
+        for (int i = random.nextInt(4); i >= 0; i--)
         {
-            world.advance(dice.nextLong(SLEEP_MAX_NS));
-            world.pass(dice.nextLong(SimNode.HEARTBEAT_NS * 3));
+            world.advance(random.nextLong(SLEEP_MAX_NS));
+            world.pass(random.nextLong(SimNode.HEARTBEAT_NS * 3));
         }
     }
 
@@ -171,19 +171,19 @@ final class SimActs
     {
         final SimNode node = anyNode();
         final List<SimClient> clients = new ArrayList<>(world.clients());
-        clients.removeIf((client) -> client.node != node || (client.isGone() && dice.nextInt(4) > 0));
+        clients.removeIf((client) -> client.node != node || (client.isGone() && random.nextInt(4) > 0));
         if (clients.size() < 2)
         {
-            world.addClient(node, dice.nextBoolean() ? 0 : 1 + world.clients().size());
+            world.addClient(node, random.nextBoolean() ? 0 : 1 + world.clients().size());
         }
 
-        final SimClient client = dice.any(clients);
+        final SimClient client = random.any(clients);
         if (null != client)
         {
-            for (int i = dice.nextInt(6); i >= 0; i--)
+            for (int i = random.nextInt(6); i >= 0; i--)
             {
-                final long marketId = dice.oneIn(60) ? UNKNOWN_MARKET : nextMarket().marketId();
-                if (null == store() || store().bears(marketId))
+                final long marketId = random.oneIn(60) ? UNKNOWN_MARKET : nextMarket().marketId();
+                if (null == store() || store().acceptsPlainAppends(marketId))
                 {
                     client.append(marketId);
                 }
@@ -194,9 +194,9 @@ final class SimActs
     /** Appends form batches only if they go to the same market. */
     private MarketDefinition nextMarket()
     {
-        if (Mix.BATCHES != world.mix() || null == lastMarket || dice.oneIn(6))
+        if (Mix.BATCHES != world.mix() || null == lastMarket || random.oneIn(6))
         {
-            lastMarket = dice.any(world.markets());
+            lastMarket = random.any(world.markets());
         }
 
         return lastMarket;
@@ -219,9 +219,9 @@ final class SimActs
         final SimNode node = anyNode();
         world.becomeLossy();
         world.inject(Fault.FULL_DISK, () -> "the disk of " + node + " fills up for a moment");
-        node.disk.journal().fullAfter(1 + dice.nextInt(3));
+        node.disk.journal().fullAfter(1 + random.nextInt(3));
         node.stepJournal();
-        world.pass(dice.nextLong(2 * SimNode.HEARTBEAT_NS));
+        world.pass(random.nextLong(2 * SimNode.HEARTBEAT_NS));
         node.disk.journal().full(false);
     }
 
@@ -249,15 +249,15 @@ final class SimActs
         final SimNode node = anyNode();
         final List<SimTrader> traders = world.traders();
         traders.stream().filter((trader) -> !trader.isUsable()).toList().forEach(world::end);
-        if (traders.size() < TRADERS_MAX && node.isRunning() && (traders.isEmpty() || dice.oneIn(20)))
+        if (traders.size() < TRADERS_MAX && node.isRunning() && (traders.isEmpty() || random.oneIn(20)))
         {
             world.addTrader(node);
         }
 
-        final SimTrader trader = dice.any(traders);
+        final SimTrader trader = random.any(traders);
         if (null != trader)
         {
-            for (int i = dice.nextInt(6); i >= 0; i--)
+            for (int i = random.nextInt(6); i >= 0; i--)
             {
                 trader.append(nextMarket());
             }
@@ -267,11 +267,11 @@ final class SimActs
     /** Pauses or terminates a trading process. */
     void disturbTrader()
     {
-        final SimTrader trader = dice.any(world.traders());
-        if (null != trader && dice.oneIn(4))
+        final SimTrader trader = random.any(world.traders());
+        if (null != trader && random.oneIn(4))
         {
             final SimNode node = anyNode();
-            if (node.isRunning() && dice.nextBoolean())
+            if (node.isRunning() && random.nextBoolean())
             {
                 world.inject(Fault.CLIENT_DEATH, () -> trader + " is killed, and restarts at " + node);
                 world.succeed(trader, node);
@@ -284,7 +284,7 @@ final class SimActs
         }
         else if (null != trader)
         {
-            final long durationNs = dice.nextLong(3 * SimNode.REPLICA_TIMEOUT_NS);
+            final long durationNs = random.nextLong(3 * SimNode.REPLICA_TIMEOUT_NS);
             world.inject(Fault.PROCESS_PAUSE, () -> trader + " is paused for " + durationNs / 1_000_000 + " ms");
             trader.pause(durationNs);
         }
@@ -296,12 +296,12 @@ final class SimActs
      */
     void appendAgain()
     {
-        final SimClient client = dice.any(world.clients().stream().filter(SimClient::isInDoubt).toList());
+        final SimClient client = random.any(world.clients().stream().filter(SimClient::isInDoubt).toList());
         if (null == client)
         {
             forge();
         }
-        else if (client.isReady() && dice.nextInt(4) > 0)
+        else if (client.isReady() && random.nextInt(4) > 0)
         {
             client.repeatOpenAppends();
         }
@@ -313,7 +313,7 @@ final class SimActs
 
     private void forge()
     {
-        final SimClient client = dice.any(
+        final SimClient client = random.any(
             world.clients().stream().filter((each) -> 0 != each.clientId && each.isReady()).toList());
         final SimAppend append = null == client ? null : client.anyDurable();
         if (null != append)
@@ -361,7 +361,7 @@ final class SimActs
         final SimNode node = anyRunningNode();
         if (null != node)
         {
-            final long durationNs = dice.nextLong(3 * SimNode.REPLICA_TIMEOUT_NS);
+            final long durationNs = random.nextLong(3 * SimNode.REPLICA_TIMEOUT_NS);
             world.inject(Fault.PROCESS_PAUSE, () -> node + " is paused for " + durationNs / 1_000_000 + " ms");
             node.pause(durationNs);
         }
@@ -375,14 +375,14 @@ final class SimActs
         world.nodes().forEach(SimNode::stepOwner);
         world.nodes().forEach(SimNode::stepJournal);
         world.nodes().forEach(SimNode::stepOwner);
-        if (dice.nextBoolean())
+        if (random.nextBoolean())
         {
             anyNode().stepJournal();
         }
 
         for (final SimNode node : world.nodes())
         {
-            if (node.isHolding() && dice.nextBoolean())
+            if (node.hasUnsyncedEntries() && random.nextBoolean())
             {
                 world.kill(node);
             }
@@ -394,7 +394,7 @@ final class SimActs
         final SimNode node = anyRunningNode();
         if (null != node)
         {
-            final long slowNs = dice.nextLong(SimNode.REPLICA_TIMEOUT_NS);
+            final long slowNs = random.nextLong(SimNode.REPLICA_TIMEOUT_NS);
             final boolean isHung = 1 == world.seed() % 4 && 0 == slowNs % 3; // Draws no random number, to keep other runs stable.
             final long durationNs = isHung ? 8 * SimNode.DISK_TIMEOUT_NS : slowNs;
             world.inject(Fault.SLOW_DISK, () -> node + " waits for its disk for " + durationNs / 1_000_000 + " ms");
@@ -405,7 +405,7 @@ final class SimActs
     void fill()
     {
         final SimNode node = anyNode();
-        final boolean isFull = dice.nextInt(3) > 0;
+        final boolean isFull = random.nextInt(3) > 0;
         if (isFull)
         {
             world.becomeLossy();
@@ -430,7 +430,7 @@ final class SimActs
     {
         final SimNode node = anyNode();
         final long maxMs = 0 == world.seed() % 4 ? FAR_JUMP_MAX_MS : WALL_JUMP_MAX_MS;
-        final long offsetMs = dice.nextLong(-maxMs, maxMs);
+        final long offsetMs = random.nextLong(-maxMs, maxMs);
         world.inject(Fault.CLOCK_JUMP, () -> "the wall clock of " + node + " is offset by " + offsetMs + " ms");
         node.jump(offsetMs);
     }
@@ -444,11 +444,11 @@ final class SimActs
 
     void disturbClient()
     {
-        final SimClient client = dice.any(world.clients());
+        final SimClient client = random.any(world.clients());
         if (null != client && client.isReady())
         {
             world.inject(Fault.CLIENT_DEATH, () -> client + " exits");
-            if (dice.nextBoolean())
+            if (random.nextBoolean())
             {
                 client.die();
             }
@@ -473,7 +473,7 @@ final class SimActs
     {
         final SimNode node = anyRunningNode();
         final SimClient client = null == node ? null :
-            dice.any(world.clients().stream().filter((each) -> each.node == node && each.isReady()).toList());
+            random.any(world.clients().stream().filter((each) -> each.node == node && each.isReady()).toList());
         if (null == client)
         {
             world.addClient(anyNode());
@@ -484,7 +484,7 @@ final class SimActs
         world.ledger().markets().forEach((market) ->
         {
             final boolean isOwned = node.owns(market.definition.marketId());
-            if (null != market.lastPromised() && (isOwned || dice.oneIn(10)))
+            if (null != market.lastAcknowledged() && (isOwned || random.oneIn(10)))
             {
                 storeSnapshot(client, market);
             }
@@ -494,14 +494,14 @@ final class SimActs
     /** Stores a snapshot, usually at the newest txid, and sometimes at an old txid or one that does not exist yet. */
     private void storeSnapshot(final SimClient client, final SimMarket market)
     {
-        final long last = market.lastPromised().txid;
-        if (dice.oneIn(20))
+        final long last = market.lastAcknowledged().txid;
+        if (random.oneIn(20))
         {
-            client.store(market, last + 1_000, new byte[1 + dice.nextInt(2_000)]);
+            client.store(market, last + 1_000, new byte[1 + random.nextInt(2_000)]);
         }
         else
         {
-            final long txid = dice.oneIn(5) ? 1 + dice.nextLong(last) : last;
+            final long txid = random.oneIn(5) ? 1 + random.nextLong(last) : last;
             client.store(market, txid, world.archive().stateAfter(market, txid));
         }
     }
@@ -525,16 +525,16 @@ final class SimActs
         {
             final List<MarketDefinition> orphans =
                 world.markets().stream().filter((market) -> lost.owns(market.marketId())).toList();
-            final List<SimNode> heirs = orphans.stream().map((market) -> disks.otherHolder(market, lost)).toList();
+            final List<SimNode> successors = orphans.stream().map((market) -> disks.otherHolder(market, lost)).toList();
             world.kill(lost);
             lost.replaceDisk();
-            for (int i = 0; i < heirs.size(); i++)
+            for (int i = 0; i < successors.size(); i++)
             {
-                final SimClient operator = world.addClient(heirs.get(i));
+                final SimClient operator = world.addClient(successors.get(i));
                 world.pass(SimNode.HEARTBEAT_NS);
                 if (operator.isReady())
                 {
-                    operator.command(Command.PROMOTE, orphans.get(i), heirs.get(i), true);
+                    operator.command(Command.PROMOTE, orphans.get(i), successors.get(i), true);
                 }
             }
         }
@@ -553,15 +553,15 @@ final class SimActs
             return;
         }
 
-        final MarketDefinition market = dice.any(world.markets());
-        final SimNode other = dice.any(world.nodes().stream().filter((each) -> each != node).toList());
+        final MarketDefinition market = random.any(world.markets());
+        final SimNode other = random.any(world.nodes().stream().filter((each) -> each != node).toList());
         final Command command = anyCommand();
-        dice.any(clients).command(command, market, other, false);
+        random.any(clients).command(command, market, other, false);
     }
 
     private Command anyCommand()
     {
-        final int any = dice.nextInt(6);
+        final int any = random.nextInt(6);
 
         return world.mix().nodeCount > 2 && any < 2 ? Command.ASSIGN : any < 4 ? Command.PROMOTE : Command.HANDOVER;
     }
@@ -569,8 +569,8 @@ final class SimActs
     /** Heals all faults: restarts nodes that are dead or had an fsync fail, and ends stale sources. */
     void stop()
     {
-        dice.seed(world.seed());
-        world.calmDown();
+        random.seed(world.seed());
+        world.endFaults();
         for (final SimNode node : world.nodes())
         {
             node.wake();

@@ -51,7 +51,7 @@ final class SimArchive
         world.tally().snapshotCodes.add(code);
         if (SnapshotCode.RECEIVED != code && SnapshotCode.AGAIN != code)
         {
-            world.tell(() -> "the client at " + node + " gets a response for its snapshot as of txid " + txid + ": " + code);
+            world.trace(() -> "the client at " + node + " gets a response for its snapshot as of txid " + txid + ": " + code);
         }
 
         if (SnapshotCode.STORED == code)

@@ -16,13 +16,13 @@ import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.FileSnapshots;
 import io.belay.files.cold.GuardedStore;
 import io.belay.files.cold.MarketCheck;
+import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.MarketPlan;
 import io.belay.files.cold.MemorySpool;
 import io.belay.files.cold.MemoryStore;
 import io.belay.files.cold.RebuildGoal;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.cold.Story;
 import io.belay.files.cold.UploadProgress;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
@@ -39,7 +39,7 @@ import org.agrona.DirectBuffer;
 final class SimBackup
 {
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final ColdConfig config;
     private final MemoryStore store = new MemoryStore();
     private final List<Writer> writers = new ArrayList<>();
@@ -49,19 +49,19 @@ final class SimBackup
     SimBackup(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
-        final long keepMs = dice.nextBoolean() ? 0 : TimeUnit.NANOSECONDS.toMillis(20 * SimNode.HEARTBEAT_NS);
-        config = new ColdConfig(8, 1_400, 3 * SimNode.HEARTBEAT_NS, dice.nextInt(3), keepMs);
+        random = world.random();
+        final long keepMs = random.nextBoolean() ? 0 : TimeUnit.NANOSECONDS.toMillis(20 * SimNode.HEARTBEAT_NS);
+        config = new ColdConfig(8, 1_400, 3 * SimNode.HEARTBEAT_NS, random.nextInt(3), keepMs);
         world.nodes().forEach((node) -> world.markets().forEach((market) -> writers.add(new Writer(node, market))));
-        store.failWhen(() -> 0 != failingOneIn && dice.oneIn(failingOneIn));
+        store.failWhen(() -> 0 != failingOneIn && random.oneIn(failingOneIn));
     }
 
     /** Runs a duty cycle of one writer, and sometimes a check. */
     void work()
     {
-        final Writer writer = dice.any(writers);
+        final Writer writer = random.any(writers);
         writer.upload();
-        if (dice.oneIn(3))
+        if (random.oneIn(3))
         {
             writer.check();
         }
@@ -71,10 +71,10 @@ final class SimBackup
 
     void disturb()
     {
-        final Writer writer = dice.any(writers);
+        final Writer writer = random.any(writers);
         final List<String> names = store.objects.keySet().stream()
             .filter((name) -> ObjectName.parse(name).marketId() == writer.market.marketId()).toList();
-        final int kind = dice.nextInt(4);
+        final int kind = random.nextInt(4);
         if (0 == kind)
         {
             world.inject(Fault.PROCESS_DEATH, () -> writer + " dies");
@@ -82,12 +82,12 @@ final class SimBackup
         }
         else if (1 == kind || names.isEmpty())
         {
-            failingOneIn = dice.nextBoolean() ? 0 : 5 + dice.nextInt(20);
+            failingOneIn = random.nextBoolean() ? 0 : 5 + random.nextInt(20);
             world.inject(Fault.FAILING_STORE, () -> "the object store fails one call in " + failingOneIn);
         }
         else
         {
-            final String name = dice.any(names);
+            final String name = random.any(names);
             world.inject(Fault.FAILING_STORE, () -> name + (2 == kind ? " is lost" : " is truncated"));
             store.objects.compute(name, (unused, bytes) -> 2 == kind ? null : new byte[0]);
             writers.stream().filter((each) -> each.market.equals(writer.market)).forEach((each) -> each.isExempt = true);
@@ -163,11 +163,11 @@ final class SimBackup
             }
             catch (final IOException ex)
             {
-                world.tell(() -> this + ": " + ex.getClass().getSimpleName());
+                world.trace(() -> this + ": " + ex.getClass().getSimpleName());
             }
             catch (final ReaderException ex)
             {
-                world.tell(() -> this + ": " + ex.getMessage());
+                world.trace(() -> this + ": " + ex.getMessage());
                 isRetired = ReaderException.Code.RETIRED == ex.code();
                 frames = null;
             }
@@ -194,7 +194,8 @@ final class SimBackup
             final List<DirectBuffer> entries = new ArrayList<>();
             final CommittedFrames reader = frames;
             frames = null;
-            reader.poll((frame) -> entries.add(Story.copyOf(frame.entry(), 0, frame.entry().capacity())), 1 + dice.nextInt(60));
+            reader.poll((frame) -> entries.add(MarketHistoryFixture.copyOf(frame.entry(), 0, frame.entry().capacity())),
+                1 + random.nextInt(60));
             for (final DirectBuffer entry : entries)
             {
                 if (!cold.onEntry(entry, world.nowNs()))
@@ -224,7 +225,7 @@ final class SimBackup
             }
 
             isExempt = false;
-            world.tell(() -> this + " finds " + checked.with(progress) + " in " + store.objects.keySet());
+            world.trace(() -> this + " finds " + checked.with(progress) + " in " + store.objects.keySet());
             world.mix(checked.with(progress).txid());
         }
 

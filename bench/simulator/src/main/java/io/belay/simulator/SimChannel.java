@@ -14,18 +14,18 @@ final class SimChannel
 {
     private final String name;
     private final SimNetwork network;
-    private final Dice dice;
+    private final SimRandom random;
     private final int messageLengthMax;
-    private final List<SimEar> ears = new ArrayList<>();
+    private final List<SimReceiver> receivers = new ArrayList<>();
     private final List<SimStream> sources = new ArrayList<>();
     private int nextSourceId = 1;
 
-    SimChannel(final String name, final SimNetwork network, final Dice dice, final int messageLengthMax)
+    SimChannel(final String name, final SimNetwork network, final SimRandom random, final int messageLengthMax)
     {
         this.messageLengthMax = messageLengthMax;
         this.name = name;
         this.network = network;
-        this.dice = dice;
+        this.random = random;
     }
 
     SimStream open(final int nodeId, final Consumer<byte[]> observer)
@@ -37,17 +37,17 @@ final class SimChannel
     }
 
     /** Adds a receiver. A spy receives only the source {@code onlySourceId}, which its own process has opened. */
-    SimEar listen(final int nodeId, final SourceListener listener, final int onlySourceId)
+    SimReceiver listen(final int nodeId, final SourceListener listener, final int onlySourceId)
     {
-        final SimEar ear = new SimEar(nodeId, this, dice, listener, onlySourceId);
-        ears.add(ear);
+        final SimReceiver receiver = new SimReceiver(nodeId, this, random, listener, onlySourceId);
+        receivers.add(receiver);
 
-        return ear;
+        return receiver;
     }
 
-    void deafen(final SimEar ear)
+    void removeReceiver(final SimReceiver receiver)
     {
-        ears.remove(ear);
+        receivers.remove(receiver);
     }
 
     /** Handles the death of a sender: some of its last messages are lost, and the source ends either now or later. */
@@ -55,20 +55,20 @@ final class SimChannel
     {
         stream.close();
         sources.remove(stream);
-        for (final SimEar ear : ears)
+        for (final SimReceiver receiver : receivers)
         {
-            final SimEar.Lane lane = ear.lane(stream.sourceId());
+            final SimReceiver.Lane lane = receiver.lane(stream.sourceId());
             if (null != lane)
             {
-                lane.loseTail(dice.nextBoolean() ? 0 : dice.nextInt(1 + lane.messages.size()));
-                if (dice.nextBoolean())
+                lane.loseTail(random.nextBoolean() ? 0 : random.nextInt(1 + lane.messages.size()));
+                if (random.nextBoolean())
                 {
                     lane.end();
                 }
                 else
                 {
                     lane.isOrphan = true;
-                    lane.isHeld = dice.nextInt(4) > 0; // Its messages may arrive long after those of its successor.
+                    lane.isPaused = random.nextInt(4) > 0; // Its messages may arrive long after those of its successor.
                 }
             }
         }
@@ -77,9 +77,9 @@ final class SimChannel
     void carry(final SimStream source, final byte[] message)
     {
         network.trace().mix(ReplyText.strip(message));
-        for (int i = ears.size() - 1; i >= 0; i--)
+        for (int i = receivers.size() - 1; i >= 0; i--)
         {
-            ears.get(i).hear(source, message);
+            receivers.get(i).receive(source, message);
         }
     }
 
@@ -94,10 +94,10 @@ final class SimChannel
     }
 
     /** Returns the lanes of live and dead sources. Spies are excluded, because they never lose messages. */
-    List<SimEar.Lane> lanes()
+    List<SimReceiver.Lane> lanes()
     {
-        final List<SimEar.Lane> lanes = new ArrayList<>();
-        ears.stream().filter((ear) -> !ear.isSpy()).forEach((ear) -> lanes.addAll(ear.lanes()));
+        final List<SimReceiver.Lane> lanes = new ArrayList<>();
+        receivers.stream().filter((receiver) -> !receiver.isSpy()).forEach((receiver) -> lanes.addAll(receiver.lanes()));
 
         return lanes;
     }

@@ -9,10 +9,10 @@ import java.util.Map;
 import io.belay.replication.MarketDefinition;
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.BooleanType;
+import io.belay.sbe.client.CloseSessionEncoder;
 import io.belay.sbe.client.Command;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.CommandRequestEncoder;
-import io.belay.sbe.client.CloseSessionEncoder;
 import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.HeldRequestEncoder;
 import io.belay.sbe.client.MarketOpenedDecoder;
@@ -184,12 +184,12 @@ final class SimClient
     /** Returns a random acknowledged append, or null. */
     SimAppend anyDurable()
     {
-        return world.dice().any(appends.stream().filter(SimAppend::isDurable).toList());
+        return world.random().any(appends.stream().filter(SimAppend::isDurable).toList());
     }
 
     private void send(final SimAppend append, final long marketId)
     {
-        world.tell(() -> this + " sends " + append + (append.isForged ? " with a different payload" : ""));
+        world.trace(() -> this + " sends " + append + (append.isForged ? " with a different payload" : ""));
         final byte[] bytes = null != append.payload ? append.payload : append.text().getBytes(StandardCharsets.UTF_8);
         if (null != append.market && !incarnations.containsKey(marketId))
         {
@@ -232,7 +232,7 @@ final class SimClient
     {
         final SimUpload upload = new SimUpload(market, txid, state, sessionId, ++commandCount, requests);
         uploads.put(commandCount, upload);
-        world.tell(() -> this + " uploads a " + upload);
+        world.trace(() -> this + " uploads a " + upload);
         upload.send(0);
 
         return upload;
@@ -320,9 +320,9 @@ final class SimClient
         else if (HeldDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
         {
             final HeldDecoder held = new HeldDecoder().wrapAndApplyHeader(received, 0, headerDecoder);
-            world.tell(() -> this + " gets an early acknowledgement of append " + held.clientSequence());
+            world.trace(() -> this + " gets an early acknowledgement of append " + held.clientSequence());
             Property.HELD.check(asksForHeld(), () -> this + " got an early acknowledgement without requesting it");
-            world.held().onTold(held.marketId(), held.epoch(), held.txid(), held.clientSequence());
+            world.earlyAcks().onEarlyAck(held.marketId(), held.epoch(), held.txid(), held.clientSequence());
         }
         else if (MarketOpenedDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
         {
@@ -344,7 +344,7 @@ final class SimClient
             final CommandAnswerDecoder answer = new CommandAnswerDecoder();
             answer.wrapAndApplyHeader(received, 0, headerDecoder);
             final String ending = answer.code() + " W=" + answer.w() + " " + answer.text();
-            world.tell(() -> "the operator receives: " + ending);
+            world.trace(() -> "the operator receives: " + ending);
             world.tally().onCommandEnded(ending);
         }
         else if (SnapshotPutAnswerDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
@@ -361,7 +361,7 @@ final class SimClient
         return world.mix().asksForHeld() && 0 != id % 4;
     }
 
-    private boolean isOtherLife(final SimClient other)
+    private boolean isOtherIncarnation(final SimClient other)
     {
         return this != other && clientId == other.clientId;
     }
@@ -379,11 +379,11 @@ final class SimClient
         final OutcomeKind kind = outcome.kind();
         final RefusalCode code = outcome.code();
         final long sequence = outcome.clientSequence();
-        world.tell(() -> this + " gets the outcome of append " + sequence + ":" + " " + kind + " " + code);
+        world.trace(() -> this + " gets the outcome of append " + sequence + ":" + " " + kind + " " + code);
         world.tally().refusals.add(outcome.code());
         if (OutcomeKind.REFUSED == kind && RefusalCode.CLIENT_REPLACED == code)
         {
-            Property.S9.check(0 != clientId && world.clients().stream().anyMatch(this::isOtherLife),
+            Property.S9.check(0 != clientId && world.clients().stream().anyMatch(this::isOtherIncarnation),
                 () -> this + " was refused as replaced, but has no other incarnation");
             isOutlived = true;
         }

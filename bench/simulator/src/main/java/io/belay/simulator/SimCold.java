@@ -14,12 +14,12 @@ import io.belay.files.cold.ColdConfig;
 import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.files.cold.MarketPlan;
 import io.belay.files.cold.MemorySnapshots;
 import io.belay.files.cold.MemorySpool;
 import io.belay.files.cold.MemoryStore;
 import io.belay.files.cold.RebuildGoal;
-import io.belay.files.cold.Story;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
@@ -44,7 +44,7 @@ final class SimCold
     private static final int SETTLING_BEATS = 10;
 
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final MemoryStore store = new MemoryStore();
     private final List<Writer> writers = new ArrayList<>();
     /** For each market, the highest position that a writer has reported as stored. */
@@ -55,7 +55,7 @@ final class SimCold
     SimCold(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
         world.nodes().forEach((node) -> world.markets().forEach((market) -> writers.add(new Writer(node, market))));
         store.failWhen(this::onCall);
     }
@@ -63,24 +63,24 @@ final class SimCold
     private boolean onCall()
     {
         final List<Writer> calling = writers.stream().filter((writer) -> writer.isBusy).toList();
-        if (1 == calling.size() && dice.oneIn(4))
+        if (1 == calling.size() && random.oneIn(4))
         {
             writers.stream().filter((other) -> !other.isBusy && other.market.equals(calling.get(0).market)).forEach(Writer::step);
         }
 
-        return 0 != failingOneIn && dice.oneIn(failingOneIn);
+        return 0 != failingOneIn && random.oneIn(failingOneIn);
     }
 
     /** Runs a duty cycle of the writers of one node. */
     void work()
     {
-        final SimNode node = dice.any(world.nodes());
+        final SimNode node = random.any(world.nodes());
         writers.stream().filter((writer) -> writer.node == node).forEach(Writer::step);
     }
 
     void kill()
     {
-        kill(dice.any(world.nodes()));
+        kill(random.any(world.nodes()));
     }
 
     void kill(final SimNode node)
@@ -91,9 +91,9 @@ final class SimCold
 
     void disturb()
     {
-        final boolean isLate = dice.nextBoolean();
+        final boolean isLate = random.nextBoolean();
         store.listLate(isLate);
-        failingOneIn = dice.oneIn(3) ? 0 : 2 + dice.nextInt(10);
+        failingOneIn = random.oneIn(3) ? 0 : 2 + random.nextInt(10);
         world.inject(Fault.FAILING_STORE, () ->
             "the object store's listings are " + (isLate ? "stale" : "current") +
             (0 == failingOneIn ? "" : ", and one call in " + failingOneIn + " fails"));
@@ -208,7 +208,7 @@ final class SimCold
     /** Checks the rebuild of a random market. Valid at any time before an operator accepts a loss. */
     void checkKept()
     {
-        checkKept(dice.any(world.markets()));
+        checkKept(random.any(world.markets()));
     }
 
     private void checkKept(final MarketDefinition market)
@@ -225,13 +225,13 @@ final class SimCold
     /** Checks that a rebuild equals the owner's history, apart from trailing control entries. The writers must have caught up. */
     void checkEqual(final MarketDefinition market, final SimNode owner)
     {
-        final List<SimEntry> held = live(owner.disk.journal(), market);
+        final List<SimEntry> ownerEntries = live(owner.disk.journal(), market);
         final List<SimEntry> rebuilt = rebuilt(market);
-        final int common = common(held, rebuilt);
+        final int common = common(ownerEntries, rebuilt);
         Property.LIVE.check(common == rebuilt.size(),
             () -> market.name() + " is rebuilt with " + rebuilt.get(common) + ", which " + owner + " does not have");
-        Property.KEPT.check(held.stream().skip(common).noneMatch(SimEntry::isFrame),
-            () -> market.name() + " is rebuilt without " + held.get(common));
+        Property.KEPT.check(ownerEntries.stream().skip(common).noneMatch(SimEntry::isFrame),
+            () -> market.name() + " is rebuilt without " + ownerEntries.get(common));
     }
 
     /**
@@ -316,8 +316,8 @@ final class SimCold
                 frames.follow(SimFollower.log(node, frames));
             }
 
-            frames.poll((frame) -> untaken.add(Story.copyOf(frame.entry(), 0, frame.entry().capacity())),
-                world.isCalm() ? Integer.MAX_VALUE : 1 + dice.nextInt(20));
+            frames.poll((frame) -> untaken.add(MarketHistoryFixture.copyOf(frame.entry(), 0, frame.entry().capacity())),
+                world.isCalm() ? Integer.MAX_VALUE : 1 + random.nextInt(20));
         }
 
         private void write() throws IOException
@@ -335,7 +335,7 @@ final class SimCold
             cold.doWork(nowNs, isOwner);
             for (final String name : store.written.subList(count, store.written.size()))
             {
-                world.tell(() -> "the object store has " + name);
+                world.trace(() -> "the object store has " + name);
                 world.mix(name.hashCode());
             }
 
@@ -347,7 +347,7 @@ final class SimCold
 
         private void onFailure(final IOException failure)
         {
-            world.tell(() -> this + ": " + failure);
+            world.trace(() -> this + ": " + failure);
             Property.SANE.check(
                 !(failure instanceof CorruptObjectException || failure instanceof ForeignStoreException), failure::getMessage);
             if (!world.isLossAccepted())
@@ -355,7 +355,7 @@ final class SimCold
                 checkKept(market);
             }
 
-            if (dice.oneIn(3))
+            if (random.oneIn(3))
             {
                 end();
             }

@@ -31,15 +31,15 @@ final class SimCoordinators
     private static final long ELECTION_MAX_NS = 500_000_000L;
     private static final long PAUSE_MAX_NS = 3_000_000_000L;
     /** Average number of steps between faults, in mixes whose schedules have no coordinator faults. */
-    private static final int TROUBLE_LOOKS = 60;
+    private static final int STEPS_PER_FAULT = 60;
 
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final List<Entry> log = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
     private final Map<Integer, Boolean> cutOff = new HashMap<>();
     /** Messages in flight, by delivery time, and in sending order within one time. */
-    private final TreeMap<Long, List<Runnable>> underWay = new TreeMap<>();
+    private final TreeMap<Long, List<Runnable>> inFlight = new TreeMap<>();
     private long term = 1;
     private int leader;
     private long electedNs;
@@ -97,10 +97,10 @@ final class SimCoordinators
         }
     }
 
-    SimCoordinators(final SimWorld world, final Dice dice)
+    SimCoordinators(final SimWorld world, final SimRandom random)
     {
         this.world = world;
-        this.dice = dice;
+        this.random = random;
         for (int i = 0; i < MEMBERS; i++)
         {
             members.add(new Member(i));
@@ -124,64 +124,64 @@ final class SimCoordinators
     private void send(final int nodeId, final Runnable message)
     {
         final boolean isCalm = world.isCalm();
-        if (!isCalm && (cutOff.getOrDefault(nodeId, false) || dice.oneIn(10)))
+        if (!isCalm && (cutOff.getOrDefault(nodeId, false) || random.oneIn(10)))
         {
             return;
         }
 
-        deliver(isCalm ? 0 : dice.nextLong(DELAY_MAX_NS), message);
-        if (!isCalm && dice.oneIn(10))
+        deliver(isCalm ? 0 : random.nextLong(DELAY_MAX_NS), message);
+        if (!isCalm && random.oneIn(10))
         {
-            deliver(dice.nextLong(LATE_MAX_NS), message);
+            deliver(random.nextLong(LATE_MAX_NS), message);
         }
     }
 
     private void deliver(final long delayNs, final Runnable message)
     {
-        underWay.computeIfAbsent(world.nowNs() + delayNs, (time) -> new ArrayList<>()).add(message);
+        inFlight.computeIfAbsent(world.nowNs() + delayNs, (time) -> new ArrayList<>()).add(message);
     }
 
     private void offer(final byte[] command, final SimLink from)
     {
         if (world.nowNs() >= electedNs)
         {
-            log.add(new Entry(term, world.wallMs() + Dice.mix(term) % SKEW_MAX_MS, command, from));
+            log.add(new Entry(term, world.wallMs() + SimRandom.mix(term) % SKEW_MAX_MS, command, from));
         }
     }
 
     /** Delivers the messages that are due, and lets each coordinator that is not paused apply the log. */
     void step()
     {
-        if (!world.mix().isArbitrated() && !world.isCalm() && dice.oneIn(TROUBLE_LOOKS))
+        if (!world.mix().isArbitrated() && !world.isCalm() && random.oneIn(STEPS_PER_FAULT))
         {
-            makeTrouble();
+            injectRandomFault();
         }
 
-        while (!underWay.isEmpty() && underWay.firstKey() <= world.nowNs())
+        while (!inFlight.isEmpty() && inFlight.firstKey() <= world.nowNs())
         {
-            underWay.pollFirstEntry().getValue().forEach(Runnable::run);
+            inFlight.pollFirstEntry().getValue().forEach(Runnable::run);
         }
 
         for (final Member member : members)
         {
             if (world.isCalm() || world.nowNs() >= member.pauseEndNs)
             {
-                carryOut(member);
+                applyEntries(member);
             }
         }
     }
 
-    private void makeTrouble()
+    private void injectRandomFault()
     {
-        switch (dice.nextInt(3))
+        switch (random.nextInt(3))
         {
             case 0 -> pause();
             case 1 -> elect();
-            default -> cutOrJoin(dice.any(world.nodes()));
+            default -> cutOrJoin(random.any(world.nodes()));
         }
     }
 
-    private void carryOut(final Member member)
+    private void applyEntries(final Member member)
     {
         final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
         while (member.applied < log.size())
@@ -203,7 +203,7 @@ final class SimCoordinators
             encoder.term(log.get(member.applied - 1).term).position((long)member.applied * ENTRY_LENGTH).memberId(member.id);
             final byte[] command = new byte[MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength()];
             answer.getBytes(0, command);
-            send(SimNode.NOBODY, () -> offer(command, null));
+            send(SimNode.NO_NODE, () -> offer(command, null));
         }
     }
 
@@ -220,8 +220,8 @@ final class SimCoordinators
     /** Makes a coordinator lag behind. */
     void pause()
     {
-        final Member member = dice.any(members);
-        member.pauseEndNs = world.nowNs() + dice.nextLong(PAUSE_MAX_NS);
+        final Member member = random.any(members);
+        member.pauseEndNs = world.nowNs() + random.nextLong(PAUSE_MAX_NS);
         world.inject(Fault.GROUP_PAUSE, () -> "coordinator " + member.id + " lags behind");
     }
 
@@ -229,16 +229,16 @@ final class SimCoordinators
     void elect()
     {
         final int safe = members.stream().mapToInt((member) -> member.recorded).sorted().toArray()[MEMBERS / 2];
-        final int kept = safe + dice.nextInt(log.size() - safe + 1);
+        final int kept = safe + random.nextInt(log.size() - safe + 1);
         world.inject(Fault.GROUP_ELECTION, () -> "the coordinators elect a leader and lose " + (log.size() - kept) + " entries");
         log.subList(kept, log.size()).clear();
         term++;
-        leader = dice.nextInt(MEMBERS);
-        electedNs = world.nowNs() + dice.nextLong(ELECTION_MAX_NS);
+        leader = random.nextInt(MEMBERS);
+        electedNs = world.nowNs() + random.nextLong(ELECTION_MAX_NS);
         for (final Member member : members)
         {
             member.recorded = Math.min(member.recorded, kept);
-            if (member.applied > kept || dice.oneIn(3))
+            if (member.applied > kept || random.oneIn(3))
             {
                 restart(member, kept);
             }
@@ -250,7 +250,7 @@ final class SimCoordinators
     {
         member.state = new CoordinationState(MEMBERS);
         member.applied = 0;
-        final Member other = dice.any(members);
+        final Member other = random.any(members);
         if (other != member && other.applied <= kept)
         {
             final ExpandableArrayBuffer snapshot = new ExpandableArrayBuffer();

@@ -23,14 +23,14 @@ final class SimDisaster
 
     private final SimWorld world;
     private final SimCold cold;
-    private final Dice dice;
+    private final SimRandom random;
     private final MarketDefinition market;
 
     SimDisaster(final SimWorld world, final SimCold cold)
     {
         this.world = world;
         this.cold = cold;
-        dice = world.dice();
+        random = world.random();
         market = world.markets().get(0);
     }
 
@@ -45,15 +45,16 @@ final class SimDisaster
         }
 
         world.acceptLoss();
-        if (market.degrades() && !dice.oneIn(4)) // Only a standby can be promoted, so the owner must be the one that runs at W=1.
+        // Only a standby can be promoted, so the owner must be the one that runs at W=1.
+        if (market.degrades() && !random.oneIn(4))
         {
-            giveUpAHistory();
+            discardAHistory();
         }
 
         loseTheSite();
     }
 
-    private void giveUpAHistory()
+    private void discardAHistory()
     {
         final SimNode alone = leaveOneAlone();
         final SimNode other = otherThan(alone);
@@ -75,7 +76,7 @@ final class SimDisaster
         append(survivor, 2);
         cold.checkEqual(market, survivor);
         world.nodes().forEach(cold::kill);
-        for (int i = dice.nextInt(4); i > 0; i--) // Epochs and frames that never reach the object store.
+        for (int i = random.nextInt(4); i > 0; i--) // Epochs and frames that never reach the object store.
         {
             end(survivor);
             survivor.start();
@@ -90,8 +91,8 @@ final class SimDisaster
         appendUnstored(survivor);
         cold.settle();
 
-        world.tell(() -> survivor + " of the lost site returns");
-        if (dice.nextBoolean())
+        world.trace(() -> survivor + " of the lost site returns");
+        if (random.nextBoolean())
         {
             end(survivor);
             survivor.start();
@@ -110,7 +111,7 @@ final class SimDisaster
         final MemoryJournal journal = node.disk.journal();
         for (final MarketDefinition each : world.markets())
         {
-            final long hlc = dice.oneIn(3) ? dice.any(cold.rebuilt(each)).hlc : RebuildGoal.ALL;
+            final long hlc = random.oneIn(3) ? random.any(cold.rebuilt(each)).hlc : RebuildGoal.ALL;
             final long epoch = ForcedEpoch.append(
                 journal, each.marketId(), node.nodeId, cold.rebuild(each, journal, hlc), world.wallMs());
             world.inject(Fault.OPERATOR, () -> each.name() + " is rebuilt for " + node + ", in epoch " + Epoch.toString(epoch));
@@ -126,7 +127,7 @@ final class SimDisaster
         world.pass(MEETING_NS);
         for (final MarketDefinition each : markets)
         {
-            Property.FOLLOWS.check(owner.owns(each.marketId()) && !otherThan(owner).owns(each.marketId()), () -> inWords(each));
+            Property.FOLLOWS.check(owner.owns(each.marketId()) && !otherThan(owner).owns(each.marketId()), () -> describe(each));
             if (!isPaired(owner, each))
             {
                 clientAt(owner).command(Command.ASSIGN, each, otherThan(owner), true);
@@ -137,7 +138,7 @@ final class SimDisaster
         for (int i = 0; i < markets.size(); i++)
         {
             final MarketDefinition each = markets.get(i);
-            Property.FOLLOWS.check(isPaired(owner, each), () -> inWords(each));
+            Property.FOLLOWS.check(isPaired(owner, each), () -> describe(each));
             Property.FOLLOWS.checkEqual(before.get(i).size(), SimCold.common(before.get(i), live(otherThan(owner), each)),
                 () -> "entries of " + each.name() + " that both nodes have");
         }
@@ -146,7 +147,7 @@ final class SimDisaster
         markets.forEach((each) -> cold.checkEqual(each, owner));
     }
 
-    private String inWords(final MarketDefinition of)
+    private String describe(final MarketDefinition of)
     {
         return of.name() + " is " + world.nodes().stream().map((node) -> node.owned.get(of.marketId()))
             .map((view) -> view.state() + " in " + Epoch.toString(view.epoch()) + " " + view.problem()).toList();
@@ -204,7 +205,7 @@ final class SimDisaster
     /** Appends up to {@code timesMax} groups of frames, and waits for each to be uploaded. */
     private void append(final SimNode node, final int timesMax)
     {
-        for (int i = dice.nextInt(timesMax); i >= 0; i--)
+        for (int i = random.nextInt(timesMax); i >= 0; i--)
         {
             appendUnstored(node);
             cold.settle();
@@ -216,7 +217,7 @@ final class SimDisaster
         world.passUntil(BEATS_MAX, () -> isLive(node, market));
         final SimClient client = clientAt(node);
         final List<SimAppend> appends = new ArrayList<>();
-        for (int i = dice.nextInt(SimNode.CLIENT_WINDOW); i >= 0; i--)
+        for (int i = random.nextInt(SimNode.CLIENT_WINDOW); i >= 0; i--)
         {
             appends.add(client.append(market.marketId()));
         }

@@ -12,16 +12,16 @@ final class SimDisk
     private static final int TAIL_COUNT_MAX = 60;
 
     private final long journalId;
-    private final Dice dice;
+    private final SimRandom random;
     /** The directory of its snapshots, or null if the mix has none. */
     private final Path snapshots;
     private MemoryJournal journal;
     private boolean isFailing;
 
-    SimDisk(final long journalId, final Dice dice, final Path snapshots)
+    SimDisk(final long journalId, final SimRandom random, final Path snapshots)
     {
         this.journalId = journalId;
-        this.dice = dice;
+        this.random = random;
         this.snapshots = snapshots;
         journal = new MemoryJournal(journalId);
     }
@@ -56,7 +56,7 @@ final class SimDisk
     boolean onProcessDied()
     {
         final int tail = (int)(journal.appendedSequence() - journal.durableSequence());
-        final int kept = isFailing || dice.nextBoolean() ? 0 : dice.nextInt(tail + 1);
+        final int kept = isFailing || random.nextBoolean() ? 0 : random.nextInt(tail + 1);
         if (kept > 0)
         {
             final int count = (int)journal.durableSequence() + kept;
@@ -78,13 +78,13 @@ final class SimDisk
     void loseTail()
     {
         final int count = (int)journal.durableSequence();
-        journal = journal.cutBehind(count - (0 == count ? 0 : 1 + dice.nextInt(Math.min(count, TAIL_COUNT_MAX))));
+        journal = journal.cutBehind(count - (0 == count ? 0 : 1 + random.nextInt(Math.min(count, TAIL_COUNT_MAX))));
     }
 
     /** Returns another disk with a copy of this journal. */
     SimDisk copy()
     {
-        final SimDisk copy = new SimDisk(journalId, dice, null);
+        final SimDisk copy = new SimDisk(journalId, random, null);
         copy.journal = journal.cutBehind(journal.durableSequence());
 
         return copy;

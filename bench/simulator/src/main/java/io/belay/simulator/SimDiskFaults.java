@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 import io.belay.replication.MarketDefinition;
-import io.belay.replication.log.OwnerState;
 import io.belay.replication.OwnerView;
+import io.belay.replication.log.OwnerState;
 
 /**
  * Injects the loss of fsynced data: the last entries of a disk, or the whole disk when it is replaced. Only one of a market's two
@@ -17,7 +17,7 @@ import io.belay.replication.OwnerView;
 final class SimDiskFaults
 {
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     /** For each market, the node whose disk lost data, until the market is live again. */
     private final Map<Long, Integer> damaged = new HashMap<>();
     /** Markets that their owner still considers live from before the loss. */
@@ -26,11 +26,11 @@ final class SimDiskFaults
     SimDiskFaults(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
     }
 
     /** Updates which markets have two intact disks again. */
-    void look()
+    void updateDiskStates()
     {
         for (final MarketDefinition market : world.markets())
         {
@@ -39,7 +39,7 @@ final class SimDiskFaults
             {
                 unnoticed.remove(market.marketId());
             }
-            else if (!unnoticed.contains(market.marketId()) && isStandbyWhole(market, view))
+            else if (!unnoticed.contains(market.marketId()) && isStandbyIntact(market, view))
             {
                 damaged.remove(market.marketId());
             }
@@ -52,7 +52,7 @@ final class SimDiskFaults
     }
 
     /** Checks the standby's disk, because an ack that was in flight when the disk was lost can also make a market live. */
-    private boolean isStandbyWhole(final MarketDefinition market, final OwnerView view)
+    private boolean isStandbyIntact(final MarketDefinition market, final OwnerView view)
     {
         return 0 == view.standbyPosition() || view.standbyPosition() <=
             world.durable(market.standbyNodeId()).lastPosition(world.ledger().market(market.marketId()));
@@ -79,8 +79,8 @@ final class SimDiskFaults
     /** Kills a node if it is running, and makes its disk lose data. */
     void damage()
     {
-        final SimNode node = dice.any(world.nodes());
-        if (!isOtherDiskWhole(node))
+        final SimNode node = random.any(world.nodes());
+        if (!isOtherDiskIntact(node))
         {
             return;
         }
@@ -95,7 +95,7 @@ final class SimDiskFaults
             damaged.put(market.marketId(), node.nodeId);
             unnoticed.add(market.marketId());
         });
-        if (world.mix().storesSnapshots() || 0 == dice.nextInt(3))
+        if (world.mix().storesSnapshots() || 0 == random.nextInt(3))
         {
             node.replaceDisk();
         }
@@ -134,7 +134,7 @@ final class SimDiskFaults
             .findFirst().orElseThrow();
     }
 
-    private boolean isOtherDiskWhole(final SimNode node)
+    private boolean isOtherDiskIntact(final SimNode node)
     {
         return damaged.values().stream().allMatch((nodeId) -> nodeId == node.nodeId);
     }

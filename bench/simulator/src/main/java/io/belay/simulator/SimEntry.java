@@ -91,7 +91,7 @@ final class SimEntry
         return Entry.EPOCH_START == templateId;
     }
 
-    boolean isClientLife()
+    boolean isClientIncarnation()
     {
         return Entry.CLIENT_SESSION == templateId;
     }
@@ -113,7 +113,7 @@ final class SimEntry
     }
 
     /** Returns whether the checksum matches. */
-    boolean isWhole()
+    boolean isIntact()
     {
         return new Crc32c().matches(new UnsafeBuffer(bytes), 0, bytes.length);
     }

@@ -25,11 +25,11 @@ final class SimFailover
 
     void run()
     {
-        final SimNode lost = world.dice().any(world.nodes());
+        final SimNode lost = world.random().any(world.nodes());
         final List<MarketDefinition> orphans = world.markets().stream()
-            .filter((market) -> lost.owns(market.marketId()) && mayGoOnWithout(lost.owned.get(market.marketId()), market))
+            .filter((market) -> lost.owns(market.marketId()) && mayFailOver(lost.owned.get(market.marketId()), market))
             .toList();
-        final Fault way = List.of(Fault.PROCESS_DEATH, Fault.SLOW_DISK, Fault.FULL_DISK).get(world.dice().nextInt(3));
+        final Fault way = List.of(Fault.PROCESS_DEATH, Fault.SLOW_DISK, Fault.FULL_DISK).get(world.random().nextInt(3));
         if (Fault.PROCESS_DEATH == way)
         {
             world.kill(lost);
@@ -52,7 +52,7 @@ final class SimFailover
 
         orphans.forEach((market) -> Property.GOES_ON.check(
             world.nodes().stream().anyMatch((node) -> node != lost && isLive(node, market)),
-            () -> market.name() + " did not fail over from " + lost + " after: " + way.inWords()));
+            () -> market.name() + " did not fail over from " + lost + " after: " + way.describe()));
         lost.wake();
         lost.disk.journal().room(true);
         if (!lost.isRunning())
@@ -62,7 +62,7 @@ final class SimFailover
     }
 
     /** Returns whether a market can fail over. If the owner has the degraded-mode permit, an operator is needed. */
-    private boolean mayGoOnWithout(final OwnerView owner, final MarketDefinition market)
+    private boolean mayFailOver(final OwnerView owner, final MarketDefinition market)
     {
         return OwnerState.LIVE == owner.state() && 2 == owner.w() && (world.mix().isArbitrated() || !market.degrades());
     }

@@ -32,8 +32,8 @@ final class SimFiles implements AutoCloseable
     private static final int BLOCK_BYTES = 272 << 10;
 
     private final SimWorld world;
-    private final Dice dice;
-    private final SimFolder folder = new SimFolder();
+    private final SimRandom random;
+    private final SimTempDirectory tempDirectory = new SimTempDirectory();
     private final WriteMode mode;
     private final boolean isRetired;
     private Path home;
@@ -58,17 +58,17 @@ final class SimFiles implements AutoCloseable
     SimFiles(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
         mode = 0 == world.seed() % 3 ? WriteMode.QUEUE : WriteMode.DIRECT;
         isRetired = 0 == world.seed() % 2;
-        home = folder.next();
+        home = tempDirectory.next();
         disk = new CutDisk();
         open();
     }
 
-    private JournalConfig configIn(final Path place)
+    private JournalConfig configIn(final Path directory)
     {
-        final JournalConfig config = JournalConfig.of(place.resolve(JOURNAL))
+        final JournalConfig config = JournalConfig.of(directory.resolve(JOURNAL))
             .withEntryBytesMax(ENTRY_BYTES_MAX).withCycleBytes(CYCLE_BYTES).withBlockBytes(BLOCK_BYTES)
             .withReserveBytes(0).withWriteMode(mode);
 
@@ -88,30 +88,30 @@ final class SimFiles implements AutoCloseable
         catch (final JournalException ex)
         {
             throw new Violation(Property.S1, "the journal cannot be opened after a power cut, although " + promised +
-                " entries were fsynced: " + withoutPlace(ex), ex);
+                " entries were fsynced: " + withoutDirectory(ex), ex);
         }
     }
 
     /** Returns the exception's message without the directory, whose name differs in each run. */
-    private String withoutPlace(final Exception ex)
+    private String withoutDirectory(final Exception ex)
     {
         return String.valueOf(ex.getMessage()).replace(home.toString(), "");
     }
 
     void append()
     {
-        final int count = 1 + dice.nextInt(BATCH_MAX);
-        final int lengthMax = 1 + dice.nextInt(PAYLOAD_LENGTH_MAX);
+        final int count = 1 + random.nextInt(BATCH_MAX);
+        final int lengthMax = 1 + random.nextInt(PAYLOAD_LENGTH_MAX);
         try
         {
             for (int i = 0; i < count; i++)
             {
-                disk.append(journal, dice.nextInt(lengthMax));
+                disk.append(journal, random.nextInt(lengthMax));
             }
         }
         catch (final JournalFullException ex)
         {
-            world.tell(() -> "the journal is full after sequence " + journal.appendedSequence());
+            world.trace(() -> "the journal is full after sequence " + journal.appendedSequence());
         }
         catch (final JournalFailedException ex)
         {
@@ -120,7 +120,7 @@ final class SimFiles implements AutoCloseable
             return;
         }
 
-        world.tell(() -> "appended up to sequence " + journal.appendedSequence());
+        world.trace(() -> "appended up to sequence " + journal.appendedSequence());
         world.mix(journal.appendedSequence());
     }
 
@@ -131,7 +131,7 @@ final class SimFiles implements AutoCloseable
             journal.sync();
             promised = journal.durableSequence();
             world.tally().durableAppends = Math.max(world.tally().durableAppends, promised);
-            world.tell(() -> "fsynced up to sequence " + promised);
+            world.trace(() -> "fsynced up to sequence " + promised);
             world.mix(promised);
         }
         catch (final JournalFailedException ex)
@@ -144,8 +144,8 @@ final class SimFiles implements AutoCloseable
     private void onFailed(final JournalFailedException ex)
     {
         Property.S7.check(journal.durableSequence() <= promised && isFailed(),
-            () -> "the journal continues after " + withoutPlace(ex));
-        world.tell(() -> "the journal has failed after sequence " + promised);
+            () -> "the journal continues after " + withoutDirectory(ex));
+        world.trace(() -> "the journal has failed after sequence " + promised);
         cut();
     }
 
@@ -164,16 +164,16 @@ final class SimFiles implements AutoCloseable
     }
 
     /** Runs housekeeping (next file, summaries, retention), sometimes with a power cut in the middle. */
-    void keepHouse()
+    void runHousekeeping()
     {
         try
         {
-            if (dice.oneIn(3))
+            if (random.oneIn(3))
             {
-                cutBeforeForce(1 + dice.nextInt(6));
+                cutBeforeForce(1 + random.nextInt(6));
             }
 
-            for (int i = dice.nextInt(30); i >= 0 && 0 < journal.housekeeping().doWork(); i--)
+            for (int i = random.nextInt(30); i >= 0 && 0 < journal.housekeeping().doWork(); i--)
             {
                 Thread.onSpinWait();
             }
@@ -182,7 +182,7 @@ final class SimFiles implements AutoCloseable
         }
         catch (final PowerCut cut)
         {
-            goOnFrom(cut.image);
+            recoverFrom(cut.image);
         }
 
         if (null != journal.failure())
@@ -204,7 +204,7 @@ final class SimFiles implements AutoCloseable
     void fill()
     {
         world.inject(Fault.FULL_DISK, () -> "the disk is full");
-        disk.usableBytes(dice.nextInt(CYCLE_BYTES));
+        disk.usableBytes(random.nextInt(CYCLE_BYTES));
         append();
         disk.usableBytes(Long.MAX_VALUE);
     }
@@ -212,13 +212,13 @@ final class SimFiles implements AutoCloseable
     /** Cuts the power immediately. */
     void cut()
     {
-        goOnFrom(image());
+        recoverFrom(image());
     }
 
     /** Cuts the power in the middle of an operation, such as writing a batch, creating a file or deleting one. */
     void cutAtForce()
     {
-        cutBeforeForce(1 + dice.nextInt(4));
+        cutBeforeForce(1 + random.nextInt(4));
         try
         {
             append();
@@ -227,7 +227,7 @@ final class SimFiles implements AutoCloseable
         }
         catch (final PowerCut cut)
         {
-            goOnFrom(cut.image);
+            recoverFrom(cut.image);
         }
     }
 
@@ -247,8 +247,8 @@ final class SimFiles implements AutoCloseable
     {
         try
         {
-            final Path next = folder.next();
-            disk.cut(home.resolve(JOURNAL), next.resolve(JOURNAL), dice.nextLong());
+            final Path next = tempDirectory.next();
+            disk.cut(home.resolve(JOURNAL), next.resolve(JOURNAL), random.nextLong());
 
             return next;
         }
@@ -259,16 +259,16 @@ final class SimFiles implements AutoCloseable
     }
 
     /** Recovers from the disk image that a power cut left. Sometimes the power is cut again during recovery. */
-    private void goOnFrom(final Path image)
+    private void recoverFrom(final Path image)
     {
         world.inject(Fault.POWER_CUT, () -> "the power is cut; fsynced up to sequence " + promised);
         abandon();
-        SimFolder.delete(home);
+        SimTempDirectory.delete(home);
         home = image;
         disk = new CutDisk();
-        if (dice.oneIn(3))
+        if (random.oneIn(3))
         {
-            cutBeforeForce(1 + dice.nextInt(12));
+            cutBeforeForce(1 + random.nextInt(12));
         }
 
         try
@@ -278,7 +278,7 @@ final class SimFiles implements AutoCloseable
         }
         catch (final PowerCut again)
         {
-            goOnFrom(again.image);
+            recoverFrom(again.image);
 
             return;
         }
@@ -289,7 +289,7 @@ final class SimFiles implements AutoCloseable
     private void check(final ChronicleJournal opened)
     {
         final long last = opened.durableSequence();
-        world.tell(() -> "opened with sequences " + opened.firstSequence() + " to " + last);
+        world.trace(() -> "opened with sequences " + opened.firstSequence() + " to " + last);
         world.mix(last);
         Property.S1.check(last >= promised, () -> promised + " entries were fsynced, but " + last + " were recovered");
         Property.S8.checkEqual(last, readable(opened), () -> "the last valid entry");
@@ -305,12 +305,12 @@ final class SimFiles implements AutoCloseable
         }
         catch (final JournalException ex)
         {
-            throw new Violation(Property.S8, "the recovered journal cannot be read: " + withoutPlace(ex), ex);
+            throw new Violation(Property.S8, "the recovered journal cannot be read: " + withoutDirectory(ex), ex);
         }
     }
 
     /** Flips a bit in a copy of the files, which must be either detected or harmless. */
-    void rot()
+    void flipBit()
     {
         final Path copy = image();
         try
@@ -326,30 +326,30 @@ final class SimFiles implements AutoCloseable
         }
         catch (final CorruptJournalException ex)
         {
-            world.tell(() -> "the corruption is detected");
+            world.trace(() -> "the corruption is detected");
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
         }
 
-        SimFolder.delete(copy);
+        SimTempDirectory.delete(copy);
     }
 
-    private void flipAnyBit(final Path place) throws IOException
+    private void flipAnyBit(final Path directory) throws IOException
     {
         final Path path;
-        try (Stream<Path> paths = Files.walk(place))
+        try (Stream<Path> paths = Files.walk(directory))
         {
-            path = dice.any(paths.filter((each) -> Files.isRegularFile(each) && each.toFile().length() > 0).sorted().toList());
+            path = random.any(paths.filter((each) -> Files.isRegularFile(each) && each.toFile().length() > 0).sorted().toList());
         }
 
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw"))
         {
-            final long offset = dice.nextLong(file.length());
+            final long offset = random.nextLong(file.length());
             world.inject(Fault.BIT_FLIP, () -> "a bit flips at " + offset + " of " + path.getFileName());
             file.seek(offset);
-            final int flipped = file.read() ^ 1 << dice.nextInt(Byte.SIZE);
+            final int flipped = file.read() ^ 1 << random.nextInt(Byte.SIZE);
             file.seek(offset);
             file.write(flipped);
         }
@@ -370,7 +370,7 @@ final class SimFiles implements AutoCloseable
         }
 
         promised = journal.durableSequence();
-        world.tell(() -> "closed cleanly at sequence " + promised);
+        world.trace(() -> "closed cleanly at sequence " + promised);
         disk = new CutDisk();
         open();
         check(journal);
@@ -395,6 +395,6 @@ final class SimFiles implements AutoCloseable
     public void close()
     {
         abandon();
-        folder.close();
+        tempDirectory.close();
     }
 }

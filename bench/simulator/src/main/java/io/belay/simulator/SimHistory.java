@@ -35,7 +35,7 @@ final class SimHistory
         private final List<SimEntry> frames = new ArrayList<>();
         private final LongHashSet appends = new LongHashSet();
         /** For each client, its newest incarnation. */
-        private final Long2LongHashMap lives = new Long2LongHashMap(0);
+        private final Long2LongHashMap incarnations = new Long2LongHashMap(0);
         /** Epochs whose start is on this disk, or was on a disk that this one replaced. */
         private final LongHashSet starts = new LongHashSet();
         /** The frames that this disk and its predecessors have lost, by journal id and txid. */
@@ -60,7 +60,7 @@ final class SimHistory
             entries.clear();
             frames.clear();
             appends.clear();
-            lives.clear();
+            incarnations.clear();
         }
     }
 
@@ -200,7 +200,7 @@ final class SimHistory
 
         if (found.isBase())
         {
-            goOnBehind(market, live, found);
+            continueFromSnapshot(market, live, found);
 
             return;
         }
@@ -221,7 +221,7 @@ final class SimHistory
             checkOrder(live, entry);
             live.frames.add(entry);
             Property.S4.check(live.appends.add(ledger.keyOf(entry)), () -> name + " contains an append twice: " + entry);
-            Property.S4.check(entry.incarnation >= live.lives.get(entry.clientId),
+            Property.S4.check(entry.incarnation >= live.incarnations.get(entry.clientId),
                 () -> name + " contains " + entry + " of a client that was replaced");
             market.changed(entry.txid);
         }
@@ -230,9 +230,9 @@ final class SimHistory
             live.starts.add(entry.epoch);
             market.changed(1);
         }
-        else if (entry.isClientLife())
+        else if (entry.isClientIncarnation())
         {
-            final long before = live.lives.put(entry.clientId, entry.clientSequence);
+            final long before = live.incarnations.put(entry.clientId, entry.clientSequence);
             Property.S4.check(before < entry.clientSequence, () -> name + " contains " + entry + " after a later one");
         }
 
@@ -254,10 +254,11 @@ final class SimHistory
             final SimEntry before = live.frames.get(i);
             if (before.clientId == frame.clientId)
             {
-                final int life = SimTrader.lifeOf(frame);
-                final int lifeBefore = SimTrader.lifeOf(before);
+                final int incarnation = SimTrader.incarnationOf(frame);
+                final int previousIncarnation = SimTrader.incarnationOf(before);
                 Property.S4.check(
-                    lifeBefore < life || (lifeBefore == life && before.clientSequence < frame.clientSequence),
+                    previousIncarnation < incarnation ||
+                    (previousIncarnation == incarnation && before.clientSequence < frame.clientSequence),
                     () -> name + " contains " + frame + ", '" + frame.text() + "', after '" + before.text() +
                         "' of the same client");
 
@@ -270,7 +271,7 @@ final class SimHistory
      * Continues the history from a snapshot. Entries that the snapshot covers count as stored, and its head must describe the
      * true history.
      */
-    private void goOnBehind(final SimMarket market, final Live live, final SimEntry base)
+    private void continueFromSnapshot(final SimMarket market, final Live live, final SimEntry base)
     {
         final EpochChain chain = base.history().chain();
         final List<SimEntry> covered = new ArrayList<>();
@@ -332,11 +333,11 @@ final class SimHistory
             {
                 live.starts.remove(dead.epoch);
             }
-            else if (dead.isClientLife())
+            else if (dead.isClientIncarnation())
             {
-                live.lives.clear();
-                live.entries.stream().filter(SimEntry::isClientLife)
-                    .forEach((life) -> live.lives.put(life.clientId, life.clientSequence));
+                live.incarnations.clear();
+                live.entries.stream().filter(SimEntry::isClientIncarnation)
+                    .forEach((incarnation) -> live.incarnations.put(incarnation.clientId, incarnation.clientSequence));
             }
 
             ledger.onSuperseded(dead, name);

@@ -24,21 +24,21 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimLeaders
 {
     private static final int MEMBERS = 3;
-    private static final int MOST = 2;
+    private static final int MAJORITY = 2;
     private static final int ENTRY_LENGTH = 128;
     private static final String MARKET = "BTC-USD";
     private static final long TIMEOUT_NS = 600_000_000;
     private static final long BEAT_NS = 100_000_000;
     private static final long TICK_MAX_NS = 10_000_000;
     private static final long DELAY_MAX_NS = 30_000_000;
-    private static final int PACE = 1_000;
+    private static final int CLOCK_RATE = 1_000;
 
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final List<Member> members = new ArrayList<>();
     private final boolean[][] cut = new boolean[MEMBERS][MEMBERS];
     /** Messages in flight, by delivery time, and in sending order within one time. */
-    private final TreeMap<Long, List<Runnable>> underWay = new TreeMap<>();
+    private final TreeMap<Long, List<Runnable>> inFlight = new TreeMap<>();
     /** The newest version of the market's degraded-mode permit that any coordinator has applied. */
     private long decided;
     private long answerCount;
@@ -50,7 +50,7 @@ final class SimLeaders
     }
 
     /** A read request, with the newest version that had been decided when it was made. */
-    private record Question(long askedNs, long decided)
+    private record ReadRequest(long askedNs, long decided)
     {
     }
 
@@ -62,7 +62,7 @@ final class SimLeaders
     SimLeaders(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
         for (int i = 0; i < MEMBERS; i++)
         {
             members.add(new Member(i));
@@ -74,8 +74,8 @@ final class SimLeaders
     {
         private final int id;
         /** Rate of its clock, in thousandths of real time. */
-        private final long pace = PACE - PACE / 10 + dice.nextLong(PACE / 5);
-        private final List<Question> questions = new ArrayList<>();
+        private final long clockRate = CLOCK_RATE - CLOCK_RATE / 10 + random.nextLong(CLOCK_RATE / 5);
+        private final List<ReadRequest> requests = new ArrayList<>();
         private List<Entry> log = List.of();
         private long term;
         private CoordinationState state;
@@ -89,7 +89,7 @@ final class SimLeaders
         private int toldApplied;
         private final int[] lengths = new int[MEMBERS];
         private final long[] heardOfNs = new long[MEMBERS];
-        private boolean isStandingStill;
+        private boolean isPaused;
         /** Total time for which its machine was suspended. */
         private long lostNs;
 
@@ -105,19 +105,19 @@ final class SimLeaders
             reads = new LinearizableReads(id, TIMEOUT_NS);
             committed = 0;
             applied = 0;
-            questions.clear();
+            requests.clear();
             role = Role.STARTS;
             heardNs = clockNs();
         }
 
         long clockNs()
         {
-            return (world.nowNs() - lostNs) / PACE * pace;
+            return (world.nowNs() - lostNs) / CLOCK_RATE * clockRate;
         }
 
         boolean isSeeking()
         {
-            return Role.SEEKS == role && !isStandingStill;
+            return Role.SEEKS == role && !isPaused;
         }
 
         void work()
@@ -132,14 +132,14 @@ final class SimLeaders
                 role = Role.SEEKS;
             }
 
-            List.copyOf(questions).forEach(this::answer);
+            List.copyOf(requests).forEach(this::answer);
         }
 
         private void lead()
         {
             final long nowNs = clockNs();
             heardOfNs[id] = nowNs;
-            if (Arrays.stream(heardOfNs).filter((time) -> nowNs - time < TIMEOUT_NS).count() < MOST)
+            if (Arrays.stream(heardOfNs).filter((time) -> nowNs - time < TIMEOUT_NS).count() < MAJORITY)
             {
                 stepDown();
             }
@@ -185,7 +185,7 @@ final class SimLeaders
             final int last = leaderLog.size() - 1;
             log = log.size() > last && log.get(last).term == leaderLog.get(last).term ? log : leaderLog;
             committed = Math.max(committed, leaderCommitted);
-            carryOut();
+            applyEntries();
             send(this, leader, () -> leader.count(id, leaderTerm, last + 1));
         }
 
@@ -196,17 +196,17 @@ final class SimLeaders
                 heardOfNs[memberId] = clockNs();
                 lengths[memberId] = Math.max(lengths[memberId], length);
                 lengths[id] = log.size();
-                final int most = Arrays.stream(lengths).sorted().toArray()[MEMBERS - MOST];
+                final int most = Arrays.stream(lengths).sorted().toArray()[MEMBERS - MAJORITY];
                 if (most > committed && log.get(most - 1).term == term)
                 {
                     committed = most;
-                    carryOut();
+                    applyEntries();
                     beat();
                 }
             }
         }
 
-        private void carryOut()
+        private void applyEntries()
         {
             while (applied < committed)
             {
@@ -251,31 +251,31 @@ final class SimLeaders
             return state.permits().containsKey(MARKET) ? state.permits().get(MARKET).version() : 0;
         }
 
-        private boolean isCurrent(final Question question)
+        private boolean isCurrent(final ReadRequest request)
         {
-            return reads.isCurrent(question.askedNs, clockNs(), world.wallMs(), Role.LEADS == role);
+            return reads.isCurrent(request.askedNs, clockNs(), world.wallMs(), Role.LEADS == role);
         }
 
-        private void answer(final Question question)
+        private void answer(final ReadRequest request)
         {
             reads.checkBarrier(state);
             final long version = version();
-            if (isCurrent(question) && !isCalm && dice.oneIn(8))
+            if (isCurrent(request) && !isCalm && random.oneIn(8))
             {
-                standStill(this, dice.nextLong(2 * TIMEOUT_NS), dice.nextBoolean());
+                pauseFor(this, random.nextLong(2 * TIMEOUT_NS), random.nextBoolean());
             }
 
-            if (isCurrent(question))
+            if (isCurrent(request))
             {
-                Property.CURRENT.check(version >= question.decided, () -> "coordinator " + id +
-                    " responds with version " + version + ", but version " + question.decided +
+                Property.CURRENT.check(version >= request.decided, () -> "coordinator " + id +
+                    " responds with version " + version + ", but version " + request.decided +
                     " was applied before the request");
-                questions.remove(question);
+                requests.remove(request);
                 answerCount++;
             }
             else if (Role.LEADS != role)
             {
-                questions.remove(question); // Responds that it is not the leader.
+                requests.remove(request); // Responds that it is not the leader.
             }
             else
             {
@@ -289,18 +289,18 @@ final class SimLeaders
 
     private void send(final Member from, final Member to, final Runnable message)
     {
-        if (from == to || isCalm || (!cut[from.id][to.id] && !dice.oneIn(20)))
+        if (from == to || isCalm || (!cut[from.id][to.id] && !random.oneIn(20)))
         {
-            arrive(world.nowNs() + (from == to ? 0 : dice.nextLong(DELAY_MAX_NS)), to, message);
+            arrive(world.nowNs() + (from == to ? 0 : random.nextLong(DELAY_MAX_NS)), to, message);
         }
     }
 
     /** Schedules a delivery. A paused coordinator receives the message after its pause. */
     private void arrive(final long timeNs, final Member to, final Runnable message)
     {
-        underWay.computeIfAbsent(timeNs, (time) -> new ArrayList<>()).add(() ->
+        inFlight.computeIfAbsent(timeNs, (time) -> new ArrayList<>()).add(() ->
         {
-            if (to.isStandingStill)
+            if (to.isPaused)
             {
                 arrive(world.nowNs() + 1, to, message);
             }
@@ -316,13 +316,13 @@ final class SimLeaders
         final long endNs = world.nowNs() + durationNs;
         while (world.nowNs() < endNs)
         {
-            world.advance(1 + dice.nextLong(TICK_MAX_NS));
-            while (!underWay.isEmpty() && underWay.firstKey() <= world.nowNs())
+            world.advance(1 + random.nextLong(TICK_MAX_NS));
+            while (!inFlight.isEmpty() && inFlight.firstKey() <= world.nowNs())
             {
-                underWay.pollFirstEntry().getValue().forEach(Runnable::run);
+                inFlight.pollFirstEntry().getValue().forEach(Runnable::run);
             }
 
-            members.stream().filter((member) -> !member.isStandingStill).forEach(Member::work);
+            members.stream().filter((member) -> !member.isPaused).forEach(Member::work);
             members.stream().filter(Member::isSeeking).forEach(this::elect);
         }
     }
@@ -331,7 +331,7 @@ final class SimLeaders
     {
         final List<Member> voters = members.stream().filter((member) -> member.isSeeking() && isLinked(member, candidate) &&
             !isAhead(member.log, candidate.log)).toList();
-        if (candidate.isSeeking() && voters.size() >= MOST)
+        if (candidate.isSeeking() && voters.size() >= MAJORITY)
         {
             final long term = 1 + voters.stream().mapToLong((member) -> member.term).max().orElse(0);
             voters.forEach((member) ->
@@ -343,7 +343,7 @@ final class SimLeaders
             candidate.role = Role.LEADS;
             Arrays.fill(candidate.lengths, 0);
             Arrays.fill(candidate.heardOfNs, candidate.clockNs());
-            world.tell(() -> "coordinator " + candidate.id + " leads in term " + term);
+            world.trace(() -> "coordinator " + candidate.id + " leads in term " + term);
             candidate.append(new byte[0]);
         }
     }
@@ -363,7 +363,7 @@ final class SimLeaders
 
     void decide()
     {
-        final Member member = dice.any(members);
+        final Member member = random.any(members);
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final RightRequestEncoder request = new RightRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         request.marketId(1).version(Math.max(1, member.version())).establishedEpoch(1 + member.version()).newestEpoch(1)
@@ -375,16 +375,16 @@ final class SimLeaders
     /** Sends a read request to every coordinator, since a client does not know which one leads. */
     void ask()
     {
-        members.forEach((member) -> member.questions.add(new Question(member.clockNs(), decided)));
+        members.forEach((member) -> member.requests.add(new ReadRequest(member.clockNs(), decided)));
     }
 
     void cutOrJoin()
     {
-        final Member from = dice.any(members);
-        final Member other = dice.any(from.others());
+        final Member from = random.any(members);
+        final Member other = random.any(from.others());
         final boolean isCut = !cut[from.id][other.id];
-        final boolean isCutBothWays = isCut && dice.nextBoolean();
-        final List<Member> cutOff = dice.nextBoolean() ? from.others() : List.of(other);
+        final boolean isCutBothWays = isCut && random.nextBoolean();
+        final List<Member> cutOff = random.nextBoolean() ? from.others() : List.of(other);
         cutOff.forEach((to) ->
         {
             cut[from.id][to.id] = isCut;
@@ -397,13 +397,13 @@ final class SimLeaders
 
     void pause()
     {
-        standStill(dice.any(members), dice.nextLong(2 * TIMEOUT_NS), dice.nextBoolean());
+        pauseFor(random.any(members), random.nextLong(2 * TIMEOUT_NS), random.nextBoolean());
     }
 
-    private void standStill(final Member member, final long durationNs, final boolean isSuspended)
+    private void pauseFor(final Member member, final long durationNs, final boolean isSuspended)
     {
         final long sinceNs = world.nowNs();
-        member.isStandingStill = true;
+        member.isPaused = true;
         world.inject(isSuspended ? Fault.STOPPED_CLOCK : Fault.PROCESS_PAUSE, () -> "coordinator " + member.id +
             (isSuspended ? " and its clock are suspended for " : " is paused for ") + durationNs / 1_000_000 + " ms");
         while (world.nowNs() - sinceNs < durationNs)
@@ -412,13 +412,13 @@ final class SimLeaders
             decide(); // The other coordinators continue.
         }
 
-        member.isStandingStill = false;
+        member.isPaused = false;
         member.lostNs += isSuspended ? world.nowNs() - sinceNs : 0;
     }
 
     void kill()
     {
-        final Member member = dice.any(members);
+        final Member member = random.any(members);
         world.inject(Fault.PROCESS_DEATH, () -> "coordinator " + member.id + " crashes and restarts");
         member.start();
     }

@@ -122,7 +122,7 @@ final class SimLedger
             Property.S9.check(!append.isStale, () -> append + " was sent in a session of a dead process: " + entry);
             Property.S8.check(append.text().equals(entry.text()) && append.market == market,
                 () -> append + " does not match " + entry + " '" + entry.text() + "'");
-            final SimEntry last = market.lastPromised();
+            final SimEntry last = market.lastAcknowledged();
             Property.S16.check(null == last || isOfDeposed(entry, last) || own.frame(market, last.txid) != last ||
                 entry.hlc > last.hlc,
                 () -> entry + " has no higher timestamp than the last acknowledged frame: " + last);
@@ -143,7 +143,7 @@ final class SimLedger
     void onSuperseded(final SimEntry dead, final String where)
     {
         final SimMarket market = markets.get(dead.marketId);
-        Property.S1.check(!dead.isFrame() || !market.isPromised(dead),
+        Property.S1.check(!dead.isFrame() || !market.isAcknowledged(dead),
             () -> where + " supersedes an acknowledged frame: " + dead);
         Property.S5.check(!dead.isEpochStart() || !market.epoch(dead.epoch).isEstablished,
             () -> where + " supersedes an established epoch: " + dead);
@@ -178,7 +178,7 @@ final class SimLedger
             Property.S9.check(null != frame && sequence == frame.clientSequence && (0 == hlc || hlc == frame.hlc),
                 () -> append + " is acknowledged as txid " + txid + ", timestamp " + hlc + ", which is " + frame);
             append.entry = frame;
-            append.market.promise(frame);
+            append.market.acknowledge(frame);
         }
 
         return append;
@@ -190,9 +190,9 @@ final class SimLedger
     }
 
     /** Checks, once all faults are healed, that a history contains every acknowledged frame at its txid. */
-    void assertPromisesIn(final SimHistory history, final SimMarket market)
+    void assertAcknowledgedIn(final SimHistory history, final SimMarket market)
     {
-        for (final SimEntry promised : market.promised())
+        for (final SimEntry promised : market.acknowledged())
         {
             final SimEntry frame = history.frame(market, promised.txid);
             Property.S1.check(frame == promised, () -> promised + " is lost; its txid is " + frame);

@@ -16,9 +16,9 @@ final class SimMarket
     /** The epochs, in the order in which they started. */
     final List<SimEpoch> epochs = new ArrayList<>();
     private final Long2ObjectHashMap<SimEpoch> byNumber = new Long2ObjectHashMap<>();
-    private final Long2ObjectHashMap<SimEntry> promised = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<SimEntry> acknowledged = new Long2ObjectHashMap<>();
     private final List<SimEntry> committed = new ArrayList<>();
-    private SimEntry lastPromised;
+    private SimEntry lastAcknowledged;
     private long changedTxid = Long.MAX_VALUE;
 
     SimMarket(final MarketDefinition definition)
@@ -69,7 +69,7 @@ final class SimMarket
 
         if (null != same)
         {
-            (entry.isWhole() ? Property.S3 : Property.S8).check(0 == same.disks,
+            (entry.isIntact() ? Property.S3 : Property.S8).check(0 == same.disks,
                 () -> "two entries have the same position, " + where + ": " + entry + " and " + same);
         }
 
@@ -83,28 +83,28 @@ final class SimMarket
         epochs.forEach((epoch) -> epoch.forgetDisk(disk));
     }
 
-    void promise(final SimEntry frame)
+    void acknowledge(final SimEntry frame)
     {
-        final SimEntry other = promised.put(frame.txid, frame);
+        final SimEntry other = acknowledged.put(frame.txid, frame);
         Property.S1.check(null == other || other == frame,
             () -> "one txid was acknowledged twice: " + frame + " and " + other);
-        lastPromised = null == lastPromised || frame.txid > lastPromised.txid ? frame : lastPromised;
+        lastAcknowledged = null == lastAcknowledged || frame.txid > lastAcknowledged.txid ? frame : lastAcknowledged;
     }
 
-    boolean isPromised(final SimEntry frame)
+    boolean isAcknowledged(final SimEntry frame)
     {
-        return promised.get(frame.txid) == frame;
+        return acknowledged.get(frame.txid) == frame;
     }
 
-    Iterable<SimEntry> promised()
+    Iterable<SimEntry> acknowledged()
     {
-        return promised.values();
+        return acknowledged.values();
     }
 
     /** Returns the acknowledged frame with the highest txid, or null. */
-    SimEntry lastPromised()
+    SimEntry lastAcknowledged()
     {
-        return lastPromised;
+        return lastAcknowledged;
     }
 
     /** Records that the contents of a disk have changed from a txid on. */
@@ -126,7 +126,7 @@ final class SimMarket
             changedTxid = Long.MAX_VALUE;
             for (final SimEpoch epoch : epochs)
             {
-                if (isHeld(world, epoch))
+                if (isStartOnAllReplicas(world, epoch))
                 {
                     commit(world, epoch, fromTxid);
                 }
@@ -136,7 +136,7 @@ final class SimMarket
         return committed;
     }
 
-    private boolean isHeld(final SimWorld world, final SimEpoch epoch)
+    private boolean isStartOnAllReplicas(final SimWorld world, final SimEpoch epoch)
     {
         for (final int nodeId : epoch.start().holders)
         {

@@ -15,15 +15,15 @@ final class SimNetwork
     private static final int MESSAGE_LENGTH_MAX = 1 << 20;
     private static final int SNAPSHOT_MESSAGE_LENGTH_MAX = 512;
 
-    private final Dice dice;
+    private final SimRandom random;
     private final int[] nodeIds;
     private final Map<String, SimChannel> channels = new LinkedHashMap<>();
     private final Trace trace;
     private final boolean[][] isCut;
 
-    SimNetwork(final Dice dice, final Trace trace, final int... nodeIds)
+    SimNetwork(final SimRandom random, final Trace trace, final int... nodeIds)
     {
-        this.dice = dice;
+        this.random = random;
         this.trace = trace;
         this.nodeIds = nodeIds;
         isCut = new boolean[nodeIds.length + 1][nodeIds.length + 1];
@@ -55,9 +55,9 @@ final class SimNetwork
     }
 
     /** Returns the lanes from one node to another. */
-    List<SimEar.Lane> lanesBetween(final int fromNodeId, final int toNodeId)
+    List<SimReceiver.Lane> lanesBetween(final int fromNodeId, final int toNodeId)
     {
-        final List<SimEar.Lane> lanes = new ArrayList<>(walTo(toNodeId).lanes());
+        final List<SimReceiver.Lane> lanes = new ArrayList<>(walTo(toNodeId).lanes());
         lanes.addAll(acksTo(toNodeId).lanes());
         lanes.addAll(peersTo(toNodeId).lanes());
         lanes.addAll(snapshotsTo(toNodeId).lanes());
@@ -106,7 +106,7 @@ final class SimNetwork
 
     private SimChannel shortChannel(final String name)
     {
-        return channels.computeIfAbsent(name, (key) -> new SimChannel(name, this, dice, SNAPSHOT_MESSAGE_LENGTH_MAX));
+        return channels.computeIfAbsent(name, (key) -> new SimChannel(name, this, random, SNAPSHOT_MESSAGE_LENGTH_MAX));
     }
 
     SimChannel appendsTo(final int nodeId)
@@ -139,33 +139,33 @@ final class SimNetwork
 
     private SimChannel channel(final String name)
     {
-        return channels.computeIfAbsent(name, (key) -> new SimChannel(name, this, dice, MESSAGE_LENGTH_MAX));
+        return channels.computeIfAbsent(name, (key) -> new SimChannel(name, this, random, MESSAGE_LENGTH_MAX));
     }
 
     /** Returns the WAL lanes between nodes. Messages are lost and delayed on these and on the ack lanes. */
-    List<SimEar.Lane> walLanes()
+    List<SimReceiver.Lane> walLanes()
     {
         return lanesToAll(this::walTo);
     }
 
     /** Returns the ack lanes between nodes. */
-    List<SimEar.Lane> ackLanes()
+    List<SimReceiver.Lane> ackLanes()
     {
         return lanesToAll(this::acksTo);
     }
 
     /** Returns the lanes between snapshot agents. */
-    List<SimEar.Lane> snapshotLanes()
+    List<SimReceiver.Lane> snapshotLanes()
     {
         return lanesToAll(this::snapshotsTo);
     }
 
-    List<SimEar.Lane> appendLanes()
+    List<SimReceiver.Lane> appendLanes()
     {
         return lanesToAll(this::appendsTo);
     }
 
-    private List<SimEar.Lane> lanesToAll(final IntFunction<SimChannel> channelTo)
+    private List<SimReceiver.Lane> lanesToAll(final IntFunction<SimChannel> channelTo)
     {
         return Arrays.stream(nodeIds).mapToObj(channelTo).flatMap((channel) -> channel.lanes().stream()).toList();
     }

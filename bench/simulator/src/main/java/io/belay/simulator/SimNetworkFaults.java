@@ -14,32 +14,32 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimNetworkFaults
 {
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
 
     SimNetworkFaults(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
     }
 
-    private SimEar.Lane anyLane()
+    private SimReceiver.Lane anyLane()
     {
-        return dice.any(dice.nextBoolean() ? world.network().walLanes() : world.network().ackLanes());
+        return random.any(random.nextBoolean() ? world.network().walLanes() : world.network().ackLanes());
     }
 
     /** Returns a random lane with messages in flight, or null. */
-    private SimEar.Lane anyBusy(final List<SimEar.Lane> lanes)
+    private SimReceiver.Lane anyBusy(final List<SimReceiver.Lane> lanes)
     {
-        return dice.any(lanes.stream().filter((lane) -> !lane.messages.isEmpty()).toList());
+        return random.any(lanes.stream().filter((lane) -> !lane.messages.isEmpty()).toList());
     }
 
-    void hold()
+    void togglePause()
     {
-        final SimEar.Lane lane = anyLane();
+        final SimReceiver.Lane lane = anyLane();
         if (null != lane && !lane.isEnded)
         {
-            lane.isHeld = !lane.isHeld;
-            if (lane.isHeld)
+            lane.isPaused = !lane.isPaused;
+            if (lane.isPaused)
             {
                 world.inject(Fault.LATE_MESSAGES, () -> lane + " stalls");
             }
@@ -48,32 +48,32 @@ final class SimNetworkFaults
 
     void loseTail()
     {
-        final SimEar.Lane lane =
-            anyBusy(dice.nextBoolean() ? world.network().walLanes() : world.network().ackLanes());
+        final SimReceiver.Lane lane =
+            anyBusy(random.nextBoolean() ? world.network().walLanes() : world.network().ackLanes());
         if (null != lane)
         {
-            lose(lane, 1 + dice.nextInt(3));
+            lose(lane, 1 + random.nextInt(3));
         }
     }
 
     void endLane()
     {
-        final SimEar.Lane lane = anyLane();
+        final SimReceiver.Lane lane = anyLane();
         if (null != lane)
         {
-            lose(lane, dice.nextInt(4));
+            lose(lane, random.nextInt(4));
             reset(lane);
         }
     }
 
-    private void reset(final SimEar.Lane lane)
+    private void reset(final SimReceiver.Lane lane)
     {
         world.inject(Fault.CONNECTION_RESET, () -> lane + " is reset");
         lane.end();
         world.becomeLossy(); // Messages are lost until the receiver has noticed.
     }
 
-    private void lose(final SimEar.Lane lane, final int count)
+    private void lose(final SimReceiver.Lane lane, final int count)
     {
         final int lost = lane.loseTail(count);
         if (lost > 0)
@@ -86,7 +86,7 @@ final class SimNetworkFaults
     /** Flips a bit of an entry. Messages without their own checksum are not corrupted, because they rely on the network's. */
     void damage()
     {
-        final SimEar.Lane lane = anyBusy(world.network().walLanes());
+        final SimReceiver.Lane lane = anyBusy(world.network().walLanes());
         if (null != lane)
         {
             final List<byte[]> entries = SimBatches.entriesOf(lane.messages.peekLast());
@@ -102,13 +102,13 @@ final class SimNetworkFaults
     /** Delivers the first frames of a batch singly before the batch, so that the batch is partly a duplicate. */
     void overlapBatches()
     {
-        for (final SimEar.Lane lane : world.network().walLanes())
+        for (final SimReceiver.Lane lane : world.network().walLanes())
         {
             final List<byte[]> frames = lane.messages.isEmpty() ? List.of() : SimBatches.entriesOf(lane.messages.peekLast());
             if (frames.size() > 1)
             {
                 final byte[] batch = lane.messages.pollLast();
-                lane.messages.addAll(frames.subList(0, 1 + dice.nextInt(frames.size() - 1)));
+                lane.messages.addAll(frames.subList(0, 1 + random.nextInt(frames.size() - 1)));
                 lane.messages.addLast(batch);
                 world.inject(Fault.REPEATED_MESSAGE, () -> lane + " delivers the first frames of a batch twice");
             }
@@ -118,22 +118,22 @@ final class SimNetworkFaults
     /** Delays, drops or corrupts messages of a snapshot transfer, or resets its stream. The snapshot agents must detect this. */
     void disturbSnapshots()
     {
-        final SimEar.Lane lane = dice.any(world.network().snapshotLanes());
+        final SimReceiver.Lane lane = random.any(world.network().snapshotLanes());
         if (null == lane || lane.isEnded)
         {
             return;
         }
 
-        switch (dice.nextInt(4))
+        switch (random.nextInt(4))
         {
             case 0 ->
             {
-                lane.isHeld = !lane.isHeld;
-                world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stalls" : " resumes"));
+                lane.isPaused = !lane.isPaused;
+                world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isPaused ? " stalls" : " resumes"));
             }
             case 1 ->
             {
-                final int lost = lane.loseTail(1 + dice.nextInt(3));
+                final int lost = lane.loseTail(1 + random.nextInt(3));
                 world.inject(Fault.LOST_MESSAGES, () -> lane + " loses its last " + lost + " messages");
             }
             case 2 -> damageResponse(lane);
@@ -146,7 +146,7 @@ final class SimNetworkFaults
     }
 
     /** Corrupts only responses, because requests have no checksum. */
-    private void damageResponse(final SimEar.Lane lane)
+    private void damageResponse(final SimReceiver.Lane lane)
     {
         final byte[] bytes = lane.messages.peekLast();
         if (null != bytes && SnapshotResponseDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(bytes), 0))
@@ -157,45 +157,45 @@ final class SimNetworkFaults
     }
 
     /** Disturbs a lane between a puller and a file server. Does nothing if the lane is null. */
-    void disturbFiles(final SimEar.Lane lane)
+    void disturbFiles(final SimReceiver.Lane lane)
     {
         if (null == lane)
         {
             return;
         }
 
-        if (lane.isHeld || dice.oneIn(4))
+        if (lane.isPaused || random.oneIn(4))
         {
-            lane.isHeld = !lane.isHeld;
-            world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isHeld ? " stalls" : " resumes"));
+            lane.isPaused = !lane.isPaused;
+            world.inject(Fault.LATE_MESSAGES, () -> lane + (lane.isPaused ? " stalls" : " resumes"));
         }
-        else if (dice.nextBoolean())
+        else if (random.nextBoolean())
         {
             flipLast(lane);
             world.inject(Fault.DAMAGED_MESSAGE, () -> lane + ": a bit is flipped");
         }
-        else if (dice.oneIn(3))
+        else if (random.oneIn(3))
         {
             lane.messages.addLast(lane.messages.peekFirst());
             world.inject(Fault.REPEATED_MESSAGE, () -> lane + " delivers a message twice");
         }
         else
         {
-            lose(lane, 1 + dice.nextInt(3));
+            lose(lane, 1 + random.nextInt(3));
         }
     }
 
     /** Flips a bit in a copy of the last message, because other receivers share the original array. */
-    private void flipLast(final SimEar.Lane lane)
+    private void flipLast(final SimReceiver.Lane lane)
     {
         final byte[] damaged = lane.messages.pollLast().clone();
-        damaged[Entry.HEADER_LENGTH + dice.nextInt(damaged.length - Entry.HEADER_LENGTH)] ^= 4;
+        damaged[Entry.HEADER_LENGTH + random.nextInt(damaged.length - Entry.HEADER_LENGTH)] ^= 4;
         lane.messages.addLast(damaged);
     }
 
     void repeat()
     {
-        final SimEar.Lane lane = anyBusy(world.network().walLanes());
+        final SimReceiver.Lane lane = anyBusy(world.network().walLanes());
         if (null != lane)
         {
             lane.messages.addLast(lane.messages.peekLast());
@@ -210,9 +210,9 @@ final class SimNetworkFaults
     void partition()
     {
         final List<SimNode> nodes = new ArrayList<>(world.nodes());
-        final SimNode from = nodes.remove(dice.nextInt(nodes.size()));
-        final SimNode to = dice.any(nodes);
-        final boolean isOneWay = dice.nextBoolean();
+        final SimNode from = nodes.remove(random.nextInt(nodes.size()));
+        final SimNode to = random.any(nodes);
+        final boolean isOneWay = random.nextBoolean();
         final boolean isCut = !world.network().isCut(from.nodeId, to.nodeId);
         cut(from, to, isCut);
         if (!isOneWay)
@@ -230,7 +230,7 @@ final class SimNetworkFaults
     private void cut(final SimNode from, final SimNode to, final boolean isCut)
     {
         world.network().cut(from.nodeId, to.nodeId, isCut);
-        if (!isCut && dice.nextBoolean())
+        if (!isCut && random.nextBoolean())
         {
             world.network().lanesBetween(from.nodeId, to.nodeId).forEach(this::reset);
         }
@@ -238,10 +238,10 @@ final class SimNetworkFaults
 
     void block()
     {
-        final SimStream stream = dice.any(world.network().nodeStreams());
+        final SimStream stream = random.any(world.network().nodeStreams());
         if (null != stream)
         {
-            final boolean isBlocked = dice.nextBoolean();
+            final boolean isBlocked = random.nextBoolean();
             stream.block(isBlocked);
             if (isBlocked)
             {
@@ -249,10 +249,10 @@ final class SimNetworkFaults
             }
         }
 
-        final SimClient client = dice.any(world.clients());
-        if (null != client && dice.oneIn(3))
+        final SimClient client = random.any(world.clients());
+        if (null != client && random.oneIn(3))
         {
-            client.block(dice.nextBoolean());
+            client.block(random.nextBoolean());
         }
     }
 
@@ -268,9 +268,9 @@ final class SimNetworkFaults
         world.network().snapshotLanes().forEach(SimNetworkFaults::heal);
     }
 
-    private static void heal(final SimEar.Lane lane)
+    private static void heal(final SimReceiver.Lane lane)
     {
-        lane.isHeld = false;
+        lane.isPaused = false;
         if (lane.isOrphan)
         {
             lane.end();

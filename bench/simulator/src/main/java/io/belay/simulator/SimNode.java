@@ -42,11 +42,11 @@ final class SimNode
     /** Maximum duration of a graceful shutdown. */
     static final long LEAVE_NS = 1_000_000_000L;
 
-    private static final long LIFE_COUNT_MAX = 1 << 12;
-    private static final int LIFE_BITS = 40;
+    private static final long INCARNATION_COUNT_MAX = 1 << 12;
+    private static final int INCARNATION_SHIFT = 40;
 
     /** The node id that stands for no node, such as the standby of a market that has none. */
-    static final int NOBODY = 0;
+    static final int NO_NODE = 0;
 
     final int nodeId;
     /** Owner state by market, while the process is running. */
@@ -61,10 +61,10 @@ final class SimNode
 
     private final SimWorld world;
     private final long nanoOffset;
-    private final List<Runnable> graves = new ArrayList<>();
+    private final List<Runnable> crashActions = new ArrayList<>();
     private long wallOffsetMs;
     private boolean isWallStopped;
-    private int lifeCount;
+    private int incarnationCount;
     private long stoppedWallMs;
     private long pauseEndNs;
     private long journalPauseEndNs;
@@ -81,7 +81,7 @@ final class SimNode
         this.nodeId = nodeId;
         this.world = world;
         this.nanoOffset = nanoOffset;
-        disk = new SimDisk(world.dice().nextLong(1, Long.MAX_VALUE), world.dice(), world.newSnapshots());
+        disk = new SimDisk(world.random().nextLong(1, Long.MAX_VALUE), world.random(), world.newSnapshots());
     }
 
     /** Returns the markets that the node owns, or believes that it owns. */
@@ -106,7 +106,7 @@ final class SimNode
             owner.doWork();
             if (null != arbiter)
             {
-                world.group().step();
+                world.coordinators().step();
                 arbiter.doWork();
             }
 
@@ -216,10 +216,11 @@ final class SimNode
 
     void start()
     {
-        world.tell(() -> this + " starts");
+        world.trace(() -> this + " starts");
         // A reseeded generator may repeat its numbers, but instance and session ids must be unique across incarnations.
-        final long life = nodeId * LIFE_COUNT_MAX + ++lifeCount;
-        instance = (life << LIFE_BITS) + world.dice().nextInt(1 << 20) * LIFE_COUNT_MAX + lifeCount;
+        final long incarnation = nodeId * INCARNATION_COUNT_MAX + ++incarnationCount;
+        instance = (incarnation << INCARNATION_SHIFT) + world.random().nextInt(1 << 20) * INCARNATION_COUNT_MAX +
+            incarnationCount;
         replication = new Replication(
             new OwnerConfig(nodeId, "n" + nodeId, FRAME_LENGTH_MAX, CLIENT_WINDOW, MARKET_WINDOW, HEARTBEAT_NS,
                 REPLICA_TIMEOUT_NS, DISK_TIMEOUT_NS, RETRY_NS),
@@ -239,9 +240,9 @@ final class SimNode
             snapshots.keep(replication);
         }
 
-        if (null != world.group())
+        if (null != world.coordinators())
         {
-            arbiter = world.group().arbiter(this);
+            arbiter = world.coordinators().arbiter(this);
             if (world.mix().isArbitrated())
             {
                 replication.arbiter(arbiter);
@@ -270,14 +271,14 @@ final class SimNode
     {
         if (world.mix().asksForHeld())
         {
-            world.held().onAppended(this, buffer, offset);
+            world.earlyAcks().onAppended(this, buffer, offset);
         }
 
         return true;
     }
 
     /** Returns whether the journal has appended entries that are not fsynced yet. */
-    boolean isHolding()
+    boolean hasUnsyncedEntries()
     {
         return isRunning() && disk.journal().appendedSequence() > disk.journal().durableSequence();
     }
@@ -335,7 +336,7 @@ final class SimNode
         @Override
         public InboundStream walFromOthers(final SourceListener listener)
         {
-            return listen(world.network().walTo(nodeId), listener, SimEar.ALL_SOURCES);
+            return listen(world.network().walTo(nodeId), listener, SimReceiver.ALL_SOURCES);
         }
 
         @Override
@@ -349,13 +350,13 @@ final class SimNode
         @Override
         public InboundStream localAcks()
         {
-            return listen(world.network().ownAcks(nodeId), null, SimEar.ALL_SOURCES);
+            return listen(world.network().ownAcks(nodeId), null, SimReceiver.ALL_SOURCES);
         }
 
         @Override
         public InboundStream acksFromOthers()
         {
-            return listen(world.network().acksTo(nodeId), null, SimEar.ALL_SOURCES);
+            return listen(world.network().acksTo(nodeId), null, SimReceiver.ALL_SOURCES);
         }
 
         @Override
@@ -367,7 +368,7 @@ final class SimNode
         @Override
         public InboundStream peers()
         {
-            return listen(world.network().peersTo(nodeId), null, SimEar.ALL_SOURCES);
+            return listen(world.network().peersTo(nodeId), null, SimReceiver.ALL_SOURCES);
         }
 
         @Override
@@ -380,13 +381,13 @@ final class SimNode
         @Override
         public InboundStream snapshotsFromOthers()
         {
-            return listen(world.network().snapshotsTo(nodeId), null, SimEar.ALL_SOURCES);
+            return listen(world.network().snapshotsTo(nodeId), null, SimReceiver.ALL_SOURCES);
         }
 
         @Override
         public InboundStream appends(final SourceListener listener)
         {
-            return listen(world.network().appendsTo(nodeId), listener, SimEar.ALL_SOURCES);
+            return listen(world.network().appendsTo(nodeId), listener, SimReceiver.ALL_SOURCES);
         }
 
         @Override
@@ -399,17 +400,17 @@ final class SimNode
     private SimStream open(final SimChannel channel, final Consumer<byte[]> observer)
     {
         final SimStream stream = channel.open(nodeId, observer);
-        graves.add(() -> channel.sourceDied(stream));
+        crashActions.add(() -> channel.sourceDied(stream));
 
         return stream;
     }
 
-    private SimEar listen(final SimChannel channel, final SourceListener listener, final int onlySourceId)
+    private SimReceiver listen(final SimChannel channel, final SourceListener listener, final int onlySourceId)
     {
-        final SimEar ear = channel.listen(nodeId, listener, onlySourceId);
-        graves.add(() -> channel.deafen(ear));
+        final SimReceiver receiver = channel.listen(nodeId, listener, onlySourceId);
+        crashActions.add(() -> channel.removeReceiver(receiver));
 
-        return ear;
+        return receiver;
     }
 
     /** Crashes the process. Its receivers and memory are gone immediately, and its sources end now or later. */
@@ -423,8 +424,8 @@ final class SimNode
         journal = null;
         owned.clear();
         replicas.clear();
-        graves.forEach(Runnable::run);
-        graves.clear();
+        crashActions.forEach(Runnable::run);
+        crashActions.clear();
         if (disk.onProcessDied())
         {
             world.inject(Fault.LOST_UNSYNCED_TAIL, () -> this + " loses entries that were not fsynced");
@@ -448,7 +449,7 @@ final class SimNode
     {
         world.check();
         world.inject(Fault.REPLACED_DISK, () -> "the disk of " + this + " is replaced by an empty one");
-        disk = new SimDisk(world.dice().nextLong(1, Long.MAX_VALUE), world.dice(), world.newSnapshots());
+        disk = new SimDisk(world.random().nextLong(1, Long.MAX_VALUE), world.random(), world.newSnapshots());
         world.durable(nodeId).onReplaced(disk.journal());
     }
 

@@ -54,7 +54,7 @@ final class SimNodeFollower implements NodeFollower
             return 0;
         }
 
-        final int countMax = Math.min(limit, 1 + world.dice().nextInt(FRAMES_MAX));
+        final int countMax = Math.min(limit, 1 + world.random().nextInt(FRAMES_MAX));
         final int count = frames.poll((frame) ->
         {
             handler.onFrame(frame);

@@ -25,17 +25,17 @@ final class SimPorts implements Nodes
         private final SimNode node;
         private final SimStream requests;
         private final SimChannel answers;
-        private final SimEar ear;
+        private final SimReceiver receiver;
         private SimStream response;
         private long diedNs = Long.MAX_VALUE;
         private long deathNoticedNs = Long.MAX_VALUE;
 
-        Port(final SimNode node, final SimStream requests, final SimChannel answers, final SimEar ear)
+        Port(final SimNode node, final SimStream requests, final SimChannel answers, final SimReceiver receiver)
         {
             this.node = node;
             this.requests = requests;
             this.answers = answers;
-            this.ear = ear;
+            this.receiver = receiver;
         }
     }
 
@@ -66,11 +66,11 @@ final class SimPorts implements Nodes
             node,
             world.network().appendsTo(node.nodeId).open(node.nodeId, (message) -> {}),
             answers,
-            answers.listen(node.nodeId, listener, SimEar.ALL_SOURCES));
+            answers.listen(node.nodeId, listener, SimReceiver.ALL_SOURCES));
         ports.add(port);
-        world.tell(() -> "a trading process opens stream " + port.requests.sourceId() + " to " + node);
+        world.trace(() -> "a trading process opens stream " + port.requests.sourceId() + " to " + node);
 
-        return new NodeConnection(counter, port.requests, port.ear, streamId);
+        return new NodeConnection(counter, port.requests, port.receiver, streamId);
     }
 
     /** Opens the stream on which a node sends the client's outcomes. */
@@ -101,7 +101,7 @@ final class SimPorts implements Nodes
             {
                 port.diedNs = Math.min(port.diedNs, world.nowNs());
                 port.deathNoticedNs =
-                    Math.min(port.deathNoticedNs, world.nowNs() + world.dice().nextLong(DEATH_NOTICED_NS_MAX));
+                    Math.min(port.deathNoticedNs, world.nowNs() + world.random().nextLong(DEATH_NOTICED_NS_MAX));
             }
         }
     }
@@ -125,7 +125,7 @@ final class SimPorts implements Nodes
             }
             else if (null != port.response && (port.response.isClosed() || world.nowNs() >= port.deathNoticedNs))
             {
-                final SimEar.Lane lane = port.ear.lane(port.response.sourceId());
+                final SimReceiver.Lane lane = port.receiver.lane(port.response.sourceId());
                 if (null != lane)
                 {
                     lane.end();
@@ -143,9 +143,9 @@ final class SimPorts implements Nodes
 
     private void close(final Port port)
     {
-        world.tell(() -> "stream " + port.requests.sourceId() + " to " + port.node + " is closed");
+        world.trace(() -> "stream " + port.requests.sourceId() + " to " + port.node + " is closed");
         world.network().appendsTo(port.node.nodeId).sourceDied(port.requests);
-        port.answers.deafen(port.ear);
+        port.answers.removeReceiver(port.receiver);
         if (null != port.response)
         {
             port.response.disconnect();

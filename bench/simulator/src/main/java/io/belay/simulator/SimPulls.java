@@ -42,9 +42,9 @@ final class SimPulls implements AutoCloseable
     private static final int NO_NODE = 0;
 
     private final SimWorld world;
-    private final Dice dice;
-    private final SimFolder folders = new SimFolder();
-    private final Path source = folders.next().resolve("added");
+    private final SimRandom random;
+    private final SimTempDirectory directories = new SimTempDirectory();
+    private final Path source = directories.next().resolve("added");
     private final List<Machine> machines = new ArrayList<>();
     private final List<Announcement> log = new ArrayList<>();
     private final Manifest announced = new Manifest();
@@ -53,7 +53,7 @@ final class SimPulls implements AutoCloseable
     SimPulls(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
         for (int id = 1; id <= MACHINE_COUNT; id++)
         {
             machines.add(new Machine(id));
@@ -64,27 +64,27 @@ final class SimPulls implements AutoCloseable
 
     void work()
     {
-        world.advance(dice.nextLong(dice.oneIn(10) ? 4_000_000_000L : 50_000_000L));
-        dice.any(machines).step();
+        world.advance(random.nextLong(random.oneIn(10) ? 4_000_000_000L : 50_000_000L));
+        random.any(machines).step();
     }
 
     void announce()
     {
-        final Machine at = dice.any(machines);
-        final String name = dice.any(NAMES);
+        final Machine at = random.any(machines);
+        final String name = random.any(NAMES);
         world.advance(1_000_000); // The timestamps of frames always increase.
-        final Announcement made = dice.oneIn(5) ? Announcement.removal(name, at.name()) : stage(at, name);
+        final Announcement made = random.oneIn(5) ? Announcement.removal(name, at.name()) : stage(at, name);
         final Announcement next =
             new Announcement(name, made.length(), made.sha256(), made.origin(), made.isRemoved(), world.wallMs());
-        world.tell(() -> at + (next.isRemoved() ? " removes " : " adds " + next.length() + " bytes as ") + name);
+        world.trace(() -> at + (next.isRemoved() ? " removes " : " adds " + next.length() + " bytes as ") + name);
         log.add(next);
         announced.apply(next);
     }
 
     private Announcement stage(final Machine at, final String name)
     {
-        final byte[] bytes = new byte[dice.oneIn(8) ? 0 : dice.nextInt(LENGTH_MAX)];
-        new Random(dice.nextLong()).nextBytes(bytes);
+        final byte[] bytes = new byte[random.oneIn(8) ? 0 : random.nextInt(LENGTH_MAX)];
+        new Random(random.nextLong()).nextBytes(bytes);
         versions.computeIfAbsent(name, (key) -> new HashSet<>()).add(ByteBuffer.wrap(bytes));
         try
         {
@@ -98,7 +98,7 @@ final class SimPulls implements AutoCloseable
 
     void killOrStart()
     {
-        final Machine machine = dice.any(machines);
+        final Machine machine = random.any(machines);
         if (null == machine.fileDownloader)
         {
             machine.start();
@@ -110,22 +110,22 @@ final class SimPulls implements AutoCloseable
         }
     }
 
-    private List<SimEar.Lane> lanes()
+    private List<SimReceiver.Lane> lanes()
     {
-        return machines.stream().flatMap((machine) -> machine.ears.values().stream())
-            .flatMap((ear) -> ear.lanes().stream()).toList();
+        return machines.stream().flatMap((machine) -> machine.receivers.values().stream())
+            .flatMap((receiver) -> receiver.lanes().stream()).toList();
     }
 
     /** Disturbs a lane, of requests or of responses. */
     void disturb()
     {
         new SimNetworkFaults(world).disturbFiles(
-            dice.any(lanes().stream().filter((lane) -> lane.isHeld || !lane.messages.isEmpty()).toList()));
+            random.any(lanes().stream().filter((lane) -> lane.isPaused || !lane.messages.isEmpty()).toList()));
     }
 
     void heal()
     {
-        lanes().forEach((lane) -> lane.isHeld = false);
+        lanes().forEach((lane) -> lane.isPaused = false);
         machines.stream().filter((machine) -> null == machine.fileDownloader).forEach(Machine::start);
         final long endNs = world.nowNs() + HEAL_NS;
         while (world.nowNs() < endNs && !machines.stream().allMatch(Machine::isComplete))
@@ -141,16 +141,16 @@ final class SimPulls implements AutoCloseable
     public void close()
     {
         machines.forEach(Machine::end);
-        folders.close();
+        directories.close();
     }
 
     /** One machine: a files process, and its directory, which survives the process. */
     private final class Machine
     {
         private final int id;
-        private final Path folder = folders.next();
-        private final DirectoryFileStore shelf = new DirectoryFileStore(folder, RateLimiter.NONE);
-        private final Map<SimChannel, SimEar> ears = new LinkedHashMap<>();
+        private final Path directory = directories.next();
+        private final DirectoryFileStore shelf = new DirectoryFileStore(directory, RateLimiter.NONE);
+        private final Map<SimChannel, SimReceiver> receivers = new LinkedHashMap<>();
         private FileDownloader fileDownloader;
         private FileServer server;
         private int readCount;
@@ -162,14 +162,14 @@ final class SimPulls implements AutoCloseable
 
         void start()
         {
-            world.tell(() -> this + " starts");
+            world.trace(() -> this + " starts");
             final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
                 new Peer(other.name(),
                     new ServerConnection(send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id)))).toList();
             server = new FileServer(listen(endpoint(0)), this::send, shelf::open, RateLimiter.NONE, this::onTrouble);
             fileDownloader = new FileDownloader(new Manifest(), shelf, name(),
                 new FileDownloader.Sources(DownloadConfig.DEFAULT, () -> peers, null),
-                dice::nextLong, this::onTrouble);
+                random::nextLong, this::onTrouble);
             log.forEach(fileDownloader::onAnnouncement);
             readCount = log.size();
             fileDownloader.startScan();
@@ -186,15 +186,15 @@ final class SimPulls implements AutoCloseable
             return world.network().filesTo(endpoint).open(NO_NODE, (message) -> { });
         }
 
-        private SimEar listen(final String endpoint)
+        private SimReceiver listen(final String endpoint)
         {
-            return ears.computeIfAbsent(
-                world.network().filesTo(endpoint), (channel) -> channel.listen(NO_NODE, null, SimEar.ALL_SOURCES));
+            return receivers.computeIfAbsent(
+                world.network().filesTo(endpoint), (channel) -> channel.listen(NO_NODE, null, SimReceiver.ALL_SOURCES));
         }
 
-        private void onTrouble(final String words)
+        private void onTrouble(final String text)
         {
-            world.tell(() -> this + ": " + words);
+            world.trace(() -> this + ": " + text);
         }
 
         void step()
@@ -218,9 +218,9 @@ final class SimPulls implements AutoCloseable
         {
             try
             {
-                final Path place = folder.resolve(name);
+                final Path path = directory.resolve(name);
 
-                return place.toFile().exists() ? ByteBuffer.wrap(Files.readAllBytes(place)) : null;
+                return path.toFile().exists() ? ByteBuffer.wrap(Files.readAllBytes(path)) : null;
             }
             catch (final IOException ex)
             {
@@ -259,8 +259,8 @@ final class SimPulls implements AutoCloseable
             {
                 fileDownloader.close();
                 server.shutdown();
-                ears.forEach(SimChannel::deafen);
-                ears.clear();
+                receivers.forEach(SimChannel::removeReceiver);
+                receivers.clear();
                 fileDownloader = null;
             }
         }

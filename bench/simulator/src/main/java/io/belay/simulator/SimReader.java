@@ -15,7 +15,7 @@ abstract class SimReader
     private static final int FRAMES_MAX = 5;
 
     final SimWorld world;
-    final Random dice;
+    final Random random;
     final SimReads reads;
     /** The node being read, or null while the reader is not attached to a running node. */
     SimNode node;
@@ -27,7 +27,7 @@ abstract class SimReader
     {
         this.world = world;
         this.moveOneIn = moveOneIn;
-        dice = new Random(seed);
+        random = new Random(seed);
         reads = new SimReads(world, name);
     }
 
@@ -48,9 +48,9 @@ abstract class SimReader
     /** Runs the reader after a step of the simulation. */
     final void poll()
     {
-        if (null == node || !node.isRunning() || instance != node.instance || 0 == dice.nextInt(moveOneIn))
+        if (null == node || !node.isRunning() || instance != node.instance || 0 == random.nextInt(moveOneIn))
         {
-            moveTo(world.nodes().get(dice.nextInt(world.nodes().size())));
+            moveTo(world.nodes().get(random.nextInt(world.nodes().size())));
         }
 
         disturb();
@@ -86,7 +86,7 @@ abstract class SimReader
     {
         try
         {
-            frames.accept(reads::onFrame, 1 + dice.nextInt(FRAMES_MAX));
+            frames.accept(reads::onFrame, 1 + random.nextInt(FRAMES_MAX));
 
             return true;
         }

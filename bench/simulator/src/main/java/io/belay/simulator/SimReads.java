@@ -41,9 +41,9 @@ final class SimReads
     /** Checks, once all faults are healed, that the frames read match the history and that the rest can be read. */
     void check(final SimHistory history, final SimMarket market, final Runnable read)
     {
-        final List<SimEntry> held = history.frames(market);
-        final long last = held.isEmpty() ? 0 : held.get(held.size() - 1).txid;
-        for (int i = 0; i < 4 * held.size() + 10_000 && lastTxids.getOrDefault(market.definition.name(), 0L) < last; i++)
+        final List<SimEntry> frames = history.frames(market);
+        final long last = frames.isEmpty() ? 0 : frames.get(frames.size() - 1).txid;
+        for (int i = 0; i < 4 * frames.size() + 10_000 && lastTxids.getOrDefault(market.definition.name(), 0L) < last; i++)
         {
             read.run();
         }

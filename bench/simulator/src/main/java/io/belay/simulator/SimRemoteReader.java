@@ -45,7 +45,7 @@ final class SimRemoteReader extends SimReader
     {
         reads.begin();
         frames = new RemoteFrames(new BelayReader.Context(),
-            List.of(new ServerConnection(requests, answers, READER)), this::nowNs, dice::nextLong);
+            List.of(new ServerConnection(requests, answers, READER)), this::nowNs, random::nextLong);
     }
 
     private long nowNs()
@@ -56,12 +56,12 @@ final class SimRemoteReader extends SimReader
     @Override
     void disturb()
     {
-        if (0 == dice.nextInt(CUT_ONE_IN) && !toReader.isEmpty())
+        if (0 == random.nextInt(CUT_ONE_IN) && !toReader.isEmpty())
         {
             final OutboundStream stream = toReader.get(toReader.size() - 1);
             if (stream.isConnected())
             {
-                network.cut(answers, stream.sourceId(), dice.nextInt(4));
+                network.cut(answers, stream.sourceId(), random.nextInt(4));
                 network.heal(answers);
             }
         }
@@ -82,7 +82,7 @@ final class SimRemoteReader extends SimReader
     @Override
     void onMoved()
     {
-        toReader.forEach((stream) -> network.die(stream, dice.nextInt(4)));
+        toReader.forEach((stream) -> network.die(stream, random.nextInt(4)));
         toReader.clear();
         if (null != atServer)
         {
@@ -93,10 +93,10 @@ final class SimRemoteReader extends SimReader
         if (null != node)
         {
             atServer = network.inbound(SERVER, 1, SourceListener.NONE);
-            final SimNode beside = node;
+            final SimNode serverNode = node;
             server = new ReadServer(
                 atServer, (endpoint, length) -> open(endpoint),
-                (wanted) -> new SimNodeFrames(beside, wanted.positions(), world, false), this::nowNs, beside::onError);
+                (wanted) -> new SimNodeFrames(serverNode, wanted.positions(), world, false), this::nowNs, serverNode::onError);
         }
     }
 

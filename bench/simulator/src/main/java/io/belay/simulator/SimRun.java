@@ -25,17 +25,17 @@ final class SimRun
     private final SimWorld world;
     private Violation violation;
 
-    private SimRun(final Schedule schedule, final boolean isTold)
+    private SimRun(final Schedule schedule, final boolean isTraced)
     {
         this.schedule = schedule;
-        trace = new Trace(isTold);
+        trace = new Trace(isTraced);
         world = new SimWorld(schedule.seed(), schedule.mix(), trace);
     }
 
     /** Runs a schedule to its end or to the first violation. */
-    static SimRun of(final Schedule schedule, final boolean isTold)
+    static SimRun of(final Schedule schedule, final boolean isTraced)
     {
-        final SimRun run = new SimRun(schedule, isTold);
+        final SimRun run = new SimRun(schedule, isTraced);
         try (SimWorld world = run.world)
         {
             run.violation = violationOf(run::play);
@@ -91,9 +91,9 @@ final class SimRun
         return trace.hash();
     }
 
-    List<String> story()
+    List<String> traceLines()
     {
-        return trace.story();
+        return trace.traceLines();
     }
 
     private void play()
@@ -132,12 +132,12 @@ final class SimRun
             world.check();
         }
 
-        world.tell(() -> "all faults are healed");
+        world.trace(() -> "all faults are healed");
         acts.stop();
         checkHealed();
         if (world.mix().storesSnapshots())
         {
-            final SimDrill drill = new SimDrill(world);
+            final SimRestoreDrill drill = new SimRestoreDrill(world);
             drill.checkFilesKnown();
             drill.run();
             checkHealed();
@@ -199,7 +199,7 @@ final class SimRun
             acts.run(step);
         }
 
-        world.tell(() -> "all faults are healed");
+        world.trace(() -> "all faults are healed");
     }
 
     private void checkHealed()
@@ -219,7 +219,7 @@ final class SimRun
         world.markets().forEach(this::checkAlive);
         if (world.mix().isArbitrated())
         {
-            world.markets().stream().filter((market) -> 2 == market.w()).forEach(this::checkTold);
+            world.markets().stream().filter((market) -> 2 == market.w()).forEach(this::checkKnownToCoordinators);
         }
 
         Property.S9.checkEqual(List.of(), world.ledger().unanswered(), () -> "appends without an outcome");
@@ -255,18 +255,18 @@ final class SimRun
      * Checks that the coordinators know both replicas of a market; otherwise the survivor of a crash could not run at W=1. A node
      * reports nothing during a promotion that will fail, so this check waits.
      */
-    private void checkTold(final MarketDefinition market)
+    private void checkKnownToCoordinators(final MarketDefinition market)
     {
         world.passUntil(FILL_BEATS_MAX, () -> isKnownToCoordinators(market));
 
         Property.TOLD.check(isKnownToCoordinators(market), () -> market.name() + " has two replicas in epoch " +
             Epoch.toString(world.ownersOf(market.marketId()).get(0).epoch()) + ", but the coordinators have " +
-            world.group().state().permits().get(market.name()));
+            world.coordinators().state().permits().get(market.name()));
     }
 
     private boolean isKnownToCoordinators(final MarketDefinition market)
     {
-        final DegradedPermit degradedPermit = world.group().state().permits().get(market.name());
+        final DegradedPermit degradedPermit = world.coordinators().state().permits().get(market.name());
 
         return null != degradedPermit && !degradedPermit.isHeld() && degradedPermit.replicaSet().isReportedByBoth() &&
             world.ownersOf(market.marketId()).get(0).epoch() == degradedPermit.replicaSet().epoch();
@@ -307,8 +307,8 @@ final class SimRun
             market.epoch(owner.epoch()).start().holders.stream().map(world::durable).toList();
         for (final SimHistory holder : holders)
         {
-            world.ledger().assertPromisesIn(holder, market);
-            world.held().checkKeptIn(holder, market);
+            world.ledger().assertAcknowledgedIn(holder, market);
+            world.earlyAcks().checkKeptIn(holder, market);
             Property.S3.check(holders.get(0).frames(market).equals(holder.frames(market)),
                 () -> "two journals of " + market + " differ");
         }

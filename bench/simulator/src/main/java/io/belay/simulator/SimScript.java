@@ -79,7 +79,7 @@ final class SimScript
     /** Terminates the owner and the standby in turn, and checks each time that the remaining node runs at W=1. */
     private void endInTurn(final Consumer<SimNode> end)
     {
-        world.calmDown();
+        world.endFaults();
         for (int i = 0; i < 6; i++)
         {
             final boolean isAlphaLeft = view(alpha).isOwner() == (0 != i % 3);
@@ -101,7 +101,7 @@ final class SimScript
      */
     void dieWhileItComesBack()
     {
-        world.calmDown();
+        world.endFaults();
         final boolean isAlphas = view(alpha).isOwner();
         final SimNode dying = isAlphas ? alpha : beta;
         final SimNode left = isAlphas ? beta : alpha;
@@ -125,7 +125,7 @@ final class SimScript
 
     void dieOneAfterTheOther()
     {
-        world.calmDown();
+        world.endFaults();
         final SimNode gamma = world.node(SimWorld.GAMMA);
         world.kill(beta);
         world.pass(2 * SimWorld.REPLACE_NS);
@@ -158,7 +158,7 @@ final class SimScript
     void promoteHalfFilled()
     {
         replaceHalfFilled();
-        loseWhatIsUnderWay();
+        loseMessagesInFlight();
         world.kill(alpha);
         endSources();
         promote(beta, false);
@@ -251,7 +251,7 @@ final class SimScript
         final SimClient client = addBusyClient(0);
         final List<SimAppend> appends = new ArrayList<>();
         client.command(Command.HANDOVER, market, beta, false);
-        hold(world.network().acksTo(SimWorld.ALPHA), true);
+        setPaused(world.network().acksTo(SimWorld.ALPHA), true);
         // Some appends arrive while clients are being notified, and some after admission has stopped.
         for (int i = 0; i < 20; i++)
         {
@@ -259,7 +259,7 @@ final class SimScript
             world.pass(SimNode.HEARTBEAT_NS / 10);
         }
 
-        hold(world.network().acksTo(SimWorld.ALPHA), false);
+        setPaused(world.network().acksTo(SimWorld.ALPHA), false);
         settle();
         appends.forEach((append) -> Property.ALIVE.check(append.isAnswered() && !append.isOpen(), append::toString));
         Property.ALIVE.check(appends.get(0).isDurable(), appends.get(0)::toString);
@@ -330,7 +330,7 @@ final class SimScript
     void countALateAck()
     {
         final SimClient client = addBusyClient(0);
-        hold(world.network().acksTo(SimWorld.ALPHA), true);
+        setPaused(world.network().acksTo(SimWorld.ALPHA), true);
         client.append(marketId);
         runRounds(4);
         alpha.disk.journal().full(true); // Makes the owner start a new epoch where the standby has an entry of the old one.
@@ -387,7 +387,7 @@ final class SimScript
         world.network().heal();
     }
 
-    void goAloneWithoutTheRight()
+    void runDegradedWithoutPermit()
     {
         promoteMeanwhile();
         world.roundsUntil(ROUNDS_MAX, () -> OwnerState.ESTABLISHING == view(beta).state() && 2 == view(beta).w());
@@ -427,14 +427,14 @@ final class SimScript
         client.append(marketId);
         client.append(marketId);
         world.pass(SimNode.HEARTBEAT_NS);
-        loseWhatIsUnderWay();
+        loseMessagesInFlight();
         world.kill(alpha);
         endSources();
 
         return client;
     }
 
-    private void loseWhatIsUnderWay()
+    private void loseMessagesInFlight()
     {
         world.network().lanesBetween(SimWorld.ALPHA, SimWorld.BETA).forEach((lane) -> lane.loseTail(Integer.MAX_VALUE));
     }
@@ -557,9 +557,9 @@ final class SimScript
         return client;
     }
 
-    private static void hold(final SimChannel channel, final boolean isHeld)
+    private static void setPaused(final SimChannel channel, final boolean isPaused)
     {
-        channel.lanes().forEach((lane) -> lane.isHeld = isHeld);
+        channel.lanes().forEach((lane) -> lane.isPaused = isPaused);
     }
 
     private OwnerView view(final SimNode node)

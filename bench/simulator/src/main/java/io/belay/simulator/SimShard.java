@@ -41,7 +41,7 @@ final class SimShard
     private final SimWorld world;
     /** The result of each frame, in txid order. */
     private final List<Applied> applied = new ArrayList<>();
-    private final Map<Id, Told> firstAnswers = new HashMap<>();
+    private final Map<Id, Response> firstAnswers = new HashMap<>();
     /** Commands that were reported to a client as having had no effect. */
     private final Set<Id> refused = new HashSet<>();
     private final List<byte[]> commands = new ArrayList<>();
@@ -63,9 +63,9 @@ final class SimShard
     }
 
     /** A response to a command. */
-    record Told(String code, long timestamp, long count, String key)
+    record Response(String code, long timestamp, long count, String key)
     {
-        Told(final KvCode code, final long timestamp, final long count, final String key)
+        Response(final KvCode code, final long timestamp, final long count, final String key)
         {
             this(code.name(), timestamp, count, key);
         }
@@ -77,12 +77,12 @@ final class SimShard
     }
 
     /** A response, and the replica's state after it. */
-    record Step(Told told, long clock, long limit, long capacity, long used)
+    record Step(Response response, long clock, long limit, long capacity, long used)
     {
     }
 
     /** The result of a frame: one response per command, and the resulting state. */
-    private record Applied(List<Told> told, String state)
+    private record Applied(List<Response> response, String state)
     {
     }
 
@@ -115,13 +115,14 @@ final class SimShard
     /** Returns a random command from the log, or null. */
     byte[] anyCommand()
     {
-        return world.dice().any(commands.subList(world.dice().oneIn(3) ? 0 : Math.max(0, commands.size() - 8), commands.size()));
+        return world.random()
+            .any(commands.subList(world.random().oneIn(3) ? 0 : Math.max(0, commands.size() - 8), commands.size()));
     }
 
     Step stepOf(final CommandResult commandResult, final VersionedStore store)
     {
         final ShardState state = store.state();
-        final Told told = new Told(
+        final Response response = new Response(
             commandResult.code(), commandResult.timestamp(), commandResult.count(),
             SimKeys.text(commandResult.key(), 0, commandResult.key().capacity()));
         if (state.txid() > applied.size())
@@ -129,12 +130,12 @@ final class SimShard
             store.flush(); // The first replica is checked after each command; the others flush later and must agree.
         }
 
-        return new Step(told, state.clock(), state.compacted(), state.capacity(), state.used());
+        return new Step(response, state.clock(), state.compacted(), state.capacity(), state.used());
     }
 
-    void onApplied(final SimStoreCopy copy, final CommittedFrame frame, final List<Step> steps, final VersionedStore store)
+    void onApplied(final SimStoreReplica copy, final CommittedFrame frame, final List<Step> steps, final VersionedStore store)
     {
-        final List<Told> told = steps.stream().map(Step::told).toList();
+        final List<Response> response = steps.stream().map(Step::response).toList();
         final long txid = frame.txid();
         if (txid > applied.size())
         {
@@ -146,13 +147,14 @@ final class SimShard
             store.flush();
             checkKeys(copy, store, clock);
             checkKeys(copy, store, limit);
-            applied.add(new Applied(told, describe(store.state())));
+            applied.add(new Applied(response, describe(store.state())));
         }
 
-        Property.ALIKE.checkEqual(applied.get((int)txid - 1).told, told, () -> "the response of " + copy + " to txid " + txid);
+        Property.ALIKE.checkEqual(applied.get((int)txid - 1).response, response,
+            () -> "the response of " + copy + " to txid " + txid);
     }
 
-    void checkState(final SimStoreCopy copy, final ShardState state)
+    void checkState(final SimStoreReplica copy, final ShardState state)
     {
         if (state.txid() > 0)
         {
@@ -166,7 +168,7 @@ final class SimShard
             state.capacity() + " bytes, digest " + state.digest() + ", " + state.foreignCount() + " foreign";
     }
 
-    private void checkKeys(final SimStoreCopy copy, final VersionedStore store, final long at)
+    private void checkKeys(final SimStoreReplica copy, final VersionedStore store, final long at)
     {
         final List<SimKeys.Item> items = new ArrayList<>();
         final UnsafeBuffer open = new UnsafeBuffer(new byte[0]);
@@ -201,7 +203,7 @@ final class SimShard
             clock = Math.max(frame.hlc, clock + 1);
             if (KvCommandDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
             {
-                onCommand(messages.get(i), step.told);
+                onCommand(messages.get(i), step.response);
                 limit = isNearlyFull() ? Math.max(limit, Math.min(step.limit, clock)) : limit;
             }
             else
@@ -226,46 +228,48 @@ final class SimShard
         limit = UpkeepKind.COMPACT == upkeep.kind() ? Math.max(limit, Math.min(upkeep.number(), clock)) : limit;
     }
 
-    private void onCommand(final byte[] bytes, final Told told)
+    private void onCommand(final byte[] bytes, final Response response)
     {
         final KvCommandDecoder command = decode(bytes);
         final Id id = Id.of(bytes);
-        final Told first = firstAnswers.get(id);
-        final Told late = new Told(KvCode.COMPACTED, clock, 0, "");
-        world.tell(() -> "txid " + (txid() + 1) + " is " + id + " from " + command.start() + " " + SimKeys.opsOf(command) +
-            ": " + told);
-        world.tally().onStoreAnswer((null == first ? "command " : "command again ") + told.code);
+        final Response first = firstAnswers.get(id);
+        final Response late = new Response(KvCode.COMPACTED, clock, 0, "");
+        world.trace(() -> "txid " + (txid() + 1) + " is " + id + " from " + command.start() + " " + SimKeys.opsOf(command) +
+            ": " + response);
+        world.tally().onStoreAnswer((null == first ? "command " : "command again ") + response.code);
         commands.add(bytes);
         if (null != first)
         {
-            Property.FIRST.checkEqual(command.start() < limit && late.equals(told) ? late : first, told, () -> id + " again");
+            Property.FIRST.checkEqual(command.start() < limit &&
+                late.equals(response) ? late : first, response, () -> id + " again");
         }
         else if (command.start() < limit)
         {
-            Property.MODEL.checkEqual(late, told, id::toString);
+            Property.MODEL.checkEqual(late, response, id::toString);
         }
         else
         {
-            Property.MODEL.checkEqual(run(command, told.is(KvCode.FULL)), told, id::toString);
-            Property.FIRST.check(!told.is(KvCode.DONE) || !refused.contains(id), () -> id + " takes effect after its refusal");
-            firstAnswers.put(id, told);
+            Property.MODEL.checkEqual(run(command, response.is(KvCode.FULL)), response, id::toString);
+            Property.FIRST.check(!response.is(KvCode.DONE) ||
+                !refused.contains(id), () -> id + " takes effect after its refusal");
+            firstAnswers.put(id, response);
         }
     }
 
-    private Told run(final KvCommandDecoder command, final boolean isSaidFull)
+    private Response run(final KvCommandDecoder command, final boolean isReportedFull)
     {
         final List<SimKeys.Op> ops = SimKeys.opsOf(command);
         final String conflict = keys.conflict(ops, command.start(), clock);
         if (null != conflict)
         {
-            return new Told(KvCode.CONFLICT, clock, 0, conflict);
+            return new Response(KvCode.CONFLICT, clock, 0, conflict);
         }
 
         final boolean puts = ops.stream().anyMatch((op) -> OpKind.PUT == op.kind());
         final boolean mayAdd = puts || ops.stream().anyMatch((op) -> OpKind.EXPIRE == op.kind());
-        if ((puts && used >= capacity) || (mayAdd && isSaidFull && isNearlyFull()))
+        if ((puts && used >= capacity) || (mayAdd && isReportedFull && isNearlyFull()))
         {
-            return new Told(KvCode.FULL, clock, 0, "");
+            return new Response(KvCode.FULL, clock, 0, "");
         }
 
         int count = 0;
@@ -274,16 +278,16 @@ final class SimShard
             count += keys.write(op, clock);
         }
 
-        return new Told(KvCode.DONE, clock, count, "");
+        return new Response(KvCode.DONE, clock, count, "");
     }
 
     /** Checks a result other than UNKNOWN that a client has received for a command. */
-    void onTold(final SimStoreClient client, final Id id, final Told told)
+    void onClientResponse(final SimStoreClient client, final Id id, final Response response)
     {
-        final Told first = firstAnswers.get(id);
-        final boolean isJudged = told.is(KvCode.DONE) || told.is(KvCode.CONFLICT) || told.is(KvCode.FULL);
-        Property.FIRST.checkEqual(first, isJudged ? told : null, () -> client + " receives " + told + " for " + id);
-        if (!told.is(KvCode.DONE))
+        final Response first = firstAnswers.get(id);
+        final boolean isJudged = response.is(KvCode.DONE) || response.is(KvCode.CONFLICT) || response.is(KvCode.FULL);
+        Property.FIRST.checkEqual(first, isJudged ? response : null, () -> client + " receives " + response + " for " + id);
+        if (!response.is(KvCode.DONE))
         {
             refused.add(id);
         }

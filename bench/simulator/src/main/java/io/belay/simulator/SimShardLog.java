@@ -41,7 +41,7 @@ final class SimShardLog implements ShardLog
     {
         if (null == node || !node.owns(marketId))
         {
-            node = world.dice().any(world.nodes().stream().filter((each) -> each.owns(marketId)).toList());
+            node = world.random().any(world.nodes().stream().filter((each) -> each.owns(marketId)).toList());
         }
 
         final SimClient client = clients.get(node);

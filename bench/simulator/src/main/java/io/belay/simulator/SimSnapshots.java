@@ -57,14 +57,14 @@ final class SimSnapshots
         {
             final SnapshotRequestDecoder request = new SnapshotRequestDecoder();
             request.wrapAndApplyHeader(buffer, 0, header);
-            world.tell(() -> node + " asks " + to + " for a snapshot of " + world.marketName(request.marketId()) +
+            world.trace(() -> node + " asks " + to + " for a snapshot of " + world.marketName(request.marketId()) +
                 " from txid " + request.fromTxid() + " on, offset " + request.chunkOffset());
         }
         else
         {
             final SnapshotResponseDecoder response = new SnapshotResponseDecoder();
             response.wrapAndApplyHeader(buffer, 0, header);
-            world.tell(() -> node + " responds to " + to + ": " + world.marketName(response.marketId()) + " " +
+            world.trace(() -> node + " responds to " + to + ": " + world.marketName(response.marketId()) + " " +
                 response.code() + ", " + response.bytesLength() + " bytes from offset " + response.chunkOffset() +
                 " of " + response.totalLength() + (BooleanType.T == response.framesRetired() ? ", frames retired" : ""));
         }
@@ -99,8 +99,8 @@ final class SimSnapshots
         if (end > journal.firstSequence())
         {
             world.refreshDurable();
-            final long first = world.dice().nextLong(journal.firstSequence(), end) + 1;
-            world.tell(() -> node + " deletes its entries before sequence " + first);
+            final long first = world.random().nextLong(journal.firstSequence(), end) + 1;
+            world.trace(() -> node + " deletes its entries before sequence " + first);
             journal.retireBefore(first);
         }
 

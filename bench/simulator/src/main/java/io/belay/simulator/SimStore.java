@@ -22,12 +22,12 @@ final class SimStore
     private static final List<Long> SIZES = List.of(8_000L, 20_000L, 60_000L, 64_000_000L);
 
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final SimShard shard;
     private final long historyNs;
     private final long sizeBytes;
     /** The running replicas. */
-    private final Map<SimNode, SimStoreCopy> copies = new LinkedHashMap<>();
+    private final Map<SimNode, SimStoreReplica> replicas = new LinkedHashMap<>();
     /** The files left by replicas that are not running. */
     private final Map<SimNode, MemoryStore> files = new LinkedHashMap<>();
     private final List<SimStoreClient> clients = new ArrayList<>();
@@ -42,17 +42,17 @@ final class SimStore
     SimStore(final SimWorld world)
     {
         this.world = world;
-        dice = world.dice();
+        random = world.random();
         shard = new SimShard(world, world.ledger().market(world.markets().get(0).marketId()));
-        historyNs = dice.any(HISTORIES_NS);
-        sizeBytes = dice.any(SIZES);
+        historyNs = random.any(HISTORIES_NS);
+        sizeBytes = random.any(SIZES);
     }
 
     /** Starts the replicas and clients that are not running. */
     void start()
     {
         isRunning = true;
-        world.nodes().stream().filter((node) -> !copies.containsKey(node)).forEach(this::start);
+        world.nodes().stream().filter((node) -> !replicas.containsKey(node)).forEach(this::start);
         while (clients.size() < CLIENT_COUNT)
         {
             clients.add(new SimStoreClient(world, shard));
@@ -62,17 +62,18 @@ final class SimStore
     private void start(final SimNode node)
     {
         final StoreConfig config =
-            new StoreConfig("store", shard.market.definition.name(), dice.oneIn(4) ? dice.any(SIZES) : sizeBytes, historyNs, 0);
+            new StoreConfig("store", shard.market.definition.name(), random.oneIn(4) ? random.any(SIZES) : sizeBytes, historyNs,
+            0);
         final MemoryStore left = files.remove(node);
-        copies.put(node, new SimStoreCopy(world, shard, node,
-            null == left ? SimStoreCopy.restore(snapshot, shard.market.definition.marketId()) : left, config));
+        replicas.put(node, new SimStoreReplica(world, shard, node,
+            null == left ? SimStoreReplica.restore(snapshot, shard.market.definition.marketId()) : left, config));
     }
 
     /**
      * Returns whether plain appends may go to a market. A shard skips frames that are not commands, unless they are its first
      * frame.
      */
-    boolean bears(final long marketId)
+    boolean acceptsPlainAppends(final long marketId)
     {
         return marketId != shard.market.definition.marketId() || shard.txid() > 0;
     }
@@ -109,36 +110,36 @@ final class SimStore
     {
         if (isRunning)
         {
-            copies.values().forEach(SimStoreCopy::step);
+            replicas.values().forEach(SimStoreReplica::step);
             clients.forEach(SimStoreClient::step);
         }
     }
 
-    private SimStoreCopy anyCopy()
+    private SimStoreReplica anyReplica()
     {
-        return dice.any(List.copyOf(copies.values()));
+        return random.any(List.copyOf(replicas.values()));
     }
 
     void work()
     {
-        final SimStoreCopy copy = anyCopy();
-        if (null != copy && dice.nextBoolean())
+        final SimStoreReplica replica = anyReplica();
+        if (null != replica && random.nextBoolean())
         {
-            copy.step();
+            replica.step();
         }
         else
         {
-            dice.any(clients).step();
+            random.any(clients).step();
         }
     }
 
     void use()
     {
-        final SimStoreClient client = dice.any(clients);
-        client.write(dice.nextInt(4));
+        final SimStoreClient client = random.any(clients);
+        client.write(random.nextInt(4));
         client.read();
         client.step();
-        for (int i = dice.nextInt(4); i > 0; i--)
+        for (int i = random.nextInt(4); i > 0; i--)
         {
             world.round();
         }
@@ -146,14 +147,14 @@ final class SimStore
 
     void commit()
     {
-        final SimStoreCopy copy = anyCopy();
-        if (dice.oneIn(3))
+        final SimStoreReplica replica = anyReplica();
+        if (random.oneIn(3))
         {
-            copies.values().forEach(SimStoreCopy::requestSnapshot);
+            replicas.values().forEach(SimStoreReplica::requestSnapshot);
         }
-        else if (null != copy)
+        else if (null != replica)
         {
-            copy.fillTransaction();
+            replica.fillTransaction();
         }
     }
 
@@ -165,20 +166,20 @@ final class SimStore
     /** Kills or starts a replica. A killed replica is usually restarted immediately. */
     void killOrStart()
     {
-        final SimNode node = dice.any(world.nodes());
-        final SimStoreCopy copy = copies.remove(node);
-        if (null != copy)
+        final SimNode node = random.any(world.nodes());
+        final SimStoreReplica replica = replicas.remove(node);
+        if (null != replica)
         {
-            files.put(node, copy.die());
+            files.put(node, replica.die());
         }
 
-        if (dice.oneIn(4))
+        if (random.oneIn(4))
         {
             world.inject(Fault.REPLACED_DISK, () -> "the file of the store replica at " + node + " is deleted");
             files.remove(node);
         }
 
-        if (null == copy || !dice.oneIn(4))
+        if (null == replica || !random.oneIn(4))
         {
             start(node);
         }
@@ -186,22 +187,22 @@ final class SimStore
 
     void disturb()
     {
-        final SimStoreCopy copy = anyCopy();
-        final int index = dice.nextInt(CLIENT_COUNT);
-        if (dice.oneIn(8))
+        final SimStoreReplica replica = anyReplica();
+        final int index = random.nextInt(CLIENT_COUNT);
+        if (random.oneIn(8))
         {
             clients.get(index).die();
             clients.set(index, new SimStoreClient(world, shard));
         }
-        else if (null != copy && dice.oneIn(4))
+        else if (null != replica && random.oneIn(4))
         {
-            final long durationNs = dice.nextLong(SimNode.REPLICA_TIMEOUT_NS);
-            world.inject(Fault.PROCESS_PAUSE, () -> copy + " is paused for " + durationNs / 1_000_000 + " ms");
-            copy.pause(durationNs);
+            final long durationNs = random.nextLong(SimNode.REPLICA_TIMEOUT_NS);
+            world.inject(Fault.PROCESS_PAUSE, () -> replica + " is paused for " + durationNs / 1_000_000 + " ms");
+            replica.pause(durationNs);
         }
         else
         {
-            copies.values().forEach(SimStoreCopy::step);
+            replicas.values().forEach(SimStoreReplica::step);
             clients.forEach(SimStoreClient::loseAnswers);
         }
     }
@@ -227,7 +228,8 @@ final class SimStore
         }
 
         final long txid = shard.txid();
-        copies.values().forEach((copy) -> await(() -> copy + " is stuck at txid " + copy.txid(), () -> copy.txid() >= txid));
+        replicas.values()
+            .forEach((replica) -> await(() -> replica + " is stuck at txid " + replica.txid(), () -> replica.txid() >= txid));
         isRunning = false;
     }
 

@@ -25,21 +25,21 @@ final class SimStoreClient
     /** Few keys, so that commands conflict. Some are prefixes of others, and some contain bytes that are escaped or negative. */
     private static final List<String> KEYS = List.of("00", "61", "6100", "610001", "6101", "6162", "62", "62ff", "80", "ff");
     private static final long TIMEOUT_NS = 3_000_000_000L;
-    private static final int WISHES_MAX = 8;
+    private static final int PENDING_WRITES_MAX = 8;
     private static final int SPAN_MS_MAX = 3_000;
 
     private final SimWorld world;
-    private final Dice dice;
+    private final SimRandom random;
     private final SimShard shard;
     private final long session;
     private final SimNode home;
     private final SimShardLog log;
     private final SimulatedStoreClient client;
-    private final List<SimEar> ears = new ArrayList<>();
+    private final List<SimReceiver> receivers = new ArrayList<>();
     /** Command ids by ticket. Compactions have no entry. */
     private final Map<Long, SimShard.Id> ids = new HashMap<>();
 
-    private int wishCount;
+    private int pendingWrites;
     private long doneCount;
     /** The newest timestamp of a response or page. */
     private long answered;
@@ -53,32 +53,32 @@ final class SimStoreClient
     {
         this.world = world;
         this.shard = shard;
-        dice = world.dice();
+        random = world.random();
         session = world.store().nextSession();
-        home = dice.any(world.nodes());
+        home = random.any(world.nodes());
         log = new SimShardLog(world, shard.market);
         final List<String> nodes = world.nodes().stream().map(SimNode::name).toList();
-        final SimulatedStoreClient.Places places = new SimulatedStoreClient.Places(
-            nodes, dice.oneIn(3) ? dice.any(nodes) : null, (name) -> dial(world.nodes().get(nodes.indexOf(name))));
-        client = new SimulatedStoreClient(session, TIMEOUT_NS, places, log, this::onAnswer);
+        final SimulatedStoreClient.Endpoints endpoints = new SimulatedStoreClient.Endpoints(
+            nodes, random.oneIn(3) ? random.any(nodes) : null, (name) -> dial(world.nodes().get(nodes.indexOf(name))));
+        client = new SimulatedStoreClient(session, TIMEOUT_NS, endpoints, log, this::onAnswer);
     }
 
     private SimulatedStoreClient.Line dial(final SimNode node)
     {
         final int streamId = (int)session * world.nodes().size() + node.nodeId;
-        final SimEar ear = world.network().fromStore(streamId).listen(home.nodeId, null, SimEar.ALL_SOURCES);
-        ears.add(ear);
+        final SimReceiver receiver = world.network().fromStore(streamId).listen(home.nodeId, null, SimReceiver.ALL_SOURCES);
+        receivers.add(receiver);
 
         return new SimulatedStoreClient.Line(
-            world.network().toStore(node.nodeId).open(home.nodeId, (message) -> { }), ear, streamId);
+            world.network().toStore(node.nodeId).open(home.nodeId, (message) -> { }), receiver, streamId);
     }
 
     void step()
     {
         final long nowNs = world.nowNs();
         read = nowNs - readNs < TIMEOUT_NS ? read : null;
-        client.poll(nowNs, null != read || (wishCount > 0 && !client.isWritable(nowNs)));
-        for (; wishCount > 0 && client.isWritable(nowNs); wishCount--)
+        client.poll(nowNs, null != read || (pendingWrites > 0 && !client.isWritable(nowNs)));
+        for (; pendingWrites > 0 && client.isWritable(nowNs); pendingWrites--)
         {
             submit();
         }
@@ -93,25 +93,25 @@ final class SimStoreClient
     /** Requests further commands, which are generated once they can be sent. */
     void write(final int count)
     {
-        wishCount = Math.min(WISHES_MAX, wishCount + count);
+        pendingWrites = Math.min(PENDING_WRITES_MAX, pendingWrites + count);
     }
 
     private void submit()
     {
-        final byte[] old = dice.oneIn(5) ? world.store().anyOldCommand() : null;
+        final byte[] old = random.oneIn(5) ? world.store().anyOldCommand() : null;
         if (null != old)
         {
             ids.put(client.submitAgain(old), SimShard.Id.of(old));
         }
-        else if (dice.oneIn(25))
+        else if (random.oneIn(25))
         {
             client.submitCompaction(aboutNow());
         }
         else
         {
             final Batch batch = new Batch();
-            final long start = 0 != readAt && dice.nextBoolean() ? readAt : client.seen();
-            for (int i = dice.nextInt(4); i >= 0; i--)
+            final long start = 0 != readAt && random.nextBoolean() ? readAt : client.seen();
+            for (int i = random.nextInt(4); i >= 0; i--)
             {
                 addAny(batch, start);
             }
@@ -123,35 +123,35 @@ final class SimStoreClient
 
     private void addAny(final Batch batch, final long start)
     {
-        final String key = dice.any(KEYS);
-        final Duration life = dice.oneIn(3) ? Duration.ofMillis(1 + dice.nextInt(SPAN_MS_MAX)) : null;
+        final String key = random.any(KEYS);
+        final Duration life = random.oneIn(3) ? Duration.ofMillis(1 + random.nextInt(SPAN_MS_MAX)) : null;
         final SimKeys.Item item = shard.keys.get(key, start);
-        switch (dice.nextInt(12))
+        switch (random.nextInt(12))
         {
             case 0, 1 -> batch.expect(bytes(key), null == item ? 0 : item.timestamp());
             case 2, 3 -> SimulatedStoreClient.readRange(batch, bytes(anyBound()), bytes(anyBound()));
             case 4 -> batch.expire(bytes(key), life);
             case 5 -> batch.delete(bytes(key));
             case 6 -> SimulatedStoreClient.deleteRange(batch, bytes(anyBound()), bytes(anyBound()));
-            default -> batch.put(bytes(key), bytes(dice.oneIn(10) ? "" : HexFormat.of().toHexDigits(dice.nextLong())), life);
+            default -> batch.put(bytes(key), bytes(random.oneIn(10) ? "" : HexFormat.of().toHexDigits(random.nextLong())), life);
         }
     }
 
     private String anyBound()
     {
-        return dice.oneIn(3) ? "" : dice.any(KEYS);
+        return random.oneIn(3) ? "" : random.any(KEYS);
     }
 
     /** Returns a random timestamp near the present, usually in the past. */
     private long aboutNow()
     {
-        return Math.max(1, client.seen() + Hlc.of(SPAN_MS_MAX / 20, 0) - dice.nextLong(Hlc.of(SPAN_MS_MAX, 0)));
+        return Math.max(1, client.seen() + Hlc.of(SPAN_MS_MAX / 20, 0) - random.nextLong(Hlc.of(SPAN_MS_MAX, 0)));
     }
 
     private void onAnswer(final Answer answer)
     {
         final SimShard.Id id = ids.remove(answer.ticket());
-        world.tell(() -> this + " gets the response to " + (null == id ? "its compaction" : id) + ": " + answer);
+        world.trace(() -> this + " gets the response to " + (null == id ? "its compaction" : id) + ": " + answer);
         world.tally().onStoreAnswer("client " + answer.result());
         onHeard(answer.timestamp());
         doneCount += answer.isDone() ? 1 : 0;
@@ -161,7 +161,7 @@ final class SimStoreClient
         }
         else if (null != id && Result.UNKNOWN != answer.result())
         {
-            shard.onTold(this, id, new SimShard.Told(
+            shard.onClientResponse(this, id, new SimShard.Response(
                 answer.result().name(), answer.timestamp(), answer.count(), SimKeys.text(answer.key())));
         }
     }
@@ -176,10 +176,10 @@ final class SimStoreClient
     {
         if (null == read)
         {
-            final ReadMode mode = dice.any(List.of(ReadMode.APPLIED, ReadMode.CURRENT, ReadMode.AT));
-            final ReadKind kind = dice.any(List.of(ReadKind.GET, ReadKind.SCAN, ReadKind.REVERSE_SCAN));
-            read = new SimStoreRead(++readCount, mode, kind, ReadKind.GET == kind ? dice.any(KEYS) : anyBound(), anyBound(),
-                1 + dice.nextInt(KEYS.size()), ReadMode.AT == mode ? aboutNow() : client.seen(),
+            final ReadMode mode = random.any(List.of(ReadMode.APPLIED, ReadMode.CURRENT, ReadMode.AT));
+            final ReadKind kind = random.any(List.of(ReadKind.GET, ReadKind.SCAN, ReadKind.REVERSE_SCAN));
+            read = new SimStoreRead(++readCount, mode, kind, ReadKind.GET == kind ? random.any(KEYS) : anyBound(), anyBound(),
+                1 + random.nextInt(KEYS.size()), ReadMode.AT == mode ? aboutNow() : client.seen(),
                 ReadMode.CURRENT == mode ? world.store().answered() : answered);
             readNs = world.nowNs();
             client.read(kind, read.countMax(), mode, read.timestamp(), bytes(read.from()), bytes(read.to()));
@@ -188,7 +188,7 @@ final class SimStoreClient
 
     private void onPage(final KvPageDecoder page)
     {
-        world.tell(() -> this + " gets the response to " + read + ": " + page.code() + " " + page.timestamp());
+        world.trace(() -> this + " gets the response to " + read + ": " + page.code() + " " + page.timestamp());
         world.tally().onStoreAnswer("read " + read.mode() + " " + page.code());
         read.check(page, shard);
         read = null;
@@ -202,9 +202,9 @@ final class SimStoreClient
     /** Drops responses, as a replica does when a stream is back-pressured. */
     void loseAnswers()
     {
-        for (final SimEar ear : ears)
+        for (final SimReceiver receiver : receivers)
         {
-            ear.lanes().stream().filter((lane) -> lane.loseTail(1 + dice.nextInt(3)) > 0)
+            receiver.lanes().stream().filter((lane) -> lane.loseTail(1 + random.nextInt(3)) > 0)
                 .forEach((lane) -> world.inject(Fault.LOST_MESSAGES, () -> lane + " loses its last messages"));
         }
     }
@@ -221,7 +221,7 @@ final class SimStoreClient
 
     boolean isIdle()
     {
-        return 0 == wishCount && ids.isEmpty();
+        return 0 == pendingWrites && ids.isEmpty();
     }
 
     void die()

@@ -29,14 +29,14 @@ final class SimTrader
     private static final long CONNECT_TIMEOUT_NS = 300_000_000L;
     private static final long WAIT_NS = 2_000_000L;
     /** Maximum wait for a healed market, in quarters of a heartbeat interval. */
-    private static final int PATIENCE = 120;
+    private static final int WAIT_STEPS_MAX = 120;
 
     final long clientId;
 
     private final SimWorld world;
     /** The previous incarnation of this client, or null if this is the first. */
     private final SimTrader former;
-    private final int life;
+    private final int incarnation;
     private final SimPorts ports;
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64]);
     private final Map<MarketDefinition, Market> markets = new HashMap<>();
@@ -80,7 +80,7 @@ final class SimTrader
         this.clientId = clientId;
         this.former = former;
         this.world = world;
-        life = null == former ? 1 : former.life + 1;
+        incarnation = null == former ? 1 : former.incarnation + 1;
         ports = new SimPorts(world);
     }
 
@@ -106,13 +106,13 @@ final class SimTrader
         try
         {
             client = SimulatedClients.open(context, null == former, world::nowNs, ports, SimPorts.counter(node));
-            world.tell(() -> this + " is connected to " + node);
+            world.trace(() -> this + " is connected to " + node);
 
             return true;
         }
         catch (final BelayException ex)
         {
-            world.tell(() -> this + " cannot connect to " + node + ": " + ex.getMessage());
+            world.trace(() -> this + " cannot connect to " + node + ": " + ex.getMessage());
 
             return false;
         }
@@ -190,7 +190,7 @@ final class SimTrader
                 markets.put(definition, market);
             }
 
-            final Sent sent = new Sent(definition, "p" + life + "." + (count + 1));
+            final Sent sent = new Sent(definition, "p" + incarnation + "." + (count + 1));
             final byte[] bytes = sent.text.getBytes(StandardCharsets.UTF_8);
             buffer.putBytes(0, bytes);
             final long sequence = market.append(buffer, 0, bytes.length);
@@ -201,13 +201,13 @@ final class SimTrader
 
             count++;
             appends.put(sequence, sent);
-            world.tell(() -> this + " appends " + sequence + ": " + sent);
+            world.trace(() -> this + " appends " + sequence + ": " + sent);
 
             return sent;
         }
         catch (final BelayException ex)
         {
-            world.tell(() -> this + " cannot append: " + ex.getMessage());
+            world.trace(() -> this + " cannot append: " + ex.getMessage());
 
             return null;
         }
@@ -218,7 +218,7 @@ final class SimTrader
     }
 
     /** Returns the incarnation of the client that appended a frame. */
-    static int lifeOf(final SimEntry frame)
+    static int incarnationOf(final SimEntry frame)
     {
         return Integer.parseInt(frame.text().substring(1, frame.text().indexOf('.')));
     }
@@ -246,17 +246,17 @@ final class SimTrader
     private void onHeld(final Held held)
     {
         final Sent sent = appends.get(held.clientSequence());
-        world.tell(() -> this + " gets an early acknowledgement: " + held);
+        world.trace(() -> this + " gets an early acknowledgement: " + held);
         Property.HELD.check(null == sent.outcome && !sent.isHeld, () -> this + ": " + sent + " is early-acknowledged twice, or " +
             "after its outcome");
         sent.isHeld = true;
-        world.held().onTold(sent.market.marketId(), held.epoch(), held.txid(), held.clientSequence());
+        world.earlyAcks().onEarlyAck(sent.market.marketId(), held.epoch(), held.txid(), held.clientSequence());
     }
 
     private void onOutcome(final Outcome outcome)
     {
         final Sent sent = appends.get(outcome.clientSequence());
-        world.tell(() -> this + " gets the outcome of append " + outcome.clientSequence() + ": " + outcome.kind() + " " +
+        world.trace(() -> this + " gets the outcome of append " + outcome.clientSequence() + ": " + outcome.kind() + " " +
             outcome.code());
         Property.S9.check(null != sent && null == sent.outcome,
             () -> this + ": a second outcome " + outcome.kind() + " of " + sent);
@@ -276,7 +276,7 @@ final class SimTrader
             Property.S9.check(
                 null != frame && clientId == frame.clientId && sent.text.equals(frame.text()),
                 () -> sent + " is acknowledged as txid " + outcome.txid() + ", which is " + frame);
-            market.promise(frame);
+            market.acknowledge(frame);
         }
     }
 
@@ -310,14 +310,14 @@ final class SimTrader
     private Sent appendOnceHealed(final MarketDefinition definition)
     {
         Sent sent = append(definition);
-        for (int i = 0; i < PATIENCE && null == sent; i++)
+        for (int i = 0; i < WAIT_STEPS_MAX && null == sent; i++)
         {
             world.pass(SimNode.HEARTBEAT_NS / 4);
             sent = append(definition);
         }
 
         Property.ALIVE.check(null != sent, () -> this + " cannot append to " + definition.name());
-        for (int i = 0; i < PATIENCE && client.inFlight() > 0; i++)
+        for (int i = 0; i < WAIT_STEPS_MAX && client.inFlight() > 0; i++)
         {
             world.pass(SimNode.HEARTBEAT_NS / 4);
         }
@@ -346,7 +346,7 @@ final class SimTrader
     /** Returns the name that the client sends in messages. Changing it changes the hash of a run. */
     String name()
     {
-        return "trader " + (clientId >> 32) + "." + life;
+        return "trader " + (clientId >> 32) + "." + incarnation;
     }
 
     @Override

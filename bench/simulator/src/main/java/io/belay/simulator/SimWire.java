@@ -99,7 +99,7 @@ final class SimWire
 
         if (!entry.isFrame())
         {
-            world.tell(() -> owner + " writes to " + market + ": " + entry + (entry.isEpochStart() ?
+            world.trace(() -> owner + " writes to " + market + ": " + entry + (entry.isEpochStart() ?
                 " on nodes " + entry.holders : ""));
         }
 
@@ -198,7 +198,7 @@ final class SimWire
             {
                 final SimMarket market = ledger.market(view.marketId());
                 assertCommitted(market, view.committedTxid(), node, " as replica");
-                assertShown(market, view.committedTxid(), node);
+                assertPublished(market, view.committedTxid(), node);
                 Property.S2.check(view.durablePosition() <= world.durable(node.nodeId).lastPosition(market),
                     () -> node + " reports a durable position beyond the end of its durable entries");
             }
@@ -209,12 +209,12 @@ final class SimWire
      * Checks that a reader on this node would receive the committed frame. Skips a node whose disk has failed, since it is about
      * to exit, and a node with unsynced entries, which publishes what its disk is about to have.
      */
-    private void assertShown(final SimMarket market, final long txid, final SimNode node)
+    private void assertPublished(final SimMarket market, final long txid, final SimNode node)
     {
-        final SimEntry shown =
-            node.disk.isFailing() || node.isHolding() ? null : world.durable(node.nodeId).frame(market, txid);
-        Property.S5.check(null == shown || shown == market.committed(world).get((int)txid - 1),
-            () -> node + " publishes " + shown + " as committed, instead of " +
+        final SimEntry published =
+            node.disk.isFailing() || node.hasUnsyncedEntries() ? null : world.durable(node.nodeId).frame(market, txid);
+        Property.S5.check(null == published || published == market.committed(world).get((int)txid - 1),
+            () -> node + " publishes " + published + " as committed, instead of " +
                 market.committed(world).get((int)txid - 1));
     }
 

@@ -35,7 +35,7 @@ final class SimWorld implements AutoCloseable
     private List<SimReader> readers;
     private final long seed;
     private final Mix mix;
-    private final Dice dice;
+    private final SimRandom random;
     private final Trace trace;
     private final Tally tally = new Tally();
     private final SimNetwork network;
@@ -50,10 +50,10 @@ final class SimWorld implements AutoCloseable
     private final List<String> errors = new ArrayList<>();
     private final SimLedger ledger = new SimLedger();
     private final SimWire wire = new SimWire(this, ledger);
-    private final SimHeld held = new SimHeld(this);
+    private final SimEarlyAcks earlyAcks = new SimEarlyAcks(this);
     private final SimArchive archive = new SimArchive(this);
-    private final SimFolder folder = new SimFolder();
-    private final SimCoordinators group;
+    private final SimTempDirectory tempDirectory = new SimTempDirectory();
+    private final SimCoordinators coordinators;
     private final SimStore store;
     private long nowNs = 1;
     private boolean isLossy;
@@ -66,11 +66,11 @@ final class SimWorld implements AutoCloseable
         this.seed = seed;
         this.mix = mix;
         this.trace = trace;
-        dice = new Dice(seed);
-        group = mix.isArbitrated() ? new SimCoordinators(this, dice) :
+        random = new SimRandom(seed);
+        coordinators = mix.isArbitrated() ? new SimCoordinators(this, random) :
             // A separate generator keeps these runs stable.
-            mix.storesSnapshots() ? new SimCoordinators(this, new Dice(~seed)) : null;
-        network = new SimNetwork(dice, trace, IntStream.rangeClosed(1, mix.nodeCount).toArray());
+            mix.storesSnapshots() ? new SimCoordinators(this, new SimRandom(~seed)) : null;
+        network = new SimNetwork(random, trace, IntStream.rangeClosed(1, mix.nodeCount).toArray());
         addMarkets();
         markets.forEach(ledger::add);
         if (mix.isOperated())
@@ -80,7 +80,7 @@ final class SimWorld implements AutoCloseable
 
         for (int nodeId = 1; nodeId <= mix.nodeCount; nodeId++)
         {
-            final SimNode node = new SimNode(nodeId, this, dice.nextLong()); // Monotonic clocks have an arbitrary origin.
+            final SimNode node = new SimNode(nodeId, this, random.nextLong()); // Monotonic clocks have an arbitrary origin.
             nodes.add(node);
             histories.add(new SimHistory(nodeId, ledger, node.disk.journal()));
         }
@@ -102,7 +102,7 @@ final class SimWorld implements AutoCloseable
         addMarket("ETH-USD", ALPHA, BETA);
         if (Mix.DAMAGED_DISKS != mix && !mix.storesSnapshots())
         {
-            addMarket("SOL-USD", ALPHA, SimNode.NOBODY);
+            addMarket("SOL-USD", ALPHA, SimNode.NO_NODE);
         }
 
         if (Mix.ONE_WAY != mix)
@@ -113,8 +113,8 @@ final class SimWorld implements AutoCloseable
 
     private void addMarket(final String name, final int ownerNodeId, final int standbyNodeId)
     {
-        final int w = SimNode.NOBODY == standbyNodeId ? 1 : 2;
-        final boolean degrades = mix.isOperated() && 2 == w && (mix.isArbitrated() || dice.nextBoolean());
+        final int w = SimNode.NO_NODE == standbyNodeId ? 1 : 2;
+        final boolean degrades = mix.isOperated() && 2 == w && (mix.isArbitrated() || random.nextBoolean());
         markets.add(new MarketDefinition(
             name, MarketId.of(name), ownerNodeId, standbyNodeId, w, degrades ? DEGRADE_NS : 0,
             mix.failsOver() ? FAILOVER_NS : 0, Mix.SPARES == mix ? REPLACE_NS : 0));
@@ -125,9 +125,9 @@ final class SimWorld implements AutoCloseable
         return seed;
     }
 
-    SimHeld held()
+    SimEarlyAcks earlyAcks()
     {
-        return held;
+        return earlyAcks;
     }
 
     Mix mix()
@@ -135,9 +135,9 @@ final class SimWorld implements AutoCloseable
         return mix;
     }
 
-    Dice dice()
+    SimRandom random()
     {
-        return dice;
+        return random;
     }
 
     Tally tally()
@@ -145,9 +145,9 @@ final class SimWorld implements AutoCloseable
         return tally;
     }
 
-    void tell(final Supplier<String> event)
+    void trace(final Supplier<String> event)
     {
-        trace.tell(nowNs, event);
+        trace.addEvent(nowNs, event);
     }
 
     /** Adds a value to the hash, for effects that are not visible in any message. */
@@ -160,7 +160,7 @@ final class SimWorld implements AutoCloseable
     void inject(final Fault fault, final Supplier<String> event)
     {
         tally.faults.merge(fault, 1L, Long::sum);
-        tell(event);
+        trace(event);
     }
 
     List<MarketDefinition> markets()
@@ -196,7 +196,7 @@ final class SimWorld implements AutoCloseable
     /** Returns a snapshot directory for a new disk, or null if the mix has no snapshots. */
     Path newSnapshots()
     {
-        return mix.storesSnapshots() ? folder.next() : null;
+        return mix.storesSnapshots() ? tempDirectory.next() : null;
     }
 
     /** Returns the errors that agents have reported. */
@@ -215,7 +215,7 @@ final class SimWorld implements AutoCloseable
     }
 
     /** Records that all faults have been healed. */
-    void calmDown()
+    void endFaults()
     {
         isCalm = true;
     }
@@ -237,9 +237,9 @@ final class SimWorld implements AutoCloseable
     }
 
     /** Returns the coordinators, which grant degraded-mode permits and track snapshots, or null if the mix needs neither. */
-    SimCoordinators group()
+    SimCoordinators coordinators()
     {
-        return group;
+        return coordinators;
     }
 
     /** Returns the key-value store, or null if the mix has none. */
@@ -396,7 +396,7 @@ final class SimWorld implements AutoCloseable
     void onError(final SimNode node, final Throwable error)
     {
         errors.add(error.getMessage());
-        tell(() -> node + " reports: " + error.getMessage());
+        trace(() -> node + " reports: " + error.getMessage());
         if (error instanceof IllegalStateException && !(error instanceof JournalException))
         {
             throw new Violation(Property.SANE, error.getMessage(), error);
@@ -470,7 +470,7 @@ final class SimWorld implements AutoCloseable
         if (null == readers)
         {
             readers = Mix.LOST_DISKS == mix || null != store ? List.of() :
-                List.of(new SimFollower(this), new SimRemoteReader(this), new SimCopy(this));
+                List.of(new SimFollower(this), new SimRemoteReader(this), new SimJournalingReader(this));
         }
 
         return readers;
@@ -487,16 +487,16 @@ final class SimWorld implements AutoCloseable
         clients.values().forEach(SimClient::check);
         readers().forEach(SimReader::poll);
 
-        nodes.forEach((node) -> node.owned.values().forEach((view) -> look(node, view)));
+        nodes.forEach((node) -> node.owned.values().forEach((view) -> traceStateChange(node, view)));
     }
 
-    private void look(final SimNode node, final OwnerView view)
+    private void traceStateChange(final SimNode node, final OwnerView view)
     {
         final OwnerState state = view.state();
         if (state != states.put(view, state))
         {
             tally.ownerStates.add(state);
-            tell(() -> node + ": " + marketName(view.marketId()) + " is " + state + " in epoch " +
+            trace(() -> node + ": " + marketName(view.marketId()) + " is " + state + " in epoch " +
                 Epoch.toString(view.epoch()) + " " + view.problem());
         }
     }
@@ -505,7 +505,7 @@ final class SimWorld implements AutoCloseable
     public void close()
     {
         nodes.forEach(SimNode::close);
-        folder.close();
+        tempDirectory.close();
     }
 
     String marketName(final long marketId)

@@ -124,7 +124,7 @@ public final class SimulatorMain implements Callable<Integer>
 
         if (null == count && null == duration)
         {
-            return tell(Schedule.of(seed, null == mix ? Mix.of(seed) : mix), out);
+            return runAndPrintTrace(Schedule.of(seed, null == mix ? Mix.of(seed) : mix), out);
         }
 
         final Soak soak = new Soak(seed, null == count ? Long.MAX_VALUE : count, mix, duration, System.err);
@@ -152,10 +152,10 @@ public final class SimulatorMain implements Callable<Integer>
         return (int)run.invoke(null, (Object)arguments.toArray(String[]::new));
     }
 
-    private int tell(final Schedule schedule, final PrintWriter out)
+    private int runAndPrintTrace(final Schedule schedule, final PrintWriter out)
     {
         final SimRun run = SimRun.of(schedule, true);
-        run.story().forEach(out::println);
+        run.traceLines().forEach(out::println);
         out.printf(Locale.ROOT, "seed %d of %s, hash %016x: %s%n",
             seed, schedule.mix(), run.hash(), run.tally().inOneLine());
         out.flush();
@@ -178,7 +178,7 @@ public final class SimulatorMain implements Callable<Integer>
         final SimRun run = SimRun.of(smallest, true);
         out.printf(Locale.ROOT, "%nVIOLATION in seed %d: %s%n%nReproduced with %d of %d steps:%n",
             failing.seed(), violation.getMessage(), smallest.steps().size(), failing.steps().size());
-        run.story().forEach(out::println);
+        run.traceLines().forEach(out::println);
         out.printf(Locale.ROOT, "%s%n%nReplay: belay-sim --seed %d --mix %s%s%n",
             run.violation().getMessage(), failing.seed(), failing.mix(), null == fault ? "" : " --fault " + fault);
         out.flush();

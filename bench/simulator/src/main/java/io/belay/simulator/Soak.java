@@ -102,7 +102,7 @@ final class Soak
     private synchronized void end(final Schedule schedule, final SimRun run)
     {
         tally.add(run.tally());
-        hash += Dice.mix(schedule.seed() ^ run.hash());
+        hash += SimRandom.mix(schedule.seed() ^ run.hash());
         if (null != run.violation() && (null == failing || schedule.seed() < failing.seed()))
         {
             failing = schedule;

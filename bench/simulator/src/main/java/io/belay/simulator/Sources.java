@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  */
 final class Sources
 {
-    private static final Path MARK = Path.of("engine", "replication", "src", "main", "java");
-    private static final List<Path> ROOMS = List.of(
-        MARK, Path.of("engine", "client", "src", "main", "java"), Path.of("engine", "fanout", "src", "main", "java"),
+    private static final Path MARKER_DIRECTORY = Path.of("engine", "replication", "src", "main", "java");
+    private static final List<Path> SOURCE_ROOTS = List.of(
+        MARKER_DIRECTORY, Path.of("engine", "client", "src", "main", "java"), Path.of("engine", "fanout", "src", "main", "java"),
         Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"),
         Path.of("engine", "files", "src", "main", "java"), Path.of("engine", "kv", "client", "src", "main", "java"),
         Path.of("engine", "kv", "store", "src", "main", "java"));
@@ -32,7 +32,7 @@ final class Sources
             final Path program = Path.of(Sources.class.getProtectionDomain().getCodeSource().getLocation().toURI());
             for (Path path = program; null != path; path = path.getParent())
             {
-                if (Files.isDirectory(path.resolve(MARK)))
+                if (Files.isDirectory(path.resolve(MARKER_DIRECTORY)))
                 {
                     return path;
                 }
@@ -51,9 +51,9 @@ final class Sources
     static Path find(final Path root, final String name) throws IOException
     {
         final List<Path> found = new ArrayList<>();
-        for (final Path room : ROOMS)
+        for (final Path sourceRoot : SOURCE_ROOTS)
         {
-            try (Stream<Path> files = Files.walk(root.resolve(room)))
+            try (Stream<Path> files = Files.walk(root.resolve(sourceRoot)))
             {
                 files.filter((path) -> path.endsWith(name)).forEach(found::add);
             }

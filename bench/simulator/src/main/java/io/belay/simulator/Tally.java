@@ -84,7 +84,7 @@ final class Tally
     String inOneLine()
     {
         final String kinds = faults.entrySet().stream()
-            .map((fault) -> String.format(Locale.ROOT, "%s %,d", fault.getKey().inWords(), fault.getValue()))
+            .map((fault) -> String.format(Locale.ROOT, "%s %,d", fault.getKey().describe(), fault.getValue()))
             .collect(Collectors.joining(", "));
 
         return String.format(
@@ -111,7 +111,7 @@ final class Tally
         rows.add(row("faults", faultCount()));
         for (final Fault fault : Fault.values())
         {
-            rows.add(row("  " + fault.inWords(), faults.getOrDefault(fault, 0L)));
+            rows.add(row("  " + fault.describe(), faults.getOrDefault(fault, 0L)));
         }
 
         rows.add(row("snapshots stored", snapshots));

@@ -16,18 +16,18 @@ final class Trace
     private static final VarHandle LONGS =
         MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private final boolean isTold;
-    private final List<String> story = new ArrayList<>();
+    private final boolean isEnabled;
+    private final List<String> traceLines = new ArrayList<>();
     private long hash;
 
-    Trace(final boolean isTold)
+    Trace(final boolean isEnabled)
     {
-        this.isTold = isTold;
+        this.isEnabled = isEnabled;
     }
 
     void mix(final long value)
     {
-        hash = Dice.mix(hash ^ value);
+        hash = SimRandom.mix(hash ^ value);
     }
 
     void mix(final byte[] message)
@@ -52,16 +52,16 @@ final class Trace
         return hash;
     }
 
-    void tell(final long nowNs, final Supplier<String> event)
+    void addEvent(final long nowNs, final Supplier<String> event)
     {
-        if (isTold)
+        if (isEnabled)
         {
-            story.add(String.format(Locale.ROOT, "%9.4f s  %s", nowNs / 1e9, event.get()));
+            traceLines.add(String.format(Locale.ROOT, "%9.4f s  %s", nowNs / 1e9, event.get()));
         }
     }
 
-    List<String> story()
+    List<String> traceLines()
     {
-        return story;
+        return traceLines;
     }
 }

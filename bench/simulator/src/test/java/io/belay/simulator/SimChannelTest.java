@@ -60,8 +60,8 @@ class SimChannelTest
     @EnumSource
     void shouldDeliverAReplyWithItsText(final Reply reply)
     {
-        final SimChannel channel = new SimNetwork(new Dice(1), new Trace(false), 1).responses();
-        final SimEar receiver = channel.listen(1, null, SimEar.ALL_SOURCES);
+        final SimChannel channel = new SimNetwork(new SimRandom(1), new Trace(false), 1).responses();
+        final SimReceiver receiver = channel.listen(1, null, SimReceiver.ALL_SOURCES);
         final SimStream source = channel.open(1, (message) -> { });
 
         channel.carry(source, encode(reply, 1, "text", "a"));
@@ -72,7 +72,7 @@ class SimChannelTest
     private static long hashOf(final byte[] message)
     {
         final Trace trace = new Trace(false);
-        final SimChannel channel = new SimNetwork(new Dice(1), trace, 1).responses();
+        final SimChannel channel = new SimNetwork(new SimRandom(1), trace, 1).responses();
         channel.carry(channel.open(1, (sent) -> { }), message);
 
         return trace.hash();

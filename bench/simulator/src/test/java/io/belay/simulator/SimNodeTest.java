@@ -17,15 +17,15 @@ class SimNodeTest
         final SimWorld world = new SimWorld(1, Mix.CHANGES, new Trace(false));
         final SimNode alpha = world.node(SimWorld.ALPHA);
         final SimNode beta = world.node(SimWorld.BETA);
-        world.dice().seed(1);
+        world.random().seed(1);
         alpha.start();
-        world.dice().seed(1);
+        world.random().seed(1);
         beta.start();
         assertTrue(Math.abs(alpha.instance - beta.instance) > SESSIONS_MAX, alpha.instance + " " + beta.instance);
 
         final long before = alpha.instance;
         world.kill(alpha);
-        world.dice().seed(1);
+        world.random().seed(1);
         alpha.start();
         assertTrue(Math.abs(alpha.instance - before) > SESSIONS_MAX, alpha.instance + " " + before);
     }

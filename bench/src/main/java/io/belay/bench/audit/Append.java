@@ -26,7 +26,7 @@ public record Append(
     long marketId,
     long number,
     int crc,
-    Fate fate,
+    AppendState fate,
     long txid,
     long epoch,
     long hlc,
@@ -38,7 +38,7 @@ public record Append(
 {
     public boolean isDurable()
     {
-        return Fate.DURABLE == fate;
+        return AppendState.DURABLE == fate;
     }
 
     /**

@@ -37,17 +37,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class History implements AutoCloseable
 {
-    private static final int WISH = 8;
+    private static final int INSTRUCTION = 8;
     private static final int STATE = 16;
     private static final int CONNECTS = 24;
     private static final int DURABLE_COUNT = 32;
-    private static final int ROOM = 40;
+    private static final int CAPACITY = 40;
     private static final int KEPT = 44;
     private static final int KEPT_BYTES = 48;
-    private static final int WANTED = 52;
+    private static final int LIMIT = 52;
     private static final int CLIENT_ID = 56;
     private static final int MARKET_IDS = 64;
-    private static final int SUM = 576;
+    private static final int TOTALS = 576;
     private static final int HEADER_LENGTH = 4096;
     private static final int NUMBER = 8;
     private static final int TXID = 16;
@@ -65,9 +65,9 @@ public final class History implements AutoCloseable
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer buffer;
-    private final int room;
+    private final int capacity;
     private final int kept;
-    private final int keptLength;
+    private final int payloadSlotLength;
 
     /**
      * The dimensions of a history file.
@@ -77,7 +77,7 @@ public final class History implements AutoCloseable
      * @param bytes     the maximum payload length.
      * @param isTouched whether to touch all pages at creation, so that page faults do not delay appends.
      */
-    public record Room(int appends, int kept, int bytes, boolean isTouched)
+    public record Capacity(int appends, int kept, int bytes, boolean isTouched)
     {
         private long length()
         {
@@ -92,12 +92,12 @@ public final class History implements AutoCloseable
      * @param stateHash the state hash of its order books.
      * @param resting   the number of resting orders in the books.
      */
-    public record Sum(long resent, long stateHash, int resting)
+    public record Totals(long resent, long stateHash, int resting)
     {
     }
 
     /** An instruction from the harness to the trading process. */
-    public enum Wish
+    public enum Instruction
     {
         /** Append at the configured rate. */
         TRADE(0),
@@ -108,11 +108,11 @@ public final class History implements AutoCloseable
         /** Exit. */
         END(3);
 
-        private static final Wish[] BY_CODE = {TRADE, HURRY, REST, END};
+        private static final Instruction[] BY_CODE = {TRADE, HURRY, REST, END};
 
         private final int code;
 
-        Wish(final int code)
+        Instruction(final int code)
         {
             this.code = code;
         }
@@ -122,27 +122,27 @@ public final class History implements AutoCloseable
     {
         this.mapped = mapped;
         buffer = new UnsafeBuffer(mapped);
-        room = buffer.getInt(ROOM, LITTLE_ENDIAN);
+        capacity = buffer.getInt(CAPACITY, LITTLE_ENDIAN);
         kept = buffer.getInt(KEPT, LITTLE_ENDIAN);
-        keptLength = Long.BYTES + buffer.getInt(KEPT_BYTES, LITTLE_ENDIAN);
+        payloadSlotLength = Long.BYTES + buffer.getInt(KEPT_BYTES, LITTLE_ENDIAN);
     }
 
     /**
      * Creates a history file.
      *
      * @param path     the file, which must not exist.
-     * @param room     the dimensions of the file.
+     * @param capacity     the dimensions of the file.
      * @param clientId the client id of the trading process and of its successors.
      * @param markets  the names of the markets that the process appends to; at most 64.
      */
-    public static History create(final Path path, final Room room, final long clientId, final List<String> markets)
+    public static History create(final Path path, final Capacity capacity, final long clientId, final List<String> markets)
     {
-        final MappedByteBuffer mapped = IoUtil.mapNewFile(path.toFile(), room.length(), room.isTouched());
+        final MappedByteBuffer mapped = IoUtil.mapNewFile(path.toFile(), capacity.length(), capacity.isTouched());
         final UnsafeBuffer header = new UnsafeBuffer(mapped);
-        header.putInt(ROOM, room.appends(), LITTLE_ENDIAN);
-        header.putInt(WANTED, room.appends(), LITTLE_ENDIAN);
-        header.putInt(KEPT, room.kept(), LITTLE_ENDIAN);
-        header.putInt(KEPT_BYTES, room.bytes(), LITTLE_ENDIAN);
+        header.putInt(CAPACITY, capacity.appends(), LITTLE_ENDIAN);
+        header.putInt(LIMIT, capacity.appends(), LITTLE_ENDIAN);
+        header.putInt(KEPT, capacity.kept(), LITTLE_ENDIAN);
+        header.putInt(KEPT_BYTES, capacity.bytes(), LITTLE_ENDIAN);
         header.putLong(CLIENT_ID, clientId, LITTLE_ENDIAN);
         for (int i = 0; i < markets.size(); i++)
         {
@@ -158,39 +158,39 @@ public final class History implements AutoCloseable
         return new History(IoUtil.mapExistingFile(path.toFile(), "history"));
     }
 
-    public void wish(final Wish wish)
+    public void instruction(final Instruction instruction)
     {
-        buffer.putLongVolatile(WISH, wish.code);
+        buffer.putLongVolatile(INSTRUCTION, instruction.code);
     }
 
-    public Wish wish()
+    public Instruction instruction()
     {
-        return Wish.BY_CODE[(int)buffer.getLongVolatile(WISH)];
+        return Instruction.BY_CODE[(int)buffer.getLongVolatile(INSTRUCTION)];
     }
 
     /** Sets the number of appends after which the trading process pauses. Initially this is the capacity. */
-    public void wanted(final int appends)
+    public void limit(final int appends)
     {
-        buffer.putIntVolatile(WANTED, appends);
+        buffer.putIntVolatile(LIMIT, appends);
     }
 
-    /** Returns whether the limit set by {@link #wanted} has been reached. */
-    public boolean isEnough()
+    /** Returns whether the limit set by {@link #limit} has been reached. */
+    public boolean isLimitReached()
     {
-        return count() >= buffer.getIntVolatile(WANTED);
+        return count() >= buffer.getIntVolatile(LIMIT);
     }
 
-    public void sum(final Sum sum)
+    public void totals(final Totals totals)
     {
-        buffer.putLong(SUM, sum.resent(), LITTLE_ENDIAN);
-        buffer.putLong(SUM + Long.BYTES, sum.stateHash(), LITTLE_ENDIAN);
-        buffer.putInt(SUM + 2 * Long.BYTES, sum.resting(), LITTLE_ENDIAN);
+        buffer.putLong(TOTALS, totals.resent(), LITTLE_ENDIAN);
+        buffer.putLong(TOTALS + Long.BYTES, totals.stateHash(), LITTLE_ENDIAN);
+        buffer.putInt(TOTALS + 2 * Long.BYTES, totals.resting(), LITTLE_ENDIAN);
     }
 
-    public Sum sum()
+    public Totals totals()
     {
-        return new Sum(buffer.getLong(SUM, LITTLE_ENDIAN), buffer.getLong(SUM + Long.BYTES, LITTLE_ENDIAN),
-            buffer.getInt(SUM + 2 * Long.BYTES, LITTLE_ENDIAN));
+        return new Totals(buffer.getLong(TOTALS, LITTLE_ENDIAN), buffer.getLong(TOTALS + Long.BYTES, LITTLE_ENDIAN),
+            buffer.getInt(TOTALS + 2 * Long.BYTES, LITTLE_ENDIAN));
     }
 
     public long clientId()
@@ -199,12 +199,12 @@ public final class History implements AutoCloseable
     }
 
     /** Publishes whether the process is idle: it has nothing in flight, and sends nothing until it is instructed to. */
-    public void isAtRest(final boolean value)
+    public void isIdle(final boolean value)
     {
         buffer.putLongVolatile(STATE, value ? 1 : 0);
     }
 
-    public boolean isAtRest()
+    public boolean isIdle()
     {
         return 1 == buffer.getLongVolatile(STATE);
     }
@@ -226,7 +226,7 @@ public final class History implements AutoCloseable
 
     public boolean isFull()
     {
-        return room == count();
+        return capacity == count();
     }
 
     /** Returns the number of recent appends whose payloads are retained for retries. */
@@ -238,17 +238,17 @@ public final class History implements AutoCloseable
     /** Returns the maximum payload length in bytes. */
     public int lengthMax()
     {
-        return keptLength - Long.BYTES;
+        return payloadSlotLength - Long.BYTES;
     }
 
     /** Records an append that is about to be sent, and returns its index. */
-    public int sent(
+    public int recordSend(
         final long clientSequence, final int market, final long number, final int crc, final long nowNs,
         final DirectBuffer bytes, final int length)
     {
         final int index = count();
         final int offset = offset(index);
-        final int copy = keptOffset(index);
+        final int copy = payloadOffset(index);
         buffer.putInt(copy, length, LITTLE_ENDIAN);
         buffer.putBytes(copy + Long.BYTES, bytes, 0, length);
         buffer.putLong(offset, clientSequence, LITTLE_ENDIAN);
@@ -257,23 +257,23 @@ public final class History implements AutoCloseable
         buffer.putInt(offset + CRC, crc, LITTLE_ENDIAN);
         buffer.putByte(offset + MARKET, (byte)market);
         buffer.putInt(offset + TRIES, 1, LITTLE_ENDIAN);
-        buffer.putByteVolatile(offset + FATE, (byte)Fate.IN_FLIGHT.code());
+        buffer.putByteVolatile(offset + FATE, (byte)AppendState.IN_FLIGHT.code());
         buffer.putLongVolatile(0, index + 1L);
 
         return index;
     }
 
     /** Records that an append is about to be retried. */
-    public void sentAgain(final int index)
+    public void recordRetry(final int index)
     {
         final int offset = offset(index);
         buffer.putInt(offset + TRIES, tries(index) + 1, LITTLE_ENDIAN);
-        buffer.putByteVolatile(offset + FATE, (byte)Fate.IN_FLIGHT.code());
+        buffer.putByteVolatile(offset + FATE, (byte)AppendState.IN_FLIGHT.code());
     }
 
-    public Fate fate(final int index)
+    public AppendState fate(final int index)
     {
-        return Fate.of(buffer.getByteVolatile(offset(index) + FATE));
+        return AppendState.of(buffer.getByteVolatile(offset(index) + FATE));
     }
 
     /** Returns the number of attempts of an append. */
@@ -299,9 +299,9 @@ public final class History implements AutoCloseable
     }
 
     /** Copies the payload of one of the last {@link #kept()} appends, and returns its length. */
-    public int copyKept(final int index, final MutableDirectBuffer to)
+    public int copyPayload(final int index, final MutableDirectBuffer to)
     {
-        final int copy = keptOffset(index);
+        final int copy = payloadOffset(index);
         final int length = buffer.getInt(copy, LITTLE_ENDIAN);
         to.putBytes(0, buffer, copy + Long.BYTES, length);
 
@@ -309,13 +309,13 @@ public final class History implements AutoCloseable
     }
 
     /** Records an outcome other than DURABLE. */
-    public void ended(final int index, final Fate fate, final long nowNs)
+    public void recordOutcome(final int index, final AppendState fate, final long nowNs)
     {
-        ended(index, fate, 0, 0, 0, 0, false, nowNs);
+        recordOutcome(index, fate, 0, 0, 0, 0, false, nowNs);
     }
 
-    public void ended(
-        final int index, final Fate fate, final long txid, final long epoch, final long hlc, final int w,
+    public void recordOutcome(
+        final int index, final AppendState fate, final long txid, final long epoch, final long hlc, final int w,
         final boolean isRepeated, final long nowNs)
     {
         final int offset = offset(index);
@@ -326,7 +326,7 @@ public final class History implements AutoCloseable
         buffer.putLong(offset + HLC, hlc, LITTLE_ENDIAN);
         buffer.putLong(offset + ENDED_NS, nowNs, LITTLE_ENDIAN);
         buffer.putByteVolatile(offset + FATE, (byte)fate.code());
-        if (Fate.DURABLE == fate)
+        if (AppendState.DURABLE == fate)
         {
             buffer.putLongVolatile(DURABLE_COUNT, durableCount() + 1);
         }
@@ -368,7 +368,7 @@ public final class History implements AutoCloseable
     private Append append(final int offset)
     {
         // Read first: this volatile read makes the other fields of the outcome visible.
-        final Fate fate = Fate.of(buffer.getByteVolatile(offset + FATE));
+        final AppendState fate = AppendState.of(buffer.getByteVolatile(offset + FATE));
 
         return new Append(
             clientId(),
@@ -393,12 +393,13 @@ public final class History implements AutoCloseable
         final int count = count();
 
         return count + " appends, " + durableCount() + " acknowledged, " + connects() + " connects" +
-            (isAtRest() ? ", idle" : "") + ", instruction " + wish() + (0 == count ? "" : ", last: " + append(offset(count - 1)));
+            (isIdle() ? ", idle" : "") + ", instruction " + instruction() +
+            (0 == count ? "" : ", last: " + append(offset(count - 1)));
     }
 
-    private int keptOffset(final int index)
+    private int payloadOffset(final int index)
     {
-        return offset(room) + (index & kept - 1) * keptLength;
+        return offset(capacity) + (index & kept - 1) * payloadSlotLength;
     }
 
     private static int offset(final int index)

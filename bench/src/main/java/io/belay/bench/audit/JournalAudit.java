@@ -20,8 +20,8 @@ public final class JournalAudit
     private final Violations violations = new Violations();
     private final Map<Sender, Long> lastSequences = new HashMap<>();
     private final Map<Long, BitSet> sequencesByClient = new HashMap<>();
-    private final BitSet there = new BitSet();
-    private final BitSet held = new BitSet();
+    private final BitSet stored = new BitSet();
+    private final BitSet matched = new BitSet();
 
     private record Sender(long marketId, long clientId)
     {
@@ -47,9 +47,9 @@ public final class JournalAudit
     }
 
     /** Checks that a frame occurs only once and in order, and that a client sent it and it was not refused. */
-    public void isSound(final Frame frame)
+    public void checkFrame(final Frame frame)
     {
-        inOrder(lastFrames.put(frame.marketId(), frame), frame);
+        checkMarketOrder(lastFrames.put(frame.marketId(), frame), frame);
         final int index = indexOf(frame.number());
         if (index < 0)
         {
@@ -60,30 +60,30 @@ public final class JournalAudit
         final Append append = appends.get(index);
         final BitSet sequences = sequencesByClient.computeIfAbsent(append.clientId(), (id) -> new BitSet());
         final int sequence = Math.toIntExact(append.clientSequence());
-        if (there.get(index) || sequences.get(sequence))
+        if (stored.get(index) || sequences.get(sequence))
         {
             violations.add(Kind.DOUBLED, "at " + node + ": " + frame);
         }
 
-        there.set(index);
+        stored.set(index);
         sequences.set(sequence);
         if (1 == append.tries()) // A retried append may be stored after appends that were first sent later.
         {
-            inOrderOfClient(lastSequences.put(new Sender(frame.marketId(), frame.clientId()), frame.clientSequence()), frame);
+            checkClientOrder(lastSequences.put(new Sender(frame.marketId(), frame.clientId()), frame.clientSequence()), frame);
         }
 
-        if (Fate.REFUSED == append.fate())
+        if (AppendState.REFUSED == append.fate())
         {
             violations.add(Kind.INVENTED, "at " + node + ", stored although it was refused: " + frame);
         }
-        else if (append.marketId() != frame.marketId() || !isOf(append, frame) ||
+        else if (append.marketId() != frame.marketId() || !isSameAppend(append, frame) ||
             (!append.isDurable() && append.crc() != frame.crc())) // The payload of a durable append is checked separately.
         {
             violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; the client sent " + append);
         }
     }
 
-    private void inOrder(final Frame before, final Frame frame)
+    private void checkMarketOrder(final Frame before, final Frame frame)
     {
         final long txidBefore = null == before ? 0 : before.txid();
         if (frame.txid() <= txidBefore)
@@ -102,7 +102,7 @@ public final class JournalAudit
         }
     }
 
-    private void inOrderOfClient(final Long last, final Frame frame)
+    private void checkClientOrder(final Long last, final Frame frame)
     {
         if (null != last && last > frame.clientSequence())
         {
@@ -119,12 +119,12 @@ public final class JournalAudit
         final int index = indexOf(frame.number());
         final Append append = index < 0 ? null : appends.get(index);
         if (null == append || !append.isDurable() || append.txid() != frame.txid() ||
-            append.marketId() != frame.marketId() || !isOf(append, frame))
+            append.marketId() != frame.marketId() || !isSameAppend(append, frame))
         {
             return null;
         }
 
-        held.set(index);
+        matched.set(index);
         if (append.crc() != frame.crc() || append.epoch() != frame.epoch() || (0 != append.hlc() && append.hlc() != frame.hlc()))
         {
             violations.add(Kind.ALTERED, "at " + node + ": " + frame + "; acknowledged as " + append);
@@ -134,18 +134,18 @@ public final class JournalAudit
     }
 
     /** Records as lost each acknowledged append that the journal must contain but does not. Call this after the last frame. */
-    public void holds(final Predicate<Append> isToBeHeld)
+    public void checkNoneLost(final Predicate<Append> isRequired)
     {
         for (int i = 0; i < appends.size(); i++)
         {
-            if (!held.get(i) && appends.get(i).isDurable() && isToBeHeld.test(appends.get(i)))
+            if (!matched.get(i) && appends.get(i).isDurable() && isRequired.test(appends.get(i)))
             {
                 violations.add(Kind.LOST, "not at " + node + ": " + appends.get(i));
             }
         }
     }
 
-    private static boolean isOf(final Append append, final Frame frame)
+    private static boolean isSameAppend(final Append append, final Frame frame)
     {
         return append.clientId() == frame.clientId() && append.clientSequence() == frame.clientSequence();
     }

@@ -30,7 +30,7 @@ public final class JournalFrames
 
     private final Map<Long, List<Frame>> markets = new TreeMap<>();
     private final List<Tail> tails = new ArrayList<>();
-    private final Set<Long> soleEpochs = new HashSet<>();
+    private final Set<Long> degradedEpochs = new HashSet<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final EpochStartDecoder epochStart = new EpochStartDecoder();
     private final Crc32c crc = new Crc32c();
@@ -144,9 +144,9 @@ public final class JournalFrames
     }
 
     /** Returns the epochs that started with W=1, including superseded ones. */
-    public Set<Long> soleEpochs()
+    public Set<Long> degradedEpochs()
     {
-        return soleEpochs;
+        return degradedEpochs;
     }
 
     private boolean onControlEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
@@ -159,7 +159,7 @@ public final class JournalFrames
         else if (Entry.EPOCH_START == Entry.templateId(buffer, offset) &&
             1 == epochStart.wrapAndApplyHeader(buffer, offset, header).w())
         {
-            soleEpochs.add(epochStart.epoch());
+            degradedEpochs.add(epochStart.epoch());
         }
 
         return true;

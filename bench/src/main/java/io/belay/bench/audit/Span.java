@@ -24,7 +24,7 @@ public record Span(long fromNs, long toNs, String why, int node)
     }
 
     /** Returns whether this interval overlaps the given one. */
-    public boolean touches(final long beginNs, final long endNs)
+    public boolean overlaps(final long beginNs, final long endNs)
     {
         return endNs - fromNs >= 0 && toNs - beginNs > 0;
     }

@@ -43,9 +43,9 @@ public final class LimitOrderBook
         switch (event.type())
         {
             case OrderEvent.NEW -> place(event);
-            case OrderEvent.PARTIAL_CANCEL -> take(event, false);
+            case OrderEvent.PARTIAL_CANCEL -> removeShares(event, false);
             case OrderEvent.DELETE -> delete(event);
-            case OrderEvent.EXECUTION -> take(event, true);
+            case OrderEvent.EXECUTION -> removeShares(event, true);
             case OrderEvent.HIDDEN_EXECUTION -> hiddenShares += event.size();
             case OrderEvent.CROSS_TRADE -> crossedShares += event.size();
             case OrderEvent.HALT -> state = Long.signum(event.price());
@@ -72,7 +72,7 @@ public final class LimitOrderBook
         orders.put(event.orderId(), order);
     }
 
-    private void take(final OrderEvent event, final boolean isTrade)
+    private void removeShares(final OrderEvent event, final boolean isTrade)
     {
         if (isTrade)
         {
@@ -131,8 +131,8 @@ public final class LimitOrderBook
     public long stateHash()
     {
         final StateHash hash = new StateHash();
-        final long[] ofOrders = new long[1];
-        orders.forEachLong((orderId, order) -> ofOrders[0] += hash.begin()
+        final long[] ordersHash = new long[1];
+        orders.forEachLong((orderId, order) -> ordersHash[0] += hash.begin()
             .add(orderId)
             .add(order.price)
             .add(order.shares)
@@ -141,7 +141,7 @@ public final class LimitOrderBook
             .value());
 
         return hash.begin()
-            .add(ofOrders[0])
+            .add(ordersHash[0])
             .add(orders.size())
             .add(eventCount)
             .add(unseenCount)

@@ -95,8 +95,8 @@ public final class ChangesCommand extends Benchmark
     private long errors;
     private long durable;
     private long repeated;
-    private final Map<String, Long> endings = new TreeMap<>();
-    private ChangeFigures figures;
+    private final Map<String, Long> failedOutcomes = new TreeMap<>();
+    private ChangeMetrics metrics;
 
     @Override
     protected int measure(final Findings found) throws RunException, IOException, InterruptedException
@@ -105,7 +105,7 @@ public final class ChangesCommand extends Benchmark
         PacedTrader.check(rate);
         found.announce(START_SECONDS + (handovers > 0 ? warmup.seconds() : 0) +
             (warmUpHandovers() + handovers) * HANDOVER_SECONDS + promotions * PROMOTIONS_SECONDS + failovers.seconds(warmup));
-        figures = new ChangeFigures(found);
+        metrics = new ChangeMetrics(found);
         try (LocalCluster cluster = new LocalCluster(found.directory(), keep))
         {
             if (handovers > 0 || promotions > 0)
@@ -114,7 +114,7 @@ public final class ChangesCommand extends Benchmark
             }
         }
 
-        final boolean isSound = failovers.measureBelay(found, system, warmup, keep);
+        final boolean isAuditPassed = failovers.measureBelay(found, system, warmup, keep);
         failovers.measureCluster(found);
 
         final Map<String, String> settings = system.settings(PacedTrader.IDLE, 1).describe();
@@ -123,7 +123,7 @@ public final class ChangesCommand extends Benchmark
         found.describe("belay", settings, warmup + " of appends, then " + warmUpHandovers() + " hand-overs");
         write(found.file(system.profile(), 1, ChangeGoals.rows(found.results())));
 
-        return isSound && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return isAuditPassed && 0 == errors ? ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 
     private void measureCommands(final LocalCluster cluster) throws RunException, IOException, InterruptedException
@@ -146,9 +146,9 @@ public final class ChangesCommand extends Benchmark
             promote(cluster, ring, 2);
         }
 
-        figures.line(String.format(Locale.ROOT,
+        metrics.line(String.format(Locale.ROOT,
             "%d appends durable, %d of them deduplicated retries, %d with another outcome %s",
-            durable, repeated, errors, endings.isEmpty() ? "" : endings));
+            durable, repeated, errors, failedOutcomes.isEmpty() ? "" : failedOutcomes));
     }
 
     private void handOver(final LocalCluster cluster, final String owner, final String standby)
@@ -156,9 +156,9 @@ public final class ChangesCommand extends Benchmark
     {
         final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, owner), rate, bytes);
         trader.start();
-        final Histogram pauses = ChangeFigures.newTimes();
-        final Histogram calm = ChangeFigures.newTimes();
-        final Histogram commands = ChangeFigures.newTimes();
+        final Histogram pauses = ChangeMetrics.newTimes();
+        final Histogram baseline = ChangeMetrics.newTimes();
+        final Histogram commands = ChangeMetrics.newTimes();
         try (BelayClient first = BelayClient.connect(PacedTrader.context(cluster, owner));
             BelayClient second = BelayClient.connect(PacedTrader.context(cluster, standby)))
         {
@@ -169,17 +169,17 @@ public final class ChangesCommand extends Benchmark
             final int warmUp = warmUpHandovers();
             for (int i = 0; i < warmUp + handovers; i++)
             {
-                final boolean isForth = 0 == i % 2;
+                final boolean isFromFirst = 0 == i % 2;
                 trader.takeLongestNs();
                 Thread.sleep(SETTLE_MS);
-                final long calmNs = trader.takeLongestNs();
-                final Change change = (isForth ? first : second).operator()
-                    .handOver(PacedTrader.MARKET, isForth ? standby : owner, TIMEOUT_NS);
-                require(change, trader);
+                final long baselineNs = trader.takeLongestNs();
+                final Change change = (isFromFirst ? first : second).operator()
+                    .handOver(PacedTrader.MARKET, isFromFirst ? standby : owner, TIMEOUT_NS);
+                requireSuccess(change, trader);
                 Until.holds(1, TIMEOUT_NS, () -> trader.epoch() >= change.epoch() || null != trader.failure());
                 if (i >= warmUp)
                 {
-                    calm.recordValue(calmNs);
+                    baseline.recordValue(baselineNs);
                     pauses.recordValue(trader.betweenOwnersNs());
                     commands.recordValue(change.durationNs());
                 }
@@ -187,18 +187,18 @@ public final class ChangesCommand extends Benchmark
 
             if (1 == (warmUp + handovers) % 2)
             {
-                require(second.operator().handOver(PacedTrader.MARKET, owner, TIMEOUT_NS), trader);
+                requireSuccess(second.operator().handOver(PacedTrader.MARKET, owner, TIMEOUT_NS), trader);
             }
         }
         finally
         {
-            end(trader);
+            stopTrader(trader);
         }
 
-        figures.times(ChangeGoals.HAND_OVER,
+        metrics.times(ChangeGoals.HAND_OVER,
             "hand-over: from the old owner's last acknowledgement to the new owner's first", pauses);
-        figures.times("calm", "baseline: longest gap between acknowledgements in the 50 ms before a hand-over", calm);
-        figures.times("hand-over.command", "hand-over: duration of the command, measured at the owner", commands);
+        metrics.times("calm", "baseline: longest gap between acknowledgements in the 50 ms before a hand-over", baseline);
+        metrics.times("hand-over.command", "hand-over: duration of the command, measured at the owner", commands);
     }
 
     private int warmUpHandovers()
@@ -212,20 +212,21 @@ public final class ChangesCommand extends Benchmark
      */
     private void promote(final LocalCluster cluster, final NodeRing ring, final int w) throws RunException, InterruptedException
     {
-        final Histogram firsts = ChangeFigures.newTimes();
+        final Histogram firstAckTimes = ChangeMetrics.newTimes();
         for (int i = 0; i < promotions; i++)
         {
             ring.awaitPair();
             Thread.sleep(SETTLE_MS * 4); // Let all nodes exchange heartbeats.
             ring.killOwner();
-            firsts.recordValue(promote(cluster, ring.standby(), w));
+            firstAckTimes.recordValue(promote(cluster, ring.standby(), w));
             ring.restartKilled();
         }
 
         ring.awaitPair();
         if (promotions > 0)
         {
-            figures.times(ChangeGoals.PROMOTION + w, "promotion: from the command to the first acknowledgement, W=" + w, firsts);
+            metrics.times(ChangeGoals.PROMOTION + w, "promotion: from the command to the first acknowledgement, W=" + w,
+                firstAckTimes);
         }
     }
 
@@ -237,14 +238,14 @@ public final class ChangesCommand extends Benchmark
             final long commandNs = System.nanoTime();
             final Change change = client.operator().promote(PacedTrader.MARKET, false, TIMEOUT_NS);
             trader.start();
-            require(change, trader);
+            requireSuccess(change, trader);
             while (0 == trader.firstAckNs(w) && null == trader.failure() && System.nanoTime() - commandNs < TIMEOUT_NS)
             {
                 Thread.onSpinWait();
             }
 
             final long firstNs = trader.firstAckNs(w);
-            end(trader);
+            stopTrader(trader);
             if (0 == firstNs)
             {
                 throw new RunException(ExitCodes.NOT_DURABLE, "no acknowledgement with W=" + w + " after " + change);
@@ -254,7 +255,7 @@ public final class ChangesCommand extends Benchmark
         }
     }
 
-    private void require(final Change change, final PacedTrader trader) throws RunException
+    private void requireSuccess(final Change change, final PacedTrader trader) throws RunException
     {
         if (!change.isDone() || null != trader.failure())
         {
@@ -263,12 +264,12 @@ public final class ChangesCommand extends Benchmark
         }
     }
 
-    private void end(final PacedTrader trader) throws InterruptedException
+    private void stopTrader(final PacedTrader trader) throws InterruptedException
     {
         trader.stop();
         durable += trader.durable();
         errors += trader.errors();
         repeated += trader.repeated();
-        trader.endings().forEach((ending, count) -> endings.merge(ending, count, Long::sum));
+        trader.failedOutcomes().forEach((ending, count) -> failedOutcomes.merge(ending, count, Long::sum));
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.audit.Violations;
 import io.belay.bench.audit.Violations.Kind;
-import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
@@ -37,10 +37,10 @@ final class FailoverPart
     /** An upper bound for one failover or restart, including the return of the stopped node. */
     private static final int SECONDS_EACH = 60;
     /** Progress is printed after this many failovers. Each takes several seconds, including the return of the killed node. */
-    private static final int SHOWN_EVERY = 10;
+    private static final int PROGRESS_INTERVAL = 10;
     private static final long CLUSTER_FAILOVER_MS_MAX = 90_000;
     private static final int CLUSTER_BYTES = 256;
-    private static final long CLUSTER_ROOM_BYTES = 4L << 30;
+    private static final long CLUSTER_FREE_BYTES = 4L << 30;
     /** The key of the setting in which the Aeron Cluster process reports why it completed fewer failovers than requested. */
     private static final String ENDED_EARLY = "ended early";
     private static final double NS_PER_MS = 1e6;
@@ -85,11 +85,11 @@ final class FailoverPart
     /** Returns the description of Belay's settings for the result file. */
     static String conditions()
     {
-        return RATE + " appends a second, belay.market.failover.after=" + FailoverRun.LIMIT_MS + "ms";
+        return RATE + " appends a second, belay.market.failover.after=" + FailoverRun.FAILOVER_TIMEOUT_MS + "ms";
     }
 
     /** Runs Belay's measurements. Returns whether both journals passed the audit against the acknowledgements. */
-    boolean measureBelay(final Findings found, final SystemOptions system, final Duration warmup, final boolean isKept)
+    boolean measureBelay(final Findings found, final SystemOptions system, final Duration warmup, final boolean keepsJournals)
         throws RunException, IOException, InterruptedException
     {
         if (0 == count && 0 == restarts && null == pressure)
@@ -97,22 +97,22 @@ final class FailoverPart
             return true;
         }
 
-        final ChangeFigures figures = new ChangeFigures(found);
+        final ChangeMetrics metrics = new ChangeMetrics(found);
         // Keep the journals for diagnosis until they have passed the audit.
         try (LocalCluster cluster = new LocalCluster(found.directory().resolve("failovers"), true);
             FailoverRun run = new FailoverRun(cluster, appendsMax()))
         {
             run.start(system.profile(), system.nodeOptions(), RATE);
             run.warmUp(warmup.ns());
-            failOver(run, figures);
-            restart(run, figures);
-            endure(run, figures);
+            failOver(run, metrics);
+            restart(run, metrics);
+            measureCpuPressure(run, metrics);
             final Violations violations = run.audit();
-            figures.count(ChangeGoals.LOST, "acknowledged appends missing from a journal", violations.count(Kind.LOST));
-            figures.count(ChangeGoals.DOUBLED, "appends duplicated in a journal", violations.count(Kind.DOUBLED));
-            figures.line(String.format(Locale.ROOT, "%,d appends acknowledged, audit of both journals: %s",
+            metrics.count(ChangeGoals.LOST, "acknowledged appends missing from a journal", violations.count(Kind.LOST));
+            metrics.count(ChangeGoals.DOUBLED, "appends duplicated in a journal", violations.count(Kind.DOUBLED));
+            metrics.line(String.format(Locale.ROOT, "%,d appends acknowledged, audit of both journals: %s",
                 run.durable(), violations.isEmpty() ? "no violations" : System.lineSeparator() + violations));
-            cluster.keep(isKept || !violations.isEmpty());
+            cluster.keep(keepsJournals || !violations.isEmpty());
 
             return violations.isEmpty();
         }
@@ -126,17 +126,17 @@ final class FailoverPart
         return (int)Math.min(APPENDS_MAX, seconds * RATE);
     }
 
-    private void failOver(final FailoverRun run, final ChangeFigures figures) throws RunException, InterruptedException
+    private void failOver(final FailoverRun run, final ChangeMetrics metrics) throws RunException, InterruptedException
     {
-        final Histogram gaps = ChangeFigures.newTimes();
+        final Histogram gaps = ChangeMetrics.newTimes();
         try
         {
             for (int i = 1; i <= count; i++)
             {
                 gaps.recordValue(run.failOver());
-                if (i < count && 0 == i % SHOWN_EVERY)
+                if (i < count && 0 == i % PROGRESS_INTERVAL)
                 {
-                    figures.line(String.format(Locale.ROOT, "  %d of %d failovers, the longest took %.0f ms", i, count,
+                    metrics.line(String.format(Locale.ROOT, "  %d of %d failovers, the longest took %.0f ms", i, count,
                         gaps.getMaxValue() / NS_PER_MS));
                 }
             }
@@ -145,18 +145,18 @@ final class FailoverPart
         {
             if (gaps.getTotalCount() > 0) // Report the completed failovers even if a later one failed.
             {
-                figures.times(ChangeGoals.FAILOVER,
+                metrics.times(ChangeGoals.FAILOVER,
                     "failover: from the old owner's last acknowledgement to the new owner's first", gaps);
             }
         }
     }
 
-    private void restart(final FailoverRun run, final ChangeFigures figures) throws RunException, InterruptedException
+    private void restart(final FailoverRun run, final ChangeMetrics metrics) throws RunException, InterruptedException
     {
-        final Histogram pauses = ChangeFigures.newTimes();
-        final Histogram longest = ChangeFigures.newTimes();
-        final Histogram ends = ChangeFigures.newTimes();
-        final Histogram pairs = ChangeFigures.newTimes();
+        final Histogram pauses = ChangeMetrics.newTimes();
+        final Histogram longest = ChangeMetrics.newTimes();
+        final Histogram ends = ChangeMetrics.newTimes();
+        final Histogram pairs = ChangeMetrics.newTimes();
         for (int i = 0; i < 2 * restarts; i++)
         {
             final FailoverRun.Restart found = run.restart(0 == i % 2);
@@ -168,25 +168,25 @@ final class FailoverPart
 
         if (restarts > 0)
         {
-            figures.times(ChangeGoals.RESTART, "planned restart: longest pause between two terms", pauses);
-            figures.times(ChangeGoals.RESTART + ".any",
+            metrics.times(ChangeGoals.RESTART, "planned restart: longest pause between two terms", pauses);
+            metrics.times(ChangeGoals.RESTART + ".any",
                 "planned restart: longest gap between acknowledgements, including the JVM's start", longest);
-            figures.times(ChangeGoals.RESTART + ".end", "planned restart: from SIGTERM until the process has exited", ends);
-            figures.times(ChangeGoals.RESTART + ".pair", "planned restart: from SIGTERM until the original owner is back at W=2",
+            metrics.times(ChangeGoals.RESTART + ".end", "planned restart: from SIGTERM until the process has exited", ends);
+            metrics.times(ChangeGoals.RESTART + ".pair", "planned restart: from SIGTERM until the original owner is back at W=2",
                 pairs);
         }
     }
 
-    private void endure(final FailoverRun run, final ChangeFigures figures) throws RunException, InterruptedException
+    private void measureCpuPressure(final FailoverRun run, final ChangeMetrics metrics) throws RunException, InterruptedException
     {
         if (null == pressure)
         {
             return;
         }
 
-        final FailoverRun.Endurance found = run.endure(pressure.ns());
-        figures.count(ChangeGoals.FALSE_FAILOVERS, "spurious failovers under CPU saturation", found.failovers());
-        figures.line(String.format(Locale.ROOT,
+        final FailoverRun.PressureResult found = run.pauseOwnerUnderPressure(pressure.ns());
+        metrics.count(ChangeGoals.FALSE_FAILOVERS, "spurious failovers under CPU saturation", found.failovers());
+        metrics.line(String.format(Locale.ROOT,
             "  in %s: %d pauses of the owner, the longest %.0f ms; %d ran too long and caused %d legitimate failovers", pressure,
             found.pauses(), found.longestNs() / NS_PER_MS, found.tooLong(), found.caused()));
     }
@@ -198,23 +198,23 @@ final class FailoverPart
             return;
         }
 
-        final ChangeFigures figures = new ChangeFigures(found);
+        final ChangeMetrics metrics = new ChangeMetrics(found);
         try (LocalCluster cluster = new LocalCluster(found.directory().resolve("aeron-cluster"), false))
         {
             final ChildResult result = failClusterOver(cluster.processes());
-            final Histogram gaps = ChangeFigures.newTimes();
+            final Histogram gaps = ChangeMetrics.newTimes();
             result.figures().forEach((each) -> gaps.recordValue((long)(each.value() * NS_PER_MS)));
-            figures.times(ChangeGoals.CLUSTER,
+            metrics.times(ChangeGoals.CLUSTER,
                 "Aeron Cluster: from the old leader's last response to the new leader's first", gaps);
             found.describe(ChangeGoals.CLUSTER, result.settings());
             if (result.figures().size() < count)
             {
-                figures.line("  Aeron Cluster failed before the last failover: " + result.settings().get(ENDED_EARLY));
+                metrics.line("  Aeron Cluster failed before the last failover: " + result.settings().get(ENDED_EARLY));
             }
         }
         catch (final LoadException | RunException ex)
         {
-            figures.line("Aeron Cluster is skipped: " + ex.getMessage());
+            metrics.line("Aeron Cluster is skipped: " + ex.getMessage());
         }
     }
 
@@ -227,9 +227,9 @@ final class FailoverPart
         final JavaCommand java = JavaCommand.ofThisProcess().with(List.of(), PeerCommand.jar().toString());
         final ChildSpec spec = processes.spec(ChangeGoals.CLUSTER, 1, "adaptive", CLUSTER_BYTES,
             Map.of("failovers", Integer.toString(count), "rate", Integer.toString(RATE)));
-        DiskRoom.require(Path.of(spec.data()), CLUSTER_ROOM_BYTES);
+        DiskSpaceCheck.require(Path.of(spec.data()), CLUSTER_FREE_BYTES);
 
-        return processes.result(processes.talk(ChangeGoals.CLUSTER, java.with(List.of()), spec), ChildResult.class,
+        return processes.result(processes.startWithArgument(ChangeGoals.CLUSTER, java.with(List.of()), spec), ChildResult.class,
             TimeUnit.MILLISECONDS.toNanos((count + 1) * CLUSTER_FAILOVER_MS_MAX));
     }
 }

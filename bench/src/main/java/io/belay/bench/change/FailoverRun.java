@@ -33,7 +33,7 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
 final class FailoverRun implements AutoCloseable
 {
     /** The failover timeout: how long the standby waits without a message from the owner before it takes over. */
-    static final long LIMIT_MS = 500;
+    static final long FAILOVER_TIMEOUT_MS = 500;
 
     /**
      * The heartbeat interval. A pause may begin just before a heartbeat is due, so the standby can observe a silence that is
@@ -41,10 +41,10 @@ final class FailoverRun implements AutoCloseable
      */
     private static final long HEARTBEAT_MS = 100;
     /** The length of a pause. It leaves 50 ms of margin, because a busy machine lengthens a pause by tens of milliseconds. */
-    private static final long PAUSE_MS = LIMIT_MS - HEARTBEAT_MS - 50;
-    private static final long REST_MS = 1_000;
+    private static final long PAUSE_MS = FAILOVER_TIMEOUT_MS - HEARTBEAT_MS - 50;
+    private static final long PAUSE_INTERVAL_MS = 1_000;
     private static final long SETTLE_MS = 1_000;
-    private static final long LOOK_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int WINDOW = 1024;
 
@@ -63,7 +63,7 @@ final class FailoverRun implements AutoCloseable
      * @param caused    the number of failovers after such pauses.
      * @param failovers the number of spurious failovers, after pauses that were short enough.
      */
-    record Endurance(int pauses, long longestNs, int tooLong, int caused, int failovers)
+    record PressureResult(int pauses, long longestNs, int tooLong, int caused, int failovers)
     {
     }
 
@@ -91,14 +91,14 @@ final class FailoverRun implements AutoCloseable
         directories = cluster.directories();
         ring = new NodeRing(cluster);
         history = History.create(directories.shared().resolve("history"),
-            new History.Room(appendsMax, WINDOW, OrderEvent.LENGTH, false), 1 + (new SecureRandom().nextLong() >>> 2),
+            new History.Capacity(appendsMax, WINDOW, OrderEvent.LENGTH, false), 1 + (new SecureRandom().nextLong() >>> 2),
             List.of(PacedTrader.MARKET));
     }
 
     void start(final String profile, final List<String> nodeOptions, final int rate) throws RunException, InterruptedException
     {
         final List<String> lines = new ArrayList<>(nodeOptions);
-        lines.add("belay.market.failover.after=" + LIMIT_MS + "ms");
+        lines.add("belay.market.failover.after=" + FAILOVER_TIMEOUT_MS + "ms");
         cluster.prepare(profile, List.of(PacedTrader.MARKET), lines);
         ring.add(OWNER);
         ring.add(STANDBY);
@@ -165,7 +165,7 @@ final class FailoverRun implements AutoCloseable
     }
 
     /** Repeatedly pauses the owner for slightly less than the failover timeout while all CPUs are saturated. */
-    Endurance endure(final long ns) throws RunException, InterruptedException
+    PressureResult pauseOwnerUnderPressure(final long ns) throws RunException, InterruptedException
     {
         ring.awaitPair();
         int pauses = 0;
@@ -174,15 +174,15 @@ final class FailoverRun implements AutoCloseable
         int failovers = 0;
         long longestNs = 0;
         final long startNs = System.nanoTime();
-        try (Pressure pressure = new Pressure())
+        try (CpuPressure pressure = new CpuPressure())
         {
             while (System.nanoTime() - startNs < ns)
             {
                 final long pauseNs = pressure.pause(cluster.process(ring.owner()).pid(), PAUSE_MS);
-                final boolean isTooLong = pauseNs > TimeUnit.MILLISECONDS.toNanos(LIMIT_MS - HEARTBEAT_MS);
-                Thread.sleep(REST_MS);
+                final boolean isTooLong = pauseNs > TimeUnit.MILLISECONDS.toNanos(FAILOVER_TIMEOUT_MS - HEARTBEAT_MS);
+                Thread.sleep(PAUSE_INTERVAL_MS);
                 requireTrader();
-                if (ring.hasMoved())
+                if (ring.detectOwnerChange())
                 {
                     caused += isTooLong ? 1 : 0;
                     failovers += isTooLong ? 0 : 1;
@@ -199,16 +199,16 @@ final class FailoverRun implements AutoCloseable
             throw new RunException(ExitCodes.INTERNAL, "cannot pause the owner: " + ex.getMessage(), ex);
         }
 
-        return new Endurance(pauses, longestNs, tooLong, caused, failovers);
+        return new PressureResult(pauses, longestNs, tooLong, caused, failovers);
     }
 
     /** Stops the trading process and the nodes, and audits both journals against the acknowledgements. */
     Violations audit() throws RunException, IOException, InterruptedException
     {
         ring.awaitPair();
-        history.wish(History.Wish.REST);
-        await("appends still have no outcome", history::isAtRest);
-        history.wish(History.Wish.END);
+        history.instruction(History.Instruction.REST);
+        await("appends still have no outcome", history::isIdle);
+        history.instruction(History.Instruction.END);
         cluster.processes().awaitDone(trader, TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NS));
         ring.stop();
         final Violations violations = audit(ring.owner());
@@ -222,10 +222,10 @@ final class FailoverRun implements AutoCloseable
         final JournalAudit audit = new JournalAudit(node, history.appends(0), Map.of());
         JournalFrames.read(directories.journal(node), (frame, buffer, bytesOffset) ->
         {
-            audit.isSound(frame);
+            audit.checkFrame(frame);
             audit.acknowledged(frame);
         });
-        audit.holds((append) -> true);
+        audit.checkNoneLost((append) -> true);
 
         return audit.violations();
     }
@@ -246,9 +246,9 @@ final class FailoverRun implements AutoCloseable
     }
 
     /** Waits for a condition. Fails early if a process has exited or the history is full. */
-    private void await(final String trouble, final BooleanSupplier condition) throws RunException, InterruptedException
+    private void await(final String failure, final BooleanSupplier condition) throws RunException, InterruptedException
     {
-        cluster.await(trouble, LOOK_MS, TIMEOUT_NS, () ->
+        cluster.await(failure, POLL_INTERVAL_MS, TIMEOUT_NS, () ->
         {
             requireTrader();
 

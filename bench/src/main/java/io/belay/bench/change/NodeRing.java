@@ -15,8 +15,8 @@ import io.belay.node.cli.ExitCodes;
 final class NodeRing
 {
     private static final long TIMEOUT_NS = 30_000_000_000L;
-    private static final long LOOK_MS = 20;
-    private static final long END_MS = 10_000;
+    private static final long POLL_INTERVAL_MS = 20;
+    private static final long EXIT_TIMEOUT_MS = 10_000;
 
     private final LocalCluster cluster;
     private final List<String> names = new ArrayList<>();
@@ -60,7 +60,7 @@ final class NodeRing
     {
         final long startNs = System.nanoTime();
         cluster.process(name).terminate();
-        if (!cluster.process(name).awaitExit(END_MS))
+        if (!cluster.process(name).awaitExit(EXIT_TIMEOUT_MS))
         {
             throw new RunException(ExitCodes.INTERNAL, "node " + name + " did not exit after SIGTERM");
         }
@@ -80,7 +80,7 @@ final class NodeRing
     }
 
     /** Returns whether the standby has become the owner, and if so makes it the first node. */
-    boolean hasMoved()
+    boolean detectOwnerChange()
     {
         if (ownedEpoch(standby()) <= ownedEpoch(owner()))
         {
@@ -102,6 +102,6 @@ final class NodeRing
     /** Waits until the first node owns the market and the market is live at W=2. */
     void awaitPair() throws RunException, InterruptedException
     {
-        cluster.awaitLive(owner(), 2, LOOK_MS, TIMEOUT_NS);
+        cluster.awaitLive(owner(), 2, POLL_INTERVAL_MS, TIMEOUT_NS);
     }
 }

@@ -28,10 +28,10 @@ record OwnerGap(long lastNs, long firstNs)
 
         // The new owner also acknowledges retries of appends that the old owner had sequenced. Those outcomes carry the old
         // epoch.
-        final Predicate<Append> isOfNewOwner =
+        final Predicate<Append> isFromNewOwner =
             (each) -> each.endedNs() > killNs && (each.epoch() > oldEpoch || each.isRepeated());
-        final OptionalLong firstNs = acked.stream().filter(isOfNewOwner).mapToLong(Append::endedNs).min();
-        final long lastNs = acked.stream().filter(isOfNewOwner.negate()).mapToLong(Append::endedNs).max().orElse(killNs);
+        final OptionalLong firstNs = acked.stream().filter(isFromNewOwner).mapToLong(Append::endedNs).min();
+        final long lastNs = acked.stream().filter(isFromNewOwner.negate()).mapToLong(Append::endedNs).max().orElse(killNs);
 
         return firstNs.isEmpty() ? null : new OwnerGap(lastNs, firstNs.getAsLong());
     }

@@ -39,7 +39,7 @@ final class PacedTrader
 
     private final long intervalNs;
     private final UnsafeBuffer payload;
-    private final Map<String, Long> endings = new TreeMap<>();
+    private final Map<String, Long> failedOutcomes = new TreeMap<>();
     private final long[] dueNs = new long[IN_FLIGHT_MAX];
     private final long[] firstAckNs = new long[3];
     private final BelayClient client;
@@ -108,7 +108,7 @@ final class PacedTrader
         else
         {
             errors++;
-            endings.merge(outcome.kind() + " " + outcome.code(), 1L, Long::sum);
+            failedOutcomes.merge(outcome.kind() + " " + outcome.code(), 1L, Long::sum);
         }
     }
 
@@ -161,9 +161,9 @@ final class PacedTrader
     }
 
     /** Returns the counts of the outcomes other than DURABLE, by kind and code. */
-    synchronized Map<String, Long> endings()
+    synchronized Map<String, Long> failedOutcomes()
     {
-        return new TreeMap<>(endings);
+        return new TreeMap<>(failedOutcomes);
     }
 
     /** Returns the number of acknowledgements for deduplicated retries. */

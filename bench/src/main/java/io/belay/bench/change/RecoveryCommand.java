@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.belay.bench.floor.JournalReplay;
+import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LocalCluster;
-import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
         "  70  internal error" })
 public final class RecoveryCommand extends Benchmark
 {
-    private static final long CALM_MS = 10_000;
-    private static final long QUICK_CALM_MS = 1_000;
+    private static final long BASELINE_MS = 10_000;
+    private static final long QUICK_BASELINE_MS = 1_000;
     /** Typical values, for the estimate. Each frame is appended, replayed twice and replicated. */
     private static final double START_SECONDS = 20;
     private static final double FRAMES_PER_SECOND = 70_000;
@@ -76,10 +76,10 @@ public final class RecoveryCommand extends Benchmark
     {
         PacedTrader.check(rate);
         found = findings;
-        found.announce(START_SECONDS + calmMs() / 1e3 + frames / FRAMES_PER_SECOND + restarts * RESTART_SECONDS);
+        found.announce(START_SECONDS + baselineMs() / 1e3 + frames / FRAMES_PER_SECOND + restarts * RESTART_SECONDS);
         try (LocalCluster cluster = new LocalCluster(found.directory(), keep))
         {
-            new QuietDisk().await(found.directory());
+            new IdleDiskWaiter().await(found.directory());
             recover(cluster);
         }
 
@@ -91,25 +91,25 @@ public final class RecoveryCommand extends Benchmark
         return ExitCodes.OK;
     }
 
-    private long calmMs()
+    private long baselineMs()
     {
-        return found.isQuick() ? QUICK_CALM_MS : CALM_MS;
+        return found.isQuick() ? QUICK_BASELINE_MS : BASELINE_MS;
     }
 
     private void recover(final LocalCluster cluster) throws RunException, IOException, InterruptedException
     {
         final RecoveryRun run = new RecoveryRun(cluster, bytes);
         run.start(system.profile(), system.nodeOptions());
-        run.loseStandby();
-        figure("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was down");
+        run.killStandby();
+        addMetric("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was down");
         run.awaitSealed();
-        traffic(RecoveryGoals.CALM, "no standby", run.trade(rate, () -> Thread.sleep(calmMs())));
+        addTraffic(RecoveryGoals.DEGRADED, "no standby", run.trade(rate, () -> Thread.sleep(baselineMs())));
         run.trade(rate, () -> replay(new JournalReplay(cluster)));
-        final RecoveryRun.Return[] back = new RecoveryRun.Return[1];
-        traffic(RecoveryGoals.BUSY, "catch-up", run.trade(rate, () -> back[0] = run.bringBack()));
-        figure(RecoveryGoals.CATCH_UP, back[0].entries() * NS_PER_SECOND / back[0].caughtUpNs(), "/s",
+        final RecoveryRun.Rejoin[] back = new RecoveryRun.Rejoin[1];
+        addTraffic(RecoveryGoals.CATCHING_UP, "catch-up", run.trade(rate, () -> back[0] = run.restartStandby()));
+        addMetric(RecoveryGoals.CATCH_UP, back[0].entries() * NS_PER_SECOND / back[0].caughtUpNs(), "/s",
             "catch-up rate during live appends");
-        figure("catch-up.join", (back[0].countedNs() - back[0].caughtUpNs()) / 1e6, "ms",
+        addMetric("catch-up.join", (back[0].countedNs() - back[0].caughtUpNs()) / 1e6, "ms",
             "from the end of the catch-up until W=2");
         run.awaitSealed();
         for (int i = 1; i <= restarts; i++)
@@ -122,21 +122,21 @@ public final class RecoveryCommand extends Benchmark
     /** Measures replay under the same conditions as the catch-up: while the market takes live appends at W=1. */
     private void replay(final JournalReplay replay) throws RunException, IOException, InterruptedException
     {
-        figure(RecoveryGoals.REPLAY, replay.toNowhere(), "/s",
+        addMetric(RecoveryGoals.REPLAY, replay.toNowhere(), "/s",
             "replay of the same files during live appends, read and checksummed only");
-        figure(RecoveryGoals.REPLAY_AERON, replay.toAeron(), "/s",
+        addMetric(RecoveryGoals.REPLAY_AERON, replay.toAeron(), "/s",
             "replay of the same files during live appends, over Aeron UDP");
     }
 
-    private void traffic(final String system, final String beside, final RecoveryRun.Traffic traffic)
+    private void addTraffic(final String system, final String condition, final RecoveryRun.Traffic addTraffic)
     {
         final Load load = new Load("open", 0, rate, 1, bytes, 1,
-            String.format(Locale.ROOT, "open loop, %,d/s, %s", rate, beside));
-        found.add(Measurement.of(system, load, 1, Instant.now().toString(), traffic.windowNs(), traffic.times()));
-        figure(system + ".pause", traffic.longestNs() / 1e6, "ms", "longest time without an acknowledgement, " + beside);
+            String.format(Locale.ROOT, "open loop, %,d/s, %s", rate, condition));
+        found.add(Measurement.of(system, load, 1, Instant.now().toString(), addTraffic.windowNs(), addTraffic.times()));
+        addMetric(system + ".pause", addTraffic.longestNs() / 1e6, "ms", "longest time without an acknowledgement, " + condition);
     }
 
-    private void figure(final String name, final double value, final String unit, final String label)
+    private void addMetric(final String name, final double value, final String unit, final String label)
     {
         found.figure(name, 1, value, unit, label);
     }

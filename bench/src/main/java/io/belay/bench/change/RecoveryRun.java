@@ -25,9 +25,9 @@ final class RecoveryRun
 
     private static final int UNLIMITED = 1_000_000_000;
     private static final long TIMEOUT_NS = 600_000_000_000L;
-    private static final long LOOK_MS = 5;
+    private static final long POLL_INTERVAL_MS = 5;
     /** The poll interval during a catch-up. It is long because each poll takes a millisecond of CPU time from the nodes. */
-    private static final long RARE_LOOK_MS = 100;
+    private static final long CATCH_UP_POLL_INTERVAL_MS = 100;
 
     private final LocalCluster cluster;
     private final int bytes;
@@ -61,7 +61,7 @@ final class RecoveryRun
     }
 
     /** Kills the standby and waits until the market is live at W=1. */
-    void loseStandby() throws RunException, InterruptedException
+    void killStandby() throws RunException, InterruptedException
     {
         cluster.kill(STANDBY);
         awaitLive(1);
@@ -72,10 +72,10 @@ final class RecoveryRun
     {
         final long startNs = System.nanoTime();
         final PacedTrader trader = startTrader(UNLIMITED);
-        Until.holds(LOOK_MS, () -> trader.durable() >= frames || null != trader.failure() || trader.errors() > 0);
+        Until.holds(POLL_INTERVAL_MS, () -> trader.durable() >= frames || null != trader.failure() || trader.errors() > 0);
         final long durable = trader.durable();
         final long endNs = System.nanoTime();
-        end(trader);
+        stopTrader(trader);
 
         return durable * 1e9 / (endNs - startNs);
     }
@@ -91,27 +91,27 @@ final class RecoveryRun
         work.run();
         final Traffic traffic =
             new Traffic(trader.takeTimes(), trader.takeLongestNs(), System.nanoTime() - startNs);
-        end(trader);
+        stopTrader(trader);
 
         return traffic;
     }
 
     /** The entries that a restarted standby had missed, and the times from its start-up until it had them and until W=2. */
-    record Return(long entries, long caughtUpNs, long countedNs)
+    record Rejoin(long entries, long caughtUpNs, long countedNs)
     {
     }
 
     /** Restarts the standby and waits until the market is live at W=2. */
-    Return bringBack() throws RunException, InterruptedException
+    Rejoin restartStandby() throws RunException, InterruptedException
     {
         final long missed = position(OWNER);
         cluster.start(STANDBY);
         final long startNs = System.nanoTime();
-        cluster.await("the standby has not caught up", RARE_LOOK_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed);
+        cluster.await("the standby has not caught up", CATCH_UP_POLL_INTERVAL_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed);
         final long caughtUpNs = System.nanoTime() - startNs;
         awaitLive(2);
 
-        return new Return(missed, caughtUpNs, System.nanoTime() - startNs);
+        return new Rejoin(missed, caughtUpNs, System.nanoTime() - startNs);
     }
 
     private long position(final String node)
@@ -133,7 +133,7 @@ final class RecoveryRun
     /** Waits until housekeeping has sealed every journal file except the current one, on both nodes. */
     void awaitSealed() throws RunException, IOException, InterruptedException
     {
-        cluster.await("journal files are still not sealed", LOOK_MS, TIMEOUT_NS, () ->
+        cluster.await("journal files are still not sealed", POLL_INTERVAL_MS, TIMEOUT_NS, () ->
             unsealed(OWNER) <= 1 && unsealed(STANDBY) <= 1);
     }
 
@@ -151,18 +151,18 @@ final class RecoveryRun
         return trader;
     }
 
-    private void end(final PacedTrader trader) throws RunException, InterruptedException
+    private void stopTrader(final PacedTrader trader) throws RunException, InterruptedException
     {
         trader.stop();
         if (null != trader.failure() || trader.errors() > 0)
         {
             throw new RunException(ExitCodes.NOT_DURABLE, "some appends had an outcome other than DURABLE: " +
-                trader.endings() + (null == trader.failure() ? "" : ", " + trader.failure()));
+                trader.failedOutcomes() + (null == trader.failure() ? "" : ", " + trader.failure()));
         }
     }
 
     private void awaitLive(final int w) throws RunException, InterruptedException
     {
-        cluster.awaitLive(OWNER, w, LOOK_MS, TIMEOUT_NS);
+        cluster.awaitLive(OWNER, w, POLL_INTERVAL_MS, TIMEOUT_NS);
     }
 }

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.LocalCluster;
-import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Benchmark;
@@ -113,7 +113,7 @@ abstract class BelayBench extends Benchmark
         found.announce(rounds * (START_SECONDS + LoadPlan.seconds(plans)));
         for (int round = 1; round <= rounds; round++)
         {
-            new QuietDisk().await(Files.createDirectories(found.directory()));
+            new IdleDiskWaiter().await(Files.createDirectories(found.directory()));
             try (RemoteStandby remote = null == standby ? null :
                 new RemoteStandby(standby, null == ownerPort ? UdpPorts.free() : ownerPort, markets);
                 LocalCluster site = new LocalCluster(found.directory().resolve("round-" + round), keep))

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.floor.ArchiveCatchUp;
+import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.floor.JournalReplay;
-import io.belay.bench.floor.LateArchive;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.LocalCluster;
-import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
@@ -29,7 +29,7 @@ import io.belay.bench.system.BelayTarget;
 record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settings, boolean isBatched)
 {
     private static final LoadPlan FILL = LoadPlan.closed(256, FanoutRound.BYTES, 500_000_000L, 0);
-    private static final long ROOM_BYTES = 4L << 30;
+    private static final long REQUIRED_FREE_BYTES = 4L << 30;
     private static final long QUICK_FRAMES = 100_000;
     private static final int FILL_SECONDS = 15;
     private static final int ROUND_SECONDS = 4;
@@ -55,14 +55,14 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
         try (LocalCluster site = new LocalCluster(comparison.directory("catch-up", 1), false);
             LocalCluster peer = new LocalCluster(comparison.directory("catch-up-archive", 1), false))
         {
-            DiskRoom.require(found.directory(), ROOM_BYTES);
+            DiskSpaceCheck.require(found.directory(), REQUIRED_FREE_BYTES);
             final BelaySystem belay = new BelaySystem(site, settings);
             final long frames = fill(belay);
             found.describe("catch-up", Map.of(BelayTarget.BATCH_SETTING, Boolean.toString(isBatched)));
             found.screen().line("catch-up: " + BelayTarget.BATCH_SETTING + "=" + isBatched);
             peer.prepare(settings.profile(), List.of(), List.of());
-            final LateArchive archive = new LateArchive(peer.processes(), settings.profile(), frames, FanoutRound.BYTES);
-            new QuietDisk().await(found.directory());
+            final ArchiveCatchUp archive = new ArchiveCatchUp(peer.processes(), settings.profile(), frames, FanoutRound.BYTES);
+            new IdleDiskWaiter().await(found.directory());
 
             // Nodes write with direct I/O, so the first reader waits for the disk and fills the page cache.
             measure(new Reading("belay-from-disk", belay::catchUp, List.of(FanoutGoals.FIRST_READ)), 1, frames);
@@ -88,7 +88,8 @@ record CatchUpRounds(Findings found, Comparison comparison, BelaySettings settin
     private long fill(final BelaySystem belay) throws RunException, IOException, InterruptedException
     {
         final LoadedSystem load = isBatched ?
-            belay.loadInBatches(FanoutGoals.CALM, 1, List.of(FILL)) : belay.load(FanoutGoals.CALM, 1, List.of(FILL), null);
+            belay.loadInBatches(FanoutGoals.NO_READERS, 1, List.of(FILL)) :
+            belay.load(FanoutGoals.NO_READERS, 1, List.of(FILL), null);
         while (belay.committedTxid() < (found.isQuick() ? QUICK_FRAMES : FanoutGoals.LATE_FRAMES))
         {
             load.run(FILL);

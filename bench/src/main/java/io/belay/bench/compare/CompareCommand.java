@@ -101,7 +101,7 @@ public final class CompareCommand extends GoalBenchmark
             rounds = found.isQuick() ? QUICK_ROUNDS : ROUNDS;
         }
 
-        Comparison.requireFigures(rounds, warmup, duration);
+        Comparison.requirePositive(rounds, warmup, duration);
         final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
         final List<Contender> contenders = contenders(found.isQuick());
         final Comparison comparison = new Comparison(found, warmup.ns());
@@ -112,7 +112,7 @@ public final class CompareCommand extends GoalBenchmark
         comparison.run(contenders, 1, rounds);
         found.revise(FloorSum::added);
         VariantRatios.lines(found.results()).forEach(found.screen()::line);
-        List.of(Goals.HELD_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));
+        List.of(Goals.EARLY_ACK_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));
 
         return conclude(found, rounds, new Goals(found.results()).rows());
     }

@@ -3,9 +3,9 @@ package io.belay.bench.compare;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.LocalCluster;
-import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Duration;
@@ -39,7 +39,7 @@ final class Comparison
     private final long warmUpLimitNs;
 
     /** A contender whose processes are running. */
-    private record Entrant(Contender contender, LocalCluster site, LoadedSystem system, String warmUp)
+    private record RunningContender(Contender contender, LocalCluster site, LoadedSystem system, String warmUp)
     {
     }
 
@@ -57,7 +57,7 @@ final class Comparison
     }
 
     /** Validates the options {@code --rounds}, {@code --warmup} and {@code --duration}. */
-    static void requireFigures(final int rounds, final Duration warmup, final Duration duration)
+    static void requirePositive(final int rounds, final Duration warmup, final Duration duration)
     {
         if (rounds < 1 || 0 == warmup.ns() || 0 == duration.ns())
         {
@@ -80,30 +80,30 @@ final class Comparison
         throws IOException, InterruptedException
     {
         final List<LocalCluster> sites = new ArrayList<>();
-        final List<Entrant> entrants = new ArrayList<>();
+        final List<RunningContender> runningContenders = new ArrayList<>();
         try
         {
             for (final Contender each : contenders)
             {
-                attempt(firstRound, () -> entrants.add(start(each, firstRound, sites)));
-                sites.stream().filter((site) -> entrants.stream().noneMatch((up) -> site == up.site))
+                attempt(firstRound, () -> runningContenders.add(start(each, firstRound, sites)));
+                sites.stream().filter((site) -> runningContenders.stream().noneMatch((up) -> site == up.site))
                 .forEach(LocalCluster::close);
             }
 
-            new QuietDisk().await(Files.createDirectories(found.directory()));
+            new IdleDiskWaiter().await(Files.createDirectories(found.directory()));
             final List<LoadPlan> loads = contenders.stream().flatMap((each) -> each.plans().stream())
                 .filter((plan) -> plan.windowNs() > 0).map((plan) -> plan.over(1)).distinct().toList();
             for (int round = firstRound; round <= lastRound; round++)
             {
                 for (final LoadPlan load : loads)
                 {
-                    measureInTurn(entrants, load, round);
+                    measureInTurn(runningContenders, load, round);
                 }
 
-                Collections.reverse(entrants);
+                Collections.reverse(runningContenders);
             }
 
-            for (final Entrant each : entrants)
+            for (final RunningContender each : runningContenders)
             {
                 attempt(lastRound, () -> end(each, lastRound - firstRound + 1));
             }
@@ -114,7 +114,7 @@ final class Comparison
         }
     }
 
-    private Entrant start(final Contender contender, final int round, final List<LocalCluster> sites)
+    private RunningContender start(final Contender contender, final int round, final List<LocalCluster> sites)
         throws RunException, IOException, InterruptedException
     {
         final LocalCluster site = new LocalCluster(directory(contender.name(), round), false, contender.java().pausable());
@@ -123,7 +123,7 @@ final class Comparison
         final String warmUp = warmUp(contender, site, system);
         site.pause();
 
-        return new Entrant(contender, site, system, warmUp);
+        return new RunningContender(contender, site, system, warmUp);
     }
 
     /** Warms up a system and returns a description of the warm-up for the report. */
@@ -137,7 +137,7 @@ final class Comparison
             return LoadPlan.warmUp(contender.plans());
         }
 
-        final Compilers compilers = new Compilers(Path.of("/proc"), site.processes().pidsWithDescendants());
+        final JitCompilerThreads compilers = new JitCompilerThreads(Path.of("/proc"), site.processes().pidsWithDescendants());
         final WarmUp warmUp = WarmUp.run(system, contender.plans(), compilers, warmUpLimitNs);
         final String line = contender.name() + ": " + warmUp.text();
         found.screen().line(line);
@@ -149,22 +149,22 @@ final class Comparison
         return warmUp.outcome();
     }
 
-    private void measureInTurn(final List<Entrant> entrants, final LoadPlan load, final int round)
+    private void measureInTurn(final List<RunningContender> runningContenders, final LoadPlan load, final int round)
         throws IOException, InterruptedException
     {
-        for (final Entrant each : List.copyOf(entrants))
+        for (final RunningContender each : List.copyOf(runningContenders))
         {
             final LoadPlan plan =
                 each.contender.plans().stream().filter((own) -> own.over(1).equals(load)).findFirst().orElse(null);
             if (null != plan && !attempt(round, () -> measure(each, plan, round)))
             {
-                entrants.remove(each);
+                runningContenders.remove(each);
                 each.site.close();
             }
         }
     }
 
-    private void measure(final Entrant entrant, final LoadPlan plan, final int round)
+    private void measure(final RunningContender entrant, final LoadPlan plan, final int round)
         throws RunException, IOException, InterruptedException
     {
         entrant.site.processes().resume();
@@ -173,7 +173,7 @@ final class Comparison
         measured.forEach((each) -> found.add(each.inRound(round)));
     }
 
-    private void end(final Entrant entrant, final int rounds) throws RunException, IOException, InterruptedException
+    private void end(final RunningContender entrant, final int rounds) throws RunException, IOException, InterruptedException
     {
         entrant.site.processes().resume();
         entrant.system.countResources(rounds);

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.bench.floor.DiskRoom;
+import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.floor.FloorMain;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
-import io.belay.bench.process.Loader;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FanoutGoals;
@@ -35,13 +35,13 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     private static final int RATE_IN_FLIGHT = 256;
 
     /** Neither a goal nor the floor needs these systems, and startup dominates a system's time in a quick run. */
-    static final List<String> SYSTEMS_NOT_IN_QUICK_RUN = List.of(Goals.HELD_SYSTEM, FloorMain.ECHO, BOOKKEEPER);
+    static final List<String> SYSTEMS_NOT_IN_QUICK_RUN = List.of(Goals.EARLY_ACK_SYSTEM, FloorMain.ECHO, BOOKKEEPER);
 
     /** Free disk space required for a system that retains everything it receives. */
-    private static final long ROOM_BYTES = 6L << 30;
+    private static final long REQUIRED_FREE_BYTES = 6L << 30;
 
     /** Free disk space required for all systems together. It is checked at startup, when none has written much yet. */
-    private static final long ROOM_BYTES_OF_ALL = 16L << 30;
+    private static final long TOTAL_REQUIRED_FREE_BYTES = 16L << 30;
 
     /** Returns the disk, network and shared memory floors, each measured with one request in flight and at a fixed rate. */
     List<Contender> floors()
@@ -50,9 +50,10 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
 
         return List.of(
             new Contender(FloorMain.DISK, one, (site, round) ->
-                new DiskFloor(bare(site, FloorMain.DISK, round, "-1"), bare(site, FloorMain.DISK, round, "-2"))),
-            besideDriver(FloorMain.UDP, pollingProfile(), "yield", one),
-            besideDriver(FloorMain.IPC, pollingProfile(), "yield", one));
+                new DiskFloor(withoutDriver(site, FloorMain.DISK, round, "-1"),
+                withoutDriver(site, FloorMain.DISK, round, "-2"))),
+            withDriver(FloorMain.UDP, pollingProfile(), "yield", one),
+            withDriver(FloorMain.IPC, pollingProfile(), "yield", one));
     }
 
     /** Returns all systems that need no baseline. */
@@ -67,8 +68,8 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         if (!isCore)
         {
             all.addAll(floors());
-            all.add(belay(Goals.HELD_SYSTEM, settings, List.of(loads.closed(1))));
-            all.add(besideDriver(FloorMain.ECHO, pollingProfile(), "yield", loads.closedLoops()));
+            all.add(belay(Goals.EARLY_ACK_SYSTEM, settings, List.of(loads.closed(1))));
+            all.add(withDriver(FloorMain.ECHO, pollingProfile(), "yield", loads.closedLoops()));
             all.add(peer(BOOKKEEPER));
         }
 
@@ -126,7 +127,7 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
 
     private Contender pair(final String name, final List<LoadPlan> plans)
     {
-        return new Contender(name, plans, (site, round) -> bare(site, name, round, ""));
+        return new Contender(name, plans, (site, round) -> withoutDriver(site, name, round, ""));
     }
 
     /** Returns a driver profile that polls, because the echo processes send no wake-up signals. */
@@ -137,22 +138,23 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     }
 
     /** Returns a floor benchmark that uses Belay's media driver. */
-    static Contender besideDriver(final String name, final String profile, final String idle, final List<LoadPlan> plans)
+    static Contender withDriver(final String name, final String profile, final String idle, final List<LoadPlan> plans)
     {
         return new Contender(name, plans, (site, round) ->
         {
             site.prepare(profile, List.of(), List.of());
             final ChildSpec spec = site.processes().spec(name, round, idle, plans.get(0).bytes(), Map.of("profile", profile));
-            DiskRoom.require(Path.of(spec.data()), FanoutGoals.ARCHIVE.equals(name) ? ROOM_BYTES : 0);
+            DiskSpaceCheck.require(Path.of(spec.data()), FanoutGoals.ARCHIVE.equals(name) ? REQUIRED_FREE_BYTES : 0);
 
-            return new Loader(site.processes(), name, floorCommand(), spec);
+            return new LoadProcessHandle(site.processes(), name, floorCommand(), spec);
         });
     }
 
     /** Starts a floor benchmark that needs no media driver. The NIO pair blocks while idle. */
-    private Loader bare(final LocalCluster site, final String name, final int round, final String suffix) throws RunException
+    private LoadProcessHandle withoutDriver(final LocalCluster site, final String name, final int round,
+        final String suffix) throws RunException
     {
-        return new Loader(site.processes(), name + suffix, floorCommand(),
+        return new LoadProcessHandle(site.processes(), name + suffix, floorCommand(),
             site.processes().spec(name, round, FloorMain.DISK.equals(name) ? "yield" : "wait", loads.bytes(), Map.of()));
     }
 
@@ -166,9 +168,9 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         return new Contender(name, needed(loads.closedLoops(), RATE_IN_FLIGHT), (site, round) ->
         {
             final ChildSpec spec = site.processes().spec(name, round, "yield", loads.bytes(), Map.of());
-            DiskRoom.require(Path.of(spec.data()), ROOM_BYTES_OF_ALL);
+            DiskSpaceCheck.require(Path.of(spec.data()), TOTAL_REQUIRED_FREE_BYTES);
 
-            return new Loader(site.processes(), name, PeerCommand.pausable(PeerCommand.jar(), name), spec);
+            return new LoadProcessHandle(site.processes(), name, PeerCommand.pausable(PeerCommand.jar(), name), spec);
         });
     }
 }

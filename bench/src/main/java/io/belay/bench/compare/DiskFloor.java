@@ -2,8 +2,8 @@ package io.belay.bench.compare;
 
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LoadedSystem;
-import io.belay.bench.process.Loader;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Load;
@@ -14,7 +14,7 @@ import org.HdrHistogram.Histogram;
  * Two processes that write and fsync concurrently on one disk, as two nodes on one machine do. The result combines the latencies
  * of both.
  */
-record DiskFloor(Loader first, Loader second) implements LoadedSystem
+record DiskFloor(LoadProcessHandle first, LoadProcessHandle second) implements LoadedSystem
 {
     @Override
     public Measurement run(final LoadPlan plan) throws RunException

@@ -54,7 +54,7 @@ public final class FanoutCommand extends GoalBenchmark
     @Override
     protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        Comparison.requireFigures(rounds, warmup, duration);
+        Comparison.requirePositive(rounds, warmup, duration);
         found.announce((isCatchUpOnly ? 0 : rounds * roundSeconds(found)) + CatchUpRounds.seconds(rounds));
         RunDirectories.requireEmpty(found.directory());
         final Comparison comparison = new Comparison(found);
@@ -95,6 +95,6 @@ public final class FanoutCommand extends GoalBenchmark
     /** Returns a contender with the same idle strategy as Belay's processes. */
     private Contender waiting(final String name, final List<LoadPlan> plans)
     {
-        return Contenders.besideDriver(name, system.profile(), "wait", plans);
+        return Contenders.withDriver(name, system.profile(), "wait", plans);
     }
 }

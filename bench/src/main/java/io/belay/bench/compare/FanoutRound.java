@@ -6,12 +6,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-import io.belay.bench.fanout.Readers;
+import io.belay.bench.fanout.ReaderProcess;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LoadedSystem;
 import io.belay.bench.process.LocalCluster;
-import io.belay.bench.process.QuietDisk;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
@@ -48,7 +48,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
         return List.of(warmup(), closed(), openWarmup(), open());
     }
 
-    private List<LoadPlan> besideReaders()
+    private List<LoadPlan> plansWithReaders()
     {
         return List.of(warmup(), openWarmup(), open());
     }
@@ -88,11 +88,11 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
     private List<Phase> phases()
     {
         final List<Phase> phases = new ArrayList<>(List.of(
-            new Phase(FanoutGoals.CALM, 0, 0, plans()),
-            new Phase(FanoutGoals.CROWD, 16, 1, besideReaders()),
-            new Phase(FanoutGoals.FEW, 4, 0, List.of(warmup(), closed())),
-            new Phase(FanoutGoals.ONE, 1, 0, besideReaders()),
-            new Phase(FanoutGoals.ONE, 1, 0, single())));
+            new Phase(FanoutGoals.NO_READERS, 0, 0, plans()),
+            new Phase(FanoutGoals.SIXTEEN_READERS, 16, 1, plansWithReaders()),
+            new Phase(FanoutGoals.FOUR_READERS, 4, 0, List.of(warmup(), closed())),
+            new Phase(FanoutGoals.ONE_READER, 1, 0, plansWithReaders()),
+            new Phase(FanoutGoals.ONE_READER, 1, 0, single())));
         Collections.rotate(phases, round);
 
         return phases;
@@ -106,12 +106,12 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
 
     void run(final Comparison comparison, final BelaySettings settings) throws IOException, InterruptedException
     {
-        found.describe(FanoutGoals.CALM, settings.describe(), LoadPlan.warmUp(plans()));
+        found.describe(FanoutGoals.NO_READERS, settings.describe(), LoadPlan.warmUp(plans()));
         comparison.attempt(round, () ->
         {
-            try (LocalCluster site = new LocalCluster(comparison.directory(FanoutGoals.CALM, round), false))
+            try (LocalCluster site = new LocalCluster(comparison.directory(FanoutGoals.NO_READERS, round), false))
             {
-                new QuietDisk().await(found.directory());
+                new IdleDiskWaiter().await(found.directory());
                 final BelaySystem system = new BelaySystem(site, settings);
                 for (final Phase phase : phases())
                 {
@@ -125,7 +125,7 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
 
     private void load(final BelaySystem system, final Phase phase) throws RunException, IOException, InterruptedException
     {
-        try (Readers readers = 0 == phase.live ? null : system.follow(phase.live, phase.stopped))
+        try (ReaderProcess readers = 0 == phase.live ? null : system.follow(phase.live, phase.stopped))
         {
             final LoadedSystem loaded = system.load(phase.name, round, phase.plans, readers);
             found.measure(loaded, phase.plans);
@@ -135,11 +135,11 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
                 return;
             }
 
-            final Readers.Found read = readers.end();
+            final ReaderProcess.Found read = readers.end();
             load.figures().stream().filter((each) -> !each.name().endsWith(".client")).forEach(found::add);
             found.add(new Figure(FanoutGoals.ALLOCATED, round, read.result().bytes(), "B/frame", String.format(Locale.ROOT,
                 "reader's thread, %s, median of %d samples", phase.name, read.result().stretches())));
-            if (FanoutGoals.ONE.equals(phase.name) && read.trips().getTotalCount() > 0)
+            if (FanoutGoals.ONE_READER.equals(phase.name) && read.trips().getTotalCount() > 0)
             {
                 final Measurement acks = found.measurements().get(found.measurements().size() - 1);
                 found.add(Measurement.of(FanoutGoals.TRIP, acks.load(), round, acks.startedAt(), acks.windowNs(), read.trips()));

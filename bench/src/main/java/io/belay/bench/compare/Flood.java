@@ -46,7 +46,7 @@ final class Flood implements LoadedSystem
 
     private final LoadedSystem system;
     private final InetSocketAddress owner;
-    private final DatagramEncryptor sealer;
+    private final DatagramEncryptor encryptor;
     private final List<Figure> rates = new ArrayList<>();
     private volatile boolean isOver;
 
@@ -54,7 +54,7 @@ final class Flood implements LoadedSystem
     {
         this.system = system;
         this.owner = owner;
-        sealer = new DatagramEncryptor(() -> keyring, SystemEpochClock.INSTANCE);
+        encryptor = new DatagramEncryptor(() -> keyring, SystemEpochClock.INSTANCE);
     }
 
     @Override
@@ -74,7 +74,7 @@ final class Flood implements LoadedSystem
                 for (int i = round; i < round + 2; i++) // Each flood comes first in every other round.
                 {
                     found.add(0 == i % 2 ? flooded(LinkGoals.FLOODED, owner, plan, round) :
-                        flooded(LinkGoals.BESIDE_FLOOD, unrelated.getLocalAddress(), plan, round));
+                        flooded(LinkGoals.UNRELATED_FLOOD, unrelated.getLocalAddress(), plan, round));
                 }
             }
         }
@@ -117,8 +117,8 @@ final class Flood implements LoadedSystem
     {
         final long startNs = System.nanoTime();
         long sent = 0;
-        final ByteBuffer sealed = sealer.encrypt(ByteBuffer.allocate(FRAME_BYTES));
-        final ByteBuffer datagram = ByteBuffer.allocateDirect(sealed.remaining()).put(sealed);
+        final ByteBuffer encrypted = encryptor.encrypt(ByteBuffer.allocate(FRAME_BYTES));
+        final ByteBuffer datagram = ByteBuffer.allocateDirect(encrypted.remaining()).put(encrypted);
         try (DatagramChannel socket = DatagramChannel.open().connect(target))
         {
             for (long dueNs = System.nanoTime(); !isOver; dueNs += MILLISECOND_NS)

@@ -66,7 +66,7 @@ public final class LinksCommand extends GoalBenchmark
     @Override
     protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
-        Comparison.requireFigures(rounds, warmup, duration);
+        Comparison.requirePositive(rounds, warmup, duration);
         final List<LoadPlan> plans = List.of(
             LoadPlan.open(RATE, BYTES, duration.ns() / 6, duration.ns()),
             LoadPlan.closed(IN_FLIGHT, BYTES, duration.ns() / 6, duration.ns() / 2));
@@ -99,12 +99,12 @@ public final class LinksCommand extends GoalBenchmark
 
     private Contender encrypted(final List<LoadPlan> plans)
     {
-        return new Contender(LinkGoals.SEALED, plans, (site, round) ->
+        return new Contender(LinkGoals.ENCRYPTED, plans, (site, round) ->
         {
             final RunSecrets secrets = new RunSecrets(site.directories(), "secret", IntStream.rangeClosed(0, CLIENT_COUNT)
                 .mapToObj((i) -> SecretFile.newLine(0 == i ? Role.NODE : Role.READ, "holder-" + i)).toArray(String[]::new));
             final LoadedSystem encrypted = new BelaySystem(site, settings().with(secrets.nodeLines()))
-                .loadInTurns(LinkGoals.SEALED, plans, JavaCommand.ofThisProcess());
+                .loadInTurns(LinkGoals.ENCRYPTED, plans, JavaCommand.ofThisProcess());
 
             return new Flood(encrypted, site.ownerAddress(), secrets.keyring());
         });
@@ -113,12 +113,12 @@ public final class LinksCommand extends GoalBenchmark
     /** The load generator is this build's in both cases, so that only nodes and drivers differ. */
     private Contender encryptedBy(final Baseline other, final List<LoadPlan> plans)
     {
-        return new Contender(LinkGoals.BASELINE_SEALED, plans, (site, round) ->
+        return new Contender(LinkGoals.BASELINE_ENCRYPTED, plans, (site, round) ->
         {
             final RunSecrets secrets = new RunSecrets(site.directories(), "secret", SecretFile.newSecret());
 
             return new BelaySystem(site, settings().with(secrets.nodeLines()))
-                .loadInTurns(LinkGoals.BASELINE_SEALED, plans, JavaCommand.ofThisProcess());
+                .loadInTurns(LinkGoals.BASELINE_ENCRYPTED, plans, JavaCommand.ofThisProcess());
         }, other.nodes());
     }
 }

@@ -29,7 +29,8 @@ record WarmUp(boolean isComplete, long timeNs, double compilerCores)
     private static final int IDLE_PASSES = 3;
 
     /** Repeats passes until the compilers are idle or the time limit is reached. */
-    static WarmUp run(final LoadedSystem system, final List<LoadPlan> plans, final Compilers compilers, final long limitNs)
+    static WarmUp run(final LoadedSystem system, final List<LoadPlan> plans, final JitCompilerThreads compilers,
+        final long limitNs)
         throws RunException, IOException, InterruptedException
     {
         final long startNs = System.nanoTime();

@@ -52,31 +52,31 @@ final class ColdDemo extends FilesDemo
      * The history has capacity for this many seconds of orders, so that they do not run out before the kill even if the machine
      * stalls.
      */
-    private static final int ROOM_S = 3 * FLOW_S;
+    private static final int HISTORY_CAPACITY_S = 3 * FLOW_S;
 
-    private final String place;
+    private final String location;
     private long killNs;
 
-    ColdDemo(final DemoConfig config, final Screen screen, final String place) throws RunException
+    ColdDemo(final DemoConfig config, final DemoConsole screen, final String location) throws RunException
     {
         super(config, screen);
-        this.place = place;
+        this.location = location;
     }
 
     /** Creates the cold tier location if necessary, checks that it is empty, and returns its URL or absolute path. */
-    static String prepare(final String named, final Path out) throws RunException
+    static String prepare(final String argument, final Path out) throws RunException
     {
         try
         {
-            final ColdTier tier = ColdTier.of(named, "", "", null, System.getenv());
-            final boolean isS3 = named.startsWith("s3:");
-            if (!(isS3 ? isEmpty(tier) : isEmptyFolder(Path.of(named), out)))
+            final ColdTier tier = ColdTier.of(argument, "", "", null, System.getenv());
+            final boolean isS3 = argument.startsWith("s3:");
+            if (!(isS3 ? isEmpty(tier) : isEmptyDirectory(Path.of(argument), out)))
             {
                 throw new RunException(ExitCodes.PRECONDITION,
-                    "--cold: " + named + " is not empty; nothing was changed. Specify an empty or new location");
+                    "--cold: " + argument + " is not empty; nothing was changed. Specify an empty or new location");
             }
 
-            return isS3 ? named : Path.of(named).toRealPath().toString();
+            return isS3 ? argument : Path.of(argument).toRealPath().toString();
         }
         catch (final IllegalArgumentException ex)
         {
@@ -84,7 +84,7 @@ final class ColdDemo extends FilesDemo
         }
         catch (final IOException ex)
         {
-            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + named + " cannot be used: " + ex, ex);
+            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + argument + " cannot be used: " + ex, ex);
         }
     }
 
@@ -98,22 +98,23 @@ final class ColdDemo extends FilesDemo
         }
     }
 
-    private static boolean isEmptyFolder(final Path folder, final Path out) throws RunException, IOException
+    private static boolean isEmptyDirectory(final Path directory, final Path out) throws RunException, IOException
     {
-        final Path whole = folder.toAbsolutePath().normalize();
+        final Path absolute = directory.toAbsolutePath().normalize();
         final Path results = out.toAbsolutePath().normalize();
-        if (whole.startsWith(results) || results.startsWith(whole))
+        if (absolute.startsWith(results) || results.startsWith(absolute))
         {
-            throw new IllegalArgumentException(folder + " must not overlap with --out " + out + ", which contains the nodes' " +
+            throw new IllegalArgumentException(directory + " must not overlap with --out " + out +
+                ", which contains the nodes' " +
                 "data");
         }
 
-        if (Files.exists(folder) && !Files.isDirectory(folder))
+        if (Files.exists(directory) && !Files.isDirectory(directory))
         {
-            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + folder + " is not a directory; nothing was changed");
+            throw new RunException(ExitCodes.PRECONDITION, "--cold: " + directory + " is not a directory; nothing was changed");
         }
 
-        try (Stream<Path> entries = Files.list(Files.isDirectory(folder) ? folder : Files.createDirectories(folder)))
+        try (Stream<Path> entries = Files.list(Files.isDirectory(directory) ? directory : Files.createDirectories(directory)))
         {
             return entries.findAny().isEmpty();
         }
@@ -122,7 +123,7 @@ final class ColdDemo extends FilesDemo
     @Override
     List<String> filesSettings(final String machine)
     {
-        return List.of(FilesKeys.COLD + "=" + place, FilesKeys.COLD + ".interval=" + INTERVAL_S + "s",
+        return List.of(FilesKeys.COLD + "=" + location, FilesKeys.COLD + ".interval=" + INTERVAL_S + "s",
             FilesKeys.MARKET + "=");
     }
 
@@ -131,40 +132,41 @@ final class ColdDemo extends FilesDemo
     {
         screen.step("flow", text("%s, %d market%s, evenly at %,.0f/s", null == config.orders() ? config.flowText() :
             "events from " + config.orders(), config.markets().size(), 1 == config.markets().size() ? "" : "s", config.rate()));
-        final List<Append> before = tradeUntilTheSiteIsLost();
+        final List<Append> before = tradeUntilSiteLoss();
         final long acked = before.stream().filter(Append::isDurable).count();
         final long rebuildMs = rebuild();
 
         final long boundNs = killNs - TimeUnit.SECONDS.toNanos(BOUND_S);
         final Predicate<Append> isOld = (append) -> append.isDurable() && append.endedNs() - boundNs <= 0;
         final long old = before.stream().filter(isOld).count();
-        final ColdLoss loss = read(OWNER, before, isOld);
-        check("check", loss.isSound(), text(
+        final RebuildAudit loss = read(OWNER, before, isOld);
+        check("check", loss.isConsistent(), text(
             "%,d frames restored: each exactly once, in order, without gaps, and identical to what was sent", loss.frames()));
-        check("check", old > 0 && !loss.isShort(), text("of %,d orders acknowledged %d s or more before the kill, %,d were " +
+        check("check", old > 0 &&
+            !loss.isMissingRequired(), text("of %,d orders acknowledged %d s or more before the kill, %,d were " +
             "restored",
-            old, BOUND_S, before.stream().filter(isOld).filter(loss::holds).count()));
+            old, BOUND_S, before.stream().filter(isOld).filter(loss::contains).count()));
         loss.violations().lines().forEach(screen::line);
         screen.step("loss", 0 == loss.lost() ? "none: the last upload to the cold tier covered every acknowledged order" :
             text("%,d acknowledged orders had not been uploaded yet and are lost; the oldest was acknowledged %.2f s before " +
             "the kill", loss.lost(), loss.oldestNs() / 1e9));
 
         final List<Append> after = tradeAgain(before.size());
-        final long onTwoDisks = after.stream().filter((append) -> append.isDurable() && 2 == append.w()).count();
-        check("orders", after.size() == onTwoDisks,
-            text("%,d of %,d new orders acknowledged at W=2", onTwoDisks, after.size()));
-        final boolean isKept = checkJournals(before, after, loss);
+        final long ackedAtW2 = after.stream().filter((append) -> append.isDurable() && 2 == append.w()).count();
+        check("orders", after.size() == ackedAtW2,
+            text("%,d of %,d new orders acknowledged at W=2", ackedAtW2, after.size()));
+        final boolean isNothingLost = checkJournals(before, after, loss);
 
         final boolean isPassed = report("belay-demo-cold/1", BenchJson.object(
-            "cold", place,
+            "cold", location,
             "intervalMs", TimeUnit.SECONDS.toMillis(INTERVAL_S), "boundMs", TimeUnit.SECONDS.toMillis(BOUND_S),
             "acked", acked, "ackedBeforeBound", old,
             "rebuiltFrames", loss.frames(), "lost", loss.lost(), "oldestLostMs", TimeUnit.NANOSECONDS.toMillis(loss.oldestNs()),
-            "rebuildMs", rebuildMs, "ackedAfter", onTwoDisks, "seed", config.seed()));
+            "rebuildMs", rebuildMs, "ackedAfter", ackedAtW2, "seed", config.seed()));
         screen.step("try", "belay rebuild " + quoted(directories.out().resolve("rebuilt").toString()) + " --from " +
-            quoted(place) + "  # the cold tier is kept as the lost site left it");
+            quoted(location) + "  # the cold tier is kept as the lost site left it");
 
-        return isPassed ? ExitCodes.OK : loss.isShort() || !isKept ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
+        return isPassed ? ExitCodes.OK : loss.isMissingRequired() || !isNothingLost ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
     }
 
     /** Quotes an argument for a shell, if necessary. */
@@ -173,13 +175,13 @@ final class ColdDemo extends FilesDemo
         return word.matches("[\\w/.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    private List<Append> tradeUntilTheSiteIsLost() throws RunException, InterruptedException
+    private List<Append> tradeUntilSiteLoss() throws RunException, InterruptedException
     {
         startNodes(config.markets(), List.of());
-        startFilesBesideNodes("cold=" + place);
+        startFilesProcesses("cold=" + location);
         screen.step("interval", text("belay.files.cold.interval is %ds here (default: 1m); allowing for upload time, at most " +
             "the last %d s may be lost", INTERVAL_S, BOUND_S));
-        try (History history = newHistory("trader", 1, (int)(config.rate() * ROOM_S)))
+        try (History history = newHistory("trader", 1, (int)(config.rate() * HISTORY_CAPACITY_S)))
         {
             processes.awaitReady(cluster.launch("trader", traderCommand("trader", 0)));
             await("no order has been acknowledged", () -> history.durableCount() > 0);
@@ -193,8 +195,8 @@ final class ColdDemo extends FilesDemo
 
             // Kill right after an acknowledgement. During a pause the cold tier would catch up, and the demo would not show any
             // loss.
-            final long seen = history.durableCount();
-            await("acknowledgements have stalled", () -> history.durableCount() > seen);
+            final long ackedSoFar = history.durableCount();
+            await("acknowledgements have stalled", () -> history.durableCount() > ackedSoFar);
             killNs = cluster.killAll();
             final List<Append> appends = List.copyOf(history.appends(0));
             screen.step("orders", text("%,d acknowledged in %.1f s, and the trader is still sending",
@@ -212,9 +214,9 @@ final class ColdDemo extends FilesDemo
     {
         final long startNs = System.nanoTime();
         processes.awaitDone(processes.start("rebuild", filesCommand(OWNER, "rebuild",
-            directories.node(OWNER).toString(), "--from", place, "--accept-loss")), PATIENCE_MS);
+            directories.node(OWNER).toString(), "--from", location, "--accept-loss")), TIMEOUT_MS);
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-        screen.verdict("rebuild", true,
+        screen.result("rebuild", true,
             text("'belay rebuild --accept-loss' rebuilt the journal of %s in %.1f s", OWNER, ms / 1e3));
 
         return ms;
@@ -229,9 +231,9 @@ final class ColdDemo extends FilesDemo
             final ChildProcess trader = processes.start("trader-again", traderCommand("trader-again", firstNumber));
             processes.awaitReady(trader);
             await("the rebuilt markets have not acknowledged all orders",
-                () -> !trader.isAlive() || (history.isFull() && history.isAtRest()));
-            history.wish(History.Wish.END);
-            processes.awaitDone(trader, PATIENCE_MS);
+                () -> !trader.isAlive() || (history.isFull() && history.isIdle()));
+            history.instruction(History.Instruction.END);
+            processes.awaitDone(trader, TIMEOUT_MS);
             cluster.stop(OWNER, STANDBY);
 
             return List.copyOf(history.appends(0));
@@ -239,32 +241,32 @@ final class ColdDemo extends FilesDemo
     }
 
     /** Audits both journals, and returns whether neither has lost a frame. */
-    private boolean checkJournals(final List<Append> before, final List<Append> after, final ColdLoss loss)
+    private boolean checkJournals(final List<Append> before, final List<Append> after, final RebuildAudit loss)
         throws RunException, IOException
     {
         final List<Append> all = Stream.concat(before.stream(), after.stream()).toList();
-        boolean isKept = true;
+        boolean isNothingLost = true;
         for (final String node : NODES)
         {
-            final ColdLoss now = read(node, all, (append) -> append.number() >= before.size() || loss.holds(append));
+            final RebuildAudit now = read(node, all, (append) -> append.number() >= before.size() || loss.contains(append));
             check("check", now.violations().isEmpty() && now.frames() == loss.frames() + after.size(),
                 text("the journal of %s has %,d frames: the restored ones, followed by the new ones", node, now.frames()));
             now.violations().lines().forEach(screen::line);
-            isKept &= !now.isShort();
+            isNothingLost &= !now.isMissingRequired();
         }
 
         check("check", DemoRun.isSame(directories.journal(OWNER), directories.journal(STANDBY)),
             "belay diff: the journals are identical");
 
-        return isKept;
+        return isNothingLost;
     }
 
-    private ColdLoss read(final String node, final List<Append> appends, final Predicate<Append> isToBeHeld)
+    private RebuildAudit read(final String node, final List<Append> appends, final Predicate<Append> isRequired)
         throws RunException, IOException
     {
         try
         {
-            return ColdLoss.read(directories.journal(node), node, appends, killNs, isToBeHeld);
+            return RebuildAudit.read(directories.journal(node), node, appends, killNs, isRequired);
         }
         catch (final JournalException ex)
         {
@@ -276,7 +278,7 @@ final class ColdDemo extends FilesDemo
     private History newHistory(final String trader, final long clientId, final int count)
     {
         return History.create(directories.shared().resolve(trader),
-            new History.Room(count, DemoRun.WINDOW, OrderEvent.LENGTH, true), clientId, config.markets());
+            new History.Capacity(count, DemoRun.WINDOW, OrderEvent.LENGTH, true), clientId, config.markets());
     }
 
     private List<String> traderCommand(final String name, final int firstNumber)

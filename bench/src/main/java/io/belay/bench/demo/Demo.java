@@ -27,22 +27,22 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
 abstract class Demo implements AutoCloseable
 {
     static final String PROFILE = DriverProfile.ofMachine().profileName();
-    static final long PATIENCE_MS = 60_000;
-    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
-    private static final long LOOK_INTERVAL_MS = 50;
+    static final long TIMEOUT_MS = 60_000;
+    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    private static final long POLL_INTERVAL_MS = 50;
 
     final DemoConfig config;
-    final Screen screen;
+    final DemoConsole screen;
     final LocalCluster cluster;
     final RunDirectories directories;
     final RunProcesses processes;
 
     private final long startNs = System.nanoTime();
     private boolean isPassed = true;
-    private volatile boolean isEvidence;
+    private volatile boolean isKeptForDiagnosis;
     private String summary = "";
 
-    Demo(final DemoConfig config, final Screen screen) throws RunException
+    Demo(final DemoConfig config, final DemoConsole screen) throws RunException
     {
         this.config = config;
         this.screen = screen;
@@ -64,8 +64,8 @@ abstract class Demo implements AutoCloseable
     {
         cluster.prepare(PROFILE, markets, nodeLines);
         cluster.start(OWNER, STANDBY);
-        cluster.awaitLive(OWNER, 2, LOOK_INTERVAL_MS, PATIENCE_NS);
-        screen.verdict("nodes", true, text("owner %s pid %d, standby %s pid %d, media driver pid %d  W=2",
+        cluster.awaitLive(OWNER, 2, POLL_INTERVAL_MS, TIMEOUT_NS);
+        screen.result("nodes", true, text("owner %s pid %d, standby %s pid %d, media driver pid %d  W=2",
             OWNER, cluster.process(OWNER).pid(), STANDBY, cluster.process(STANDBY).pid(), cluster.driver(OWNER).pid()));
     }
 
@@ -77,40 +77,40 @@ abstract class Demo implements AutoCloseable
     }
 
     /** Waits for a condition. Returns false on timeout, and throws if a required process exits. */
-    final boolean comes(final Until.Condition<RunException> condition) throws RunException, InterruptedException
+    final boolean tryAwait(final Until.Condition<RunException> condition) throws RunException, InterruptedException
     {
-        return cluster.holds(LOOK_INTERVAL_MS, PATIENCE_NS, condition);
+        return cluster.holds(POLL_INTERVAL_MS, TIMEOUT_NS, condition);
     }
 
     final void await(final String failure, final Until.Condition<RunException> condition)
         throws RunException, InterruptedException
     {
-        cluster.await(failure, LOOK_INTERVAL_MS, PATIENCE_NS, condition);
+        cluster.await(failure, POLL_INTERVAL_MS, TIMEOUT_NS, condition);
     }
 
     /** Prints the result of a check. A failed check fails the demo, whose directories are then kept. */
-    final void check(final String subject, final boolean holds, final String claim)
+    final void check(final String subject, final boolean isOk, final String description)
     {
-        screen.verdict(subject, holds, claim);
-        isPassed &= holds;
-        keepEvidence(!isPassed);
+        screen.result(subject, isOk, description);
+        isPassed &= isOk;
+        keepForDiagnosis(!isPassed);
     }
 
     /** Sets whether the journals are kept for diagnosis even without {@code --keep}. */
-    final void keepEvidence(final boolean isWanted)
+    final void keepForDiagnosis(final boolean isWanted)
     {
-        isEvidence = isWanted;
+        isKeptForDiagnosis = isWanted;
         cluster.keep(isKept());
     }
 
-    final boolean isEvidence()
+    final boolean isKeptForDiagnosis()
     {
-        return isEvidence;
+        return isKeptForDiagnosis;
     }
 
     final boolean isKept()
     {
-        return config.keep() || isEvidence;
+        return config.keep() || isKeptForDiagnosis;
     }
 
     final long elapsedMs()

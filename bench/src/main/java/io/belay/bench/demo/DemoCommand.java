@@ -146,8 +146,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     {
         final PrintWriter out = spec.commandLine().getOut();
         final PrintWriter err = spec.commandLine().getErr();
-        final Screen screen = new Screen(out, err, System.getenv(), Format.JSON == format, Screen.isTerminal(1),
-            Screen.isTerminal(2));
+        final DemoConsole screen = new DemoConsole(out, err, System.getenv(), Format.JSON == format, DemoConsole.isTerminal(1),
+            DemoConsole.isTerminal(2));
         try
         {
             return run(config(), screen, out);
@@ -160,7 +160,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         }
     }
 
-    private int run(final DemoConfig config, final Screen screen, final PrintWriter stdout)
+    private int run(final DemoConfig config, final DemoConsole screen, final PrintWriter stdout)
         throws RunException, IOException, InterruptedException
     {
         screen.line(String.format(Locale.ROOT,
@@ -192,15 +192,15 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         }
     }
 
-    private Demo demo(final DemoConfig config, final Screen screen) throws RunException, IOException
+    private Demo demo(final DemoConfig config, final DemoConsole screen) throws RunException, IOException
     {
         if (null != cold)
         {
             // Check both directories before creating either, so that a rejection leaves nothing behind.
             RunDirectories.requireEmpty(config.out());
-            final String place = ColdDemo.prepare(cold, config.out());
+            final String location = ColdDemo.prepare(cold, config.out());
 
-            return new ColdDemo(config, screen, place);
+            return new ColdDemo(config, screen, location);
         }
 
         if (pull)
@@ -225,7 +225,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         final List<String> excluded = given.stream().filter((name) -> !option.equals(name) && !others.contains(name)).toList();
         if (given.contains(option) && !excluded.isEmpty())
         {
-            throw wrong(option + " cannot be combined with " + String.join(" and ", excluded) + ": it runs a separate demo, " +
+            throw usageError(option + " cannot be combined with " + String.join(" and ", excluded) +
+                ": it runs a separate demo, " +
                 "which accepts only " + String.join(", ", others));
         }
     }
@@ -250,32 +251,33 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         requireOnly("--kv", WITH_PULL_OR_KV);
         if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
         {
-            throw wrong("with --cold, --rate must be from " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
+            throw usageError("with --cold, --rate must be from " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
         }
 
         if (null != rate && null != speed)
         {
-            throw wrong("--rate and --speed are mutually exclusive");
+            throw usageError("--rate and --speed are mutually exclusive");
         }
 
         if (readers < 0 || readers > READERS_MAX)
         {
-            throw wrong("--readers must be from 0 to " + READERS_MAX + ", but is " + readers);
+            throw usageError("--readers must be from 0 to " + READERS_MAX + ", but is " + readers);
         }
 
         if (markets < 1 || markets > MARKETS_MAX)
         {
-            throw wrong("--markets must be from 1 to " + MARKETS_MAX + ", but is " + markets);
+            throw usageError("--markets must be from 1 to " + MARKETS_MAX + ", but is " + markets);
         }
 
         if (killOwner && killStandby)
         {
-            throw wrong("--kill-owner and --kill-standby are mutually exclusive");
+            throw usageError("--kill-owner and --kill-standby are mutually exclusive");
         }
 
         if (sealed && (killOwner || killStandby))
         {
-            throw wrong("--encrypted cannot be combined with --kill-owner or --kill-standby: the sample trading process uses " +
+            throw usageError(
+                "--encrypted cannot be combined with --kill-owner or --kill-standby: the sample trading process uses " +
                 "only " +
                 "one media driver");
         }
@@ -284,7 +286,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         final boolean asap = (null != rate && Quantity.MAX == rate) || (null != speed && Quantity.MAX == speed);
         if (count < markets || count > COUNT_MAX)
         {
-            throw wrong("--count must be from " + markets + " to " + COUNT_MAX);
+            throw usageError("--count must be from " + markets + " to " + COUNT_MAX);
         }
 
         return new DemoConfig(
@@ -311,7 +313,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         return Path.of("belay-out", "demo-" + time + "-" + ProcessHandle.current().pid());
     }
 
-    private ParameterException wrong(final String message)
+    private ParameterException usageError(final String message)
     {
         return new ParameterException(spec.commandLine(), message);
     }

@@ -34,23 +34,23 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
 final class DemoLinks
 {
     private static final int BATCH = 256;
-    private static final long LOOK_INTERVAL_MS = 50;
+    private static final long POLL_INTERVAL_MS = 50;
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final DemoConfig config;
-    private final Screen screen;
+    private final DemoConsole screen;
     private final LocalCluster cluster;
     private final RunDirectories directories;
     private final String secret = SecretFile.newSecret();
-    private final String next = SecretFile.newSecret();
+    private final String nextSecret = SecretFile.newSecret();
     private final String clientsEndpoint = ClusterConfig.freeEndpoint();
     private final RunSecrets secrets;
     private final Books books;
     private final OrderEvent event = new OrderEvent();
     private long readCount;
 
-    DemoLinks(final DemoConfig config, final Screen screen, final LocalCluster cluster) throws IOException
+    DemoLinks(final DemoConfig config, final DemoConsole screen, final LocalCluster cluster) throws IOException
     {
         this.config = config;
         this.screen = screen;
@@ -67,7 +67,7 @@ final class DemoLinks
             .toList();
     }
 
-    String inWords()
+    String describe()
     {
         return "encrypts with " + Secret.nameOf(secrets.keyring().sealingId());
     }
@@ -79,26 +79,26 @@ final class DemoLinks
      * @return whether all checks passed: the wrong secret was rejected, the correct one read every frame, and roles were
      *         enforced.
      */
-    boolean prove(final long stateHash) throws RunException, IOException, InterruptedException
+    boolean demonstrate(final long stateHash) throws RunException, IOException, InterruptedException
     {
         final String server = ClusterConfig.freeEndpoint();
         cluster.processes().awaitReady(cluster.launchReadServer(server));
-        final boolean isKeptOut = isStrangerKeptOut(server);
-        final boolean isProven = isMemberServed(server, stateHash) && isKeptOut &&
-            new DemoRoles(screen, directories, secrets, clientsEndpoint).prove(next, server);
+        final boolean isRejected = isWrongSecretRejected(server);
+        final boolean isPassed = isCorrectSecretServed(server, stateHash) && isRejected &&
+            new DemoRoles(screen, directories, secrets, clientsEndpoint).demonstrate(nextSecret, server);
         cluster.stop("serve");
 
-        return isProven;
+        return isPassed;
     }
 
-    private boolean isStrangerKeptOut(final String server) throws IOException
+    private boolean isWrongSecretRejected(final String server) throws IOException
     {
         final long startNs = System.nanoTime();
-        boolean isHeard = false;
+        boolean isConnected = false;
         try (BelayDriver driver = clientDriver("stranger", directories, SecretFile.newSecret());
             BelayReader reader = connect(driver, server))
         {
-            isHeard = reader.isOpen();
+            isConnected = reader.isOpen();
         }
         catch (final ReaderException ex)
         {
@@ -109,17 +109,17 @@ final class DemoLinks
         }
 
         final long refused = status(OWNER).value(NodeField.LINK_FOREIGN);
-        screen.verdict("auth", !isHeard && refused > 0, String.format(Locale.ROOT,
+        screen.result("auth", !isConnected && refused > 0, String.format(Locale.ROOT,
             "a reader with a wrong secret %s in %.0f s; %,d of its datagrams were rejected",
-            isHeard ? "REACHED THE SERVER" : "received nothing", Math.floor((System.nanoTime() - startNs) / 1e9), refused));
+            isConnected ? "REACHED THE SERVER" : "received nothing", Math.floor((System.nanoTime() - startNs) / 1e9), refused));
 
-        return !isHeard && refused > 0;
+        return !isConnected && refused > 0;
     }
 
-    private boolean isMemberServed(final String server, final long stateHash) throws IOException, InterruptedException
+    private boolean isCorrectSecretServed(final String server, final long stateHash) throws IOException, InterruptedException
     {
-        final String[][] steps = {{secret, next}, {next, secret}, {next}};
-        boolean isReplaced = true;
+        final String[][] steps = {{secret, nextSecret}, {nextSecret, secret}, {nextSecret}};
+        boolean isRotated = true;
         try (BelayDriver driver = launchDriver("reader", directories, secrets);
             BelayReader reader = connect(driver, server))
         {
@@ -127,22 +127,22 @@ final class DemoLinks
             {
                 readTo(reader, (long)config.count() * step / (steps.length + 1));
                 final Keyring keyring = secrets.write(steps[step - 1]);
-                final boolean isUsed = Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () -> uses(OWNER, keyring) &&
+                final boolean isUsed = Until.holds(POLL_INTERVAL_MS, TIMEOUT_NS, () -> uses(OWNER, keyring) &&
                     uses(STANDBY, keyring) && keyring.toString().equals(driver.link().keyring().toString()));
-                screen.verdict(
+                screen.result(
                     "rotation", isUsed, String.format(Locale.ROOT, "after %,d frames each driver %s", readCount, keyring));
-                isReplaced &= isUsed;
+                isRotated &= isUsed;
             }
 
             readTo(reader, config.count());
         }
 
-        final boolean isWhole = config.count() == readCount && stateHash == books.stateHash();
-        screen.verdict("auth", isWhole, String.format(Locale.ROOT,
+        final boolean isComplete = config.count() == readCount && stateHash == books.stateHash();
+        screen.result("auth", isComplete, String.format(Locale.ROOT,
             "a reader with the correct secret read %,d frames during the rotation, and built %s", readCount,
-            isWhole ? "the same order books" : "OTHER BOOKS than the trader"));
+            isComplete ? "the same order books" : "OTHER BOOKS than the trader"));
 
-        return isWhole && isReplaced;
+        return isComplete && isRotated;
     }
 
     /** Starts an embedded media driver for a client that has a single secret. */
@@ -151,10 +151,10 @@ final class DemoLinks
         return launchDriver(name, directories, new RunSecrets(directories, name + ".secret", secret));
     }
 
-    private static BelayDriver launchDriver(final String name, final RunDirectories directories, final RunSecrets itsSecrets)
+    private static BelayDriver launchDriver(final String name, final RunDirectories directories, final RunSecrets driverSecrets)
     {
         final BelayDriver driver = BelayDriver.launch(DriverConfig.embedded()
-            .withDirectory(directories.aeron(name).toString()).withLink(itsSecrets.config()));
+            .withDirectory(directories.aeron(name).toString()).withLink(driverSecrets.config()));
         driver.link().reportTo((change) -> {}, (refusals) -> {});
 
         return driver;
@@ -169,7 +169,7 @@ final class DemoLinks
     private void readTo(final BelayReader reader, final long count)
     {
         long lastNs = System.nanoTime();
-        while (readCount < count && System.nanoTime() - lastNs < PATIENCE_NS)
+        while (readCount < count && System.nanoTime() - lastNs < TIMEOUT_NS)
         {
             final int frames = reader.await(
                 (frame) -> books.apply(frame.marketId(), event.wrap(frame.buffer(), frame.offset())),

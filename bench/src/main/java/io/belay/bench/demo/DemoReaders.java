@@ -25,13 +25,13 @@ final class DemoReaders implements AutoCloseable
 {
     private static final int BATCH = 256;
     private static final long WAIT_NS = 50_000_000;
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private final String driverDirectory;
     private final List<String> markets;
-    private final long stayCount;
+    private final long framesPerConnection;
     private final List<BookReader> followers = new ArrayList<>();
-    private volatile boolean isOver;
+    private volatile boolean isClosed;
 
     /** One reader with its own order books. */
     private final class BookReader implements Runnable
@@ -41,19 +41,19 @@ final class DemoReaders implements AutoCloseable
         private final OrderEvent event = new OrderEvent();
         private final Map<String, Long> txids = new HashMap<>();
         private final AtomicLong count = new AtomicLong();
-        private volatile String defect = "";
+        private volatile String failure = "";
 
         @Override
         public void run()
         {
             Map<String, ReadPosition> positions = Map.of();
-            while (!isOver && defect.isEmpty())
+            while (!isClosed && failure.isEmpty())
             {
                 try (BelayReader reader = BelayReader.connect(new BelayReader.Context()
                     .aeronDirectoryName(driverDirectory).markets(markets.toArray(String[]::new)).positions(positions)))
                 {
-                    final long leaveCount = count.get() + stayCount;
-                    while (!isOver && count.get() < leaveCount)
+                    final long disconnectCount = count.get() + framesPerConnection;
+                    while (!isClosed && count.get() < disconnectCount)
                     {
                         reader.await(this::onFrame, BATCH, WAIT_NS);
                     }
@@ -64,7 +64,7 @@ final class DemoReaders implements AutoCloseable
                 {
                     if (ReaderException.Code.NO_NODE != ex.code())
                     {
-                        defect = ex.getMessage();
+                        failure = ex.getMessage();
                     }
 
                     LockSupport.parkNanos(WAIT_NS);
@@ -77,7 +77,7 @@ final class DemoReaders implements AutoCloseable
             final long last = txids.getOrDefault(frame.market(), 0L);
             if (last + 1 != frame.txid())
             {
-                defect = "txid " + frame.txid() + " of " + frame.market() + " arrived after txid " + last;
+                failure = "txid " + frame.txid() + " of " + frame.market() + " arrived after txid " + last;
             }
 
             txids.put(frame.market(), frame.txid());
@@ -97,7 +97,7 @@ final class DemoReaders implements AutoCloseable
     {
         this.driverDirectory = driverDirectory;
         markets = config.markets();
-        stayCount = 1L + config.count() / 3;
+        framesPerConnection = 1L + config.count() / 3;
         for (int i = 0; i < readers; i++)
         {
             final BookReader follower = new BookReader();
@@ -112,43 +112,43 @@ final class DemoReaders implements AutoCloseable
      */
     void await(final long count)
     {
-        long seen = 0;
+        long lastTotal = 0;
         long lastNs = System.nanoTime();
-        while (followers.stream().anyMatch((each) -> each.count.get() < count && each.defect.isEmpty()) &&
-            System.nanoTime() - lastNs < PATIENCE_NS)
+        while (followers.stream().anyMatch((each) -> each.count.get() < count && each.failure.isEmpty()) &&
+            System.nanoTime() - lastNs < TIMEOUT_NS)
         {
             LockSupport.parkNanos(WAIT_NS);
             final long now = followers.stream().mapToLong((each) -> each.count.get()).sum();
-            lastNs = now > seen ? System.nanoTime() : lastNs;
-            seen = now;
+            lastNs = now > lastTotal ? System.nanoTime() : lastNs;
+            lastTotal = now;
         }
 
         close();
     }
 
     /** Returns whether each reader received every frame exactly once and in order, and arrived at the given state hash. */
-    boolean isWhole(final long count, final long stateHash)
+    boolean isComplete(final long count, final long stateHash)
     {
         return followers.stream().allMatch(
-            (each) -> each.defect.isEmpty() && count == each.count.get() && stateHash == each.books.stateHash());
+            (each) -> each.failure.isEmpty() && count == each.count.get() && stateHash == each.books.stateHash());
     }
 
-    void show(final Screen screen, final boolean isWhole)
+    void print(final DemoConsole screen, final boolean isComplete)
     {
         if (!followers.isEmpty())
         {
             final List<String> counts =
                 followers.stream().map((each) -> String.format(Locale.ROOT, "%,d", each.count.get())).toList();
-            screen.verdict("readers", isWhole, followers.size() + " followed the markets, with reconnects: " +
+            screen.result("readers", isComplete, followers.size() + " followed the markets, with reconnects: " +
                 String.join(", ", counts) + " frames, each exactly once and in order; same order books");
-            followers.stream().map((each) -> each.defect).filter((defect) -> !defect.isEmpty()).forEach(screen::line);
+            followers.stream().map((each) -> each.failure).filter((failure) -> !failure.isEmpty()).forEach(screen::line);
         }
     }
 
     @Override
     public void close()
     {
-        isOver = true;
-        followers.forEach((each) -> CloseHelper.quietClose(() -> each.thread.join(PATIENCE_NS / 1_000_000)));
+        isClosed = true;
+        followers.forEach((each) -> CloseHelper.quietClose(() -> each.thread.join(TIMEOUT_NS / 1_000_000)));
     }
 }

@@ -44,36 +44,37 @@ final class DemoRoles
     private static final long ORDER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LOOK_INTERVAL_MS = 50;
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long POLL_INTERVAL_MS = 50;
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
-    private final Screen screen;
+    private final DemoConsole screen;
     private final RunDirectories directories;
-    private final RunSecrets ofServers;
+    private final RunSecrets serverSecrets;
     private final String clientsEndpoint;
     private final String traderSecret = SecretFile.newSecret();
     private final String readerSecret = SecretFile.newSecret();
     private volatile long tradedTxid;
-    private volatile boolean isOver;
+    private volatile boolean isStopRequested;
     private long readTxid;
 
-    DemoRoles(final Screen screen, final RunDirectories directories, final RunSecrets ofServers, final String clientsEndpoint)
+    DemoRoles(final DemoConsole screen, final RunDirectories directories, final RunSecrets serverSecrets,
+        final String clientsEndpoint)
     {
         this.screen = screen;
         this.directories = directories;
-        this.ofServers = ofServers;
+        this.serverSecrets = serverSecrets;
         this.clientsEndpoint = clientsEndpoint;
     }
 
     /** Runs the demonstration, and returns whether each role could do exactly what it is allowed to. */
-    boolean prove(final String nodeSecret, final String server) throws IOException, InterruptedException
+    boolean demonstrate(final String nodeSecret, final String server) throws IOException, InterruptedException
     {
         final String traderLine = Role.APPEND + " trader " + traderSecret;
         screen.step("roles", "each server " + writeSecrets(nodeSecret, traderLine, Role.READ + " risk " + readerSecret));
         // The clients' secret files name no role, because the servers enforce roles.
         try (BelayDriver traders = DemoLinks.clientDriver("trader", directories, traderSecret);
             BelayDriver readers = DemoLinks.clientDriver("risk", directories, readerSecret);
-            BelayClient trader = connect(traders, PATIENCE_NS);
+            BelayClient trader = connect(traders, TIMEOUT_NS);
             BelayReader reader = BelayReader.connect(
                 new BelayReader.Context().aeronDirectoryName(readers.aeronDirectoryName()).from(server).markets(MARKET)))
         {
@@ -86,7 +87,7 @@ final class DemoRoles
             }
             finally
             {
-                isOver = true;
+                isStopRequested = true;
             }
 
             return hasTraded(trading) && isEnforced;
@@ -106,7 +107,7 @@ final class DemoRoles
 
     private boolean trade(final Market market)
     {
-        while (!isOver)
+        while (!isStopRequested)
         {
             final Outcome outcome = order(market);
             if (!outcome.isDurable())
@@ -124,7 +125,7 @@ final class DemoRoles
     private boolean reads(final BelayReader reader) throws IOException, InterruptedException
     {
         final boolean hasRead = readUntil(reader, () -> readTxid >= FRAMES_TO_READ);
-        screen.verdict("read", hasRead, String.format(Locale.ROOT,
+        screen.result("read", hasRead, String.format(Locale.ROOT,
             "client 'risk' (role read) read %,d orders from client 'trader', encrypted with its own secret", readTxid));
 
         return hasRead;
@@ -143,7 +144,7 @@ final class DemoRoles
         }
 
         final boolean isRefused = !isAdmitted && readUntil(reader, () -> ownerValue(NodeField.LINK_FORBIDDEN) > 0);
-        screen.verdict("append", isRefused, String.format(Locale.ROOT, "'risk' %s; the node rejected %,d of its datagrams",
+        screen.result("append", isRefused, String.format(Locale.ROOT, "'risk' %s; the node rejected %,d of its datagrams",
             isAdmitted ? "HAS APPENDED" : "cannot append", ownerValue(NodeField.LINK_FORBIDDEN)));
 
         return isRefused;
@@ -159,7 +160,7 @@ final class DemoRoles
         final long revokedTxid = tradedTxid + 1; // One order may be committed and not yet acknowledged.
         final boolean hasContinued = readUntil(reader, () -> tradedTxid >= revokedTxid + 2 * FRAMES_TO_READ);
         final boolean isRevoked = wasReading && hasContinued && readTxid <= revokedTxid;
-        screen.verdict("revoke", isRevoked, String.format(Locale.ROOT, "'risk' %s %.1f s after its secret was removed: it read " +
+        screen.result("revoke", isRevoked, String.format(Locale.ROOT, "'risk' %s %.1f s after its secret was removed: it read " +
             "up to txid %,d, while trading continued to txid %,d",
             isRevoked ? "was revoked" : "WAS NOT REVOKED", seconds, readTxid, tradedTxid));
 
@@ -178,7 +179,7 @@ final class DemoRoles
             failure = ex.getCause().toString();
         }
 
-        screen.verdict("trading", failure.isEmpty(), String.format(Locale.ROOT, "'trader' appended %,d orders during these " +
+        screen.result("trading", failure.isEmpty(), String.format(Locale.ROOT, "'trader' appended %,d orders during these " +
             "steps; %s",
             tradedTxid, failure.isEmpty() ? "each was durable" : failure));
 
@@ -188,8 +189,8 @@ final class DemoRoles
     /** Replaces the servers' secret file, and waits until the owner's media driver has loaded it. */
     private Keyring writeSecrets(final String... lines) throws IOException, InterruptedException
     {
-        final Keyring keyring = ofServers.write(lines);
-        Until.holds(LOOK_INTERVAL_MS, PATIENCE_NS, () ->
+        final Keyring keyring = serverSecrets.write(lines);
+        Until.holds(POLL_INTERVAL_MS, TIMEOUT_NS, () ->
         {
             final AcceptedSecrets used = AcceptedSecrets.read(directories.aeron());
 
@@ -201,7 +202,7 @@ final class DemoRoles
 
     private boolean readUntil(final BelayReader reader, final BooleanSupplier condition) throws IOException, InterruptedException
     {
-        return Until.holds(1, PATIENCE_NS, () ->
+        return Until.holds(1, TIMEOUT_NS, () ->
         {
             reader.await(this::onFrame, FRAMES_TO_READ, WAIT_NS);
 

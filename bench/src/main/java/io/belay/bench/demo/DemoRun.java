@@ -35,19 +35,19 @@ final class DemoRun extends Demo
     static final int WINDOW = 1024;
     private static final CompilerPriority COMPILER = CompilerPriority.of(DriverProfile.ofMachine(), false);
     private static final String HISTORY = "history";
-    private static final long LOOK_INTERVAL_MS = 100;
+    private static final long POLL_INTERVAL_MS = 100;
     private static final long SHORT_INTERVAL_MS = 10;
     /**
      * How long to wait without a new acknowledgement. It exceeds the time for which the trading process's client retries an
      * append.
      */
-    private static final long PATIENCE_NS = 100_000_000_000L;
+    private static final long TIMEOUT_NS = 100_000_000_000L;
 
     private volatile long acked;
-    private Accident accident;
+    private FaultInjector faultInjector;
     private DemoLinks links;
 
-    DemoRun(final DemoConfig config, final Screen screen) throws RunException
+    DemoRun(final DemoConfig config, final DemoConsole screen) throws RunException
     {
         super(config, screen);
     }
@@ -57,31 +57,32 @@ final class DemoRun extends Demo
     {
         links = config.sealed() ? new DemoLinks(config, screen, cluster) : null;
         // Coordinators are needed only for a fault, and would delay the start by several seconds.
-        final CoordinatorWatch group =
-            Fault.NONE == config.fault() ? null : new CoordinatorWatch(cluster.useCoordinators(), config.markets(), directories);
+        final CoordinatorReadiness coordinators =
+            Fault.NONE == config.fault() ? null :
+            new CoordinatorReadiness(cluster.useCoordinators(), config.markets(), directories);
         startDrivers();
         cluster.launchNode(STANDBY);
         cluster.launchNode(OWNER);
-        if (null != group)
+        if (null != coordinators)
         {
             launchCoordinator();
         }
 
-        announceNode("standby", STANDBY, "");
-        announceNode("owner", OWNER, "  W=2");
+        awaitAndPrintNode("standby", STANDBY, "");
+        awaitAndPrintNode("owner", OWNER, "  W=2");
 
-        final History.Room room = new History.Room(config.count(), WINDOW, OrderEvent.LENGTH, true);
+        final History.Capacity room = new History.Capacity(config.count(), WINDOW, OrderEvent.LENGTH, true);
         try (History history = History.create(
             directories.shared().resolve(HISTORY), room, 1 + (new SecureRandom().nextLong() >>> 2), config.markets()))
         {
-            history.wanted(config.countBeforeFault());
-            accident = new Accident(config, screen, cluster, history);
+            history.limit(config.countBeforeFault());
+            faultInjector = new FaultInjector(config, screen, cluster, history);
             screen.step("follow", "belay read --all --aeron-dir " + directories.aeron() + "  (run this in another terminal to " +
                 "watch)");
             try (DemoReaders readers = new DemoReaders(config.readers(), directories.aeron().toString(), config))
             {
-                trade(group, history);
-                accident.awaitBack();
+                trade(coordinators, history);
+                faultInjector.awaitRejoin();
                 readers.await(config.count());
 
                 return check(history, readers).exitCode(config.fault());
@@ -90,32 +91,33 @@ final class DemoRun extends Demo
     }
 
     /** Stops the nodes, and compares both journals with the acknowledgements and, after a fault, with each other. */
-    private Verdict check(final History history, final DemoReaders readers) throws RunException, IOException, InterruptedException
+    private DemoChecks check(final History history, final DemoReaders readers) throws RunException, IOException,
+        InterruptedException
     {
-        final TraderResult result = TraderResult.of(history, config.markets().size(), accident.killNs());
+        final TraderResult result = TraderResult.of(history, config.markets().size(), faultInjector.killNs());
         final StageTimes latencies = reportLatencies(result);
-        final boolean areLinksTight = null == links || links.prove(result.stateHash());
+        final boolean areLinksSecure = null == links || links.demonstrate(result.stateHash());
 
-        final String owner = accident.ownerName();
-        final String standby = accident.standbyName();
+        final String owner = faultInjector.ownerName();
+        final String standby = faultInjector.standbyName();
         // Stop the owner first. An owner that outlived its standby would write control entries that the standby lacks.
         cluster.stop(owner, standby);
-        keepEvidence(true);
+        keepForDiagnosis(true);
         final long faultNs = result.pause().pauseStartNs();
-        final Verdict verdict = new Verdict(
+        final DemoChecks checks = new DemoChecks(
             result, read(owner, history, faultNs), read(standby, history, faultNs), config.count(),
             Fault.NONE == config.fault() || isSame(directories.journal(owner), directories.journal(standby)),
-            readers.isWhole(config.count(), result.stateHash()) && areLinksTight);
-        verdict.show(screen);
-        readers.show(screen, readers.isWhole(config.count(), result.stateHash()));
-        final AccidentReport report = accident.report(result.pause());
-        report.show(screen, verdict);
-        writeSummary(Summary.of(config, verdict, report, latencies, elapsedMs()));
+            readers.isComplete(config.count(), result.stateHash()) && areLinksSecure);
+        checks.print(screen);
+        readers.print(screen, readers.isComplete(config.count(), result.stateHash()));
+        final FaultReport report = faultInjector.report(result.pause());
+        report.print(screen, checks);
+        writeSummary(Summary.of(config, checks, report, latencies, elapsedMs()));
         screen.step("report", directories.out() + "  (summary.json, latency.hlog, latency-*.hgrm, log)");
-        keepEvidence(!verdict.isPassed());
+        keepForDiagnosis(!checks.isPassed());
         screen.step("journals", journalsText());
 
-        return verdict;
+        return checks;
     }
 
     private JournalResult read(final String node, final History history, final long faultNs)
@@ -138,9 +140,9 @@ final class DemoRun extends Demo
      */
     static boolean isSame(final Path one, final Path other)
     {
-        final PrintWriter nobody = new PrintWriter(new StringWriter());
+        final PrintWriter discard = new PrintWriter(new StringWriter());
 
-        return ExitCodes.OK == Belay.commandLine().setOut(nobody).setErr(nobody)
+        return ExitCodes.OK == Belay.commandLine().setOut(discard).setErr(discard)
             .execute("diff", "--common", one.toString(), other.toString());
     }
 
@@ -155,7 +157,7 @@ final class DemoRun extends Demo
     @Override
     String progress()
     {
-        return text("after %,d acknowledged events, %s", acked, isEvidence() ? super.progress() : "nothing was checked");
+        return text("after %,d acknowledged events, %s", acked, isKeptForDiagnosis() ? super.progress() : "nothing was checked");
     }
 
     private void startDrivers() throws RunException, InterruptedException
@@ -165,7 +167,7 @@ final class DemoRun extends Demo
         final List<String> lines = new ArrayList<>(List.of(CompilerPriority.KEY + "=" + COMPILER));
         if (Fault.NONE != config.fault())
         {
-            lines.addAll(Accident.configuration(config.fault()));
+            lines.addAll(FaultInjector.configuration(config.fault()));
         }
 
         if (null != links)
@@ -175,67 +177,68 @@ final class DemoRun extends Demo
         }
 
         cluster.prepare(PROFILE, markets, lines);
-        announceDriver(OWNER);
+        printDriver(OWNER);
         if (null != links)
         {
             cluster.startDriver(STANDBY);
-            announceDriver(STANDBY);
+            printDriver(STANDBY);
         }
     }
 
-    private void announceDriver(final String machine)
+    private void printDriver(final String machine)
     {
-        screen.verdict("driver", true, "media driver   pid " + cluster.driver(machine).pid() + "  dir=" +
-            directories.aeron(machine) + (null == links ? "" : "  " + links.inWords()));
+        screen.result("driver", true, "media driver   pid " + cluster.driver(machine).pid() + "  dir=" +
+            directories.aeron(machine) + (null == links ? "" : "  " + links.describe()));
     }
 
-    private void announceNode(final String role, final String name, final String more) throws RunException, InterruptedException
+    private void awaitAndPrintNode(final String role, final String name, final String suffix) throws RunException,
+        InterruptedException
     {
         final ChildProcess node = cluster.process(name);
         processes.awaitReady(node);
-        screen.verdict(role, true,
-            String.format(Locale.ROOT, "node %-9s pid %d  journal=%s%s", name, node.pid(), directories.journal(name), more));
+        screen.result(role, true,
+            String.format(Locale.ROOT, "node %-9s pid %d  journal=%s%s", name, node.pid(), directories.journal(name), suffix));
     }
 
-    private void trade(final CoordinatorWatch group, final History history) throws RunException, InterruptedException
+    private void trade(final CoordinatorReadiness coordinators, final History history) throws RunException, InterruptedException
     {
         final ChildProcess child = processes.start("trader", traderCommand());
         processes.awaitReady(child);
-        screen.verdict("trader", true, "sample process pid " + child.pid() + String.format(
+        screen.result("trader", true, "sample process pid " + child.pid() + String.format(
             Locale.ROOT, "  %,d events, %d market%s, %s", config.count(), config.markets().size(),
             1 == config.markets().size() ? "" : "s", config.paceText()));
-        if (null != group)
+        if (null != coordinators)
         {
-            group.start();
+            coordinators.start();
         }
 
         long lastNs = System.nanoTime();
-        while (!child.awaitExit(accident.isOver() ? LOOK_INTERVAL_MS : SHORT_INTERVAL_MS))
+        while (!child.awaitExit(faultInjector.isDone() ? POLL_INTERVAL_MS : SHORT_INTERVAL_MS))
         {
             lastNs = history.durableCount() > acked ? System.nanoTime() : lastNs;
             acked = history.durableCount();
             screen.progress("orders", acked, config.count());
-            if (accident.isDue())
+            if (faultInjector.isDue())
             {
-                group.await();
-                accident.strike();
+                coordinators.await();
+                faultInjector.inject();
             }
 
-            accident.look();
+            faultInjector.pollRejoin();
             cluster.requireAlive();
-            if ((history.isFull() && history.isAtRest()) || System.nanoTime() - lastNs > PATIENCE_NS)
+            if ((history.isFull() && history.isIdle()) || System.nanoTime() - lastNs > TIMEOUT_NS)
             {
-                history.wish(History.Wish.END);
+                history.instruction(History.Instruction.END);
             }
         }
 
         if (ExitCodes.OK != child.exitCode())
         {
             cluster.requireAlive();
-            throw processes.ended(child);
+            throw processes.unexpectedExit(child);
         }
 
-        if (!accident.isOver())
+        if (!faultInjector.isDone())
         {
             throw new RunException(ExitCodes.USAGE, "all events were acknowledged before a node could be killed: use a " +
                 "larger --count, or a lower --rate");
@@ -274,7 +277,7 @@ final class DemoRun extends Demo
             result.acked(), result.elapsedNs() / 1e9, result.sentRate(), result.refused(), result.unknown()));
         if (Fault.NONE == config.fault() && config.isRateMissed(result.sentRate()))
         {
-            screen.verdict("rate", false, String.format(Locale.ROOT, "the target of %,.0f/s was missed: this machine is too " +
+            screen.result("rate", false, String.format(Locale.ROOT, "the target of %,.0f/s was missed: this machine is too " +
                 "slow or too busy, so the latencies include queueing time", config.targetRate()));
         }
 

@@ -15,7 +15,7 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  */
 abstract class FilesDemo extends Demo
 {
-    FilesDemo(final DemoConfig config, final Screen screen) throws RunException
+    FilesDemo(final DemoConfig config, final DemoConsole screen) throws RunException
     {
         super(config, screen);
     }
@@ -23,7 +23,7 @@ abstract class FilesDemo extends Demo
     /** Returns the settings of {@code belay files} for a machine, each as {@code KEY=VALUE}. */
     abstract List<String> filesSettings(String machine);
 
-    final Path folderOf(final String machine)
+    final Path filesDirectory(final String machine)
     {
         return directories.node(machine).resolve("files");
     }
@@ -32,10 +32,10 @@ abstract class FilesDemo extends Demo
      * Builds a command with the settings as arguments. Arguments override the BELAY_FILES_* environment variables, which might
      * name a cold tier that is in real use.
      */
-    final List<String> filesCommand(final String machine, final String... words)
+    final List<String> filesCommand(final String machine, final String... arguments)
     {
-        final List<String> command = new ArrayList<>(List.of(words));
-        command.addAll(List.of("--config", cluster.file(machine).toString(), "-Dbelay.files.dir=" + folderOf(machine)));
+        final List<String> command = new ArrayList<>(List.of(arguments));
+        command.addAll(List.of("--config", cluster.file(machine).toString(), "-Dbelay.files.dir=" + filesDirectory(machine)));
         filesSettings(machine).forEach((setting) -> command.add("-D" + setting));
 
         return command;
@@ -47,13 +47,13 @@ abstract class FilesDemo extends Demo
     }
 
     /** Starts {@code belay files run} for both nodes, and waits until both processes are ready. */
-    final void startFilesBesideNodes(final String more) throws RunException, InterruptedException
+    final void startFilesProcesses(final String suffix) throws RunException, InterruptedException
     {
         final ChildProcess first = launchFiles(OWNER);
         final ChildProcess second = launchFiles(STANDBY);
         processes.awaitReady(first);
         processes.awaitReady(second);
-        screen.verdict("files", true,
-            text("'belay files run' for each node, pids %d and %d  %s", first.pid(), second.pid(), more));
+        screen.result("files", true,
+            text("'belay files run' for each node, pids %d and %d  %s", first.pid(), second.pid(), suffix));
     }
 }

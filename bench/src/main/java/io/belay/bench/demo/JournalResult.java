@@ -48,7 +48,7 @@ record JournalResult(long entries, long unacknowledged, long presentBefore, long
                 return;
             }
 
-            audit.isSound(frame);
+            audit.checkFrame(frame);
             final Append append = audit.acknowledged(frame);
             counts[0]++;
             counts[1] += null == append ? 1 : 0;
@@ -58,7 +58,7 @@ record JournalResult(long entries, long unacknowledged, long presentBefore, long
                 books.apply(frame.marketId(), event);
             }
         });
-        audit.holds((append) -> true);
+        audit.checkNoneLost((append) -> true);
 
         return new JournalResult(counts[0], counts[1], counts[2], books.stateHash(), audit.violations());
     }

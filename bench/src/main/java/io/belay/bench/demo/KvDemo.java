@@ -26,35 +26,35 @@ final class KvDemo extends Demo
 {
     private static final String STORE = "demo";
     private static final String MARKET = "demo-kv";
-    private static final String SHOWN_KEY = Counters.KEYS.get(0);
+    private static final String SHOWN_KEY = CounterClients.KEYS.get(0);
     private static final int PAST_S = 5;
     /** The number of increments to wait for before and after each kill. */
-    private static final int COUNTS_OF_A_STEP = 50;
+    private static final int INCREMENTS_PER_STEP = 50;
 
-    private final CoordinatorWatch group;
-    private final Counters counters = new Counters();
-    private List<CopyStatus> copies = List.of();
+    private final CoordinatorReadiness coordinators;
+    private final CounterClients counters = new CounterClients();
+    private List<CopyStatus> replicas = List.of();
 
-    KvDemo(final DemoConfig config, final Screen screen) throws RunException
+    KvDemo(final DemoConfig config, final DemoConsole screen) throws RunException
     {
         super(config, screen);
-        group = new CoordinatorWatch(cluster.useCoordinators(), List.of(MARKET), directories);
+        coordinators = new CoordinatorReadiness(cluster.useCoordinators(), List.of(MARKET), directories);
     }
 
     @Override
     int run() throws RunException, IOException, InterruptedException
     {
         cluster.config().with("belay.kv." + STORE + ".markets", MARKET).with("belay.kv." + STORE + ".size", "64m");
-        startNodes(List.of(MARKET), Accident.configuration(Fault.KILL_OWNER));
+        startNodes(List.of(MARKET), FaultInjector.configuration(Fault.KILL_OWNER));
         launchCoordinator();
         final List<ChildProcess> stores = List.of(launchStore(OWNER), launchStore(STANDBY));
         processes.awaitReady(stores.get(0));
         processes.awaitReady(stores.get(1));
-        group.start();
+        coordinators.start();
         try (BelayStore store = BelayStore.connect(context()))
         {
             await("the store replicas are not ready", () -> areReady(store));
-            screen.verdict("store", true,
+            screen.result("store", true,
                 text("one replica ('belay kv serve') for each node, pids %d and %d", stores.get(0).pid(), stores.get(1).pid()));
 
             return countAndCheck(store);
@@ -77,36 +77,36 @@ final class KvDemo extends Demo
     private BelayStore.Context context()
     {
         return new BelayStore.Context(STORE).aeronDirectoryName(directories.aeron().toString())
-            .connectTimeoutNs(TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS));
+            .connectTimeoutNs(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
     }
 
     private boolean areReady(final BelayStore store)
     {
         final Map<String, CopyStatus> all = store.status();
-        copies = NODES.stream().map(all::get).filter((copy) -> null != copy && copy.isReady()).toList();
+        replicas = NODES.stream().map(all::get).filter((replica) -> null != replica && replica.isReady()).toList();
 
-        return NODES.size() == copies.size();
+        return NODES.size() == replicas.size();
     }
 
     private int countAndCheck(final BelayStore store) throws RunException, IOException, InterruptedException
     {
         counters.start(this::context, config.seed());
         screen.step("clients", text("%d clients increment the keys %s in read-modify-write transactions; half of them time out " +
-            "after %d ms", Counters.CLIENT_COUNT, String.join(", ", Counters.KEYS), Counters.IMPATIENT_MS));
-        awaitCounts();
+            "after %d ms", CounterClients.CLIENT_COUNT, String.join(", ", CounterClients.KEYS), CounterClients.SHORT_TIMEOUT_MS));
+        awaitIncrements();
         final long pastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAST_S);
-        group.await();
-        loseOwner();
+        coordinators.await();
+        killOwner();
         await("the store replicas are not ready", () -> areReady(store));
-        loseStore(store);
+        killStoreReplica(store);
 
         // Read the past while the clients are still running. On a busy machine the command's start-up may take longer than the
         // period that it looks back.
         awaitClients("the wait for the historical read has not finished", () -> System.nanoTime() - pastNs > 0);
         final long valueBefore = get("get-past", "--at", "-" + PAST_S + "s");
         counters.stop();
-        awaitClients("a client has not resolved the result of its last transaction", counters::haveEnded);
-        counters.requireWell();
+        awaitClients("a client has not resolved the result of its last transaction", counters::haveStopped);
+        counters.requireNoFailure();
 
         return checkAndReport(store, valueBefore, get("get-now"));
     }
@@ -116,45 +116,45 @@ final class KvDemo extends Demo
     {
         await(failure, () ->
         {
-            counters.requireWell();
+            counters.requireNoFailure();
 
             return condition.holds();
         });
     }
 
-    private void awaitCounts() throws RunException, InterruptedException
+    private void awaitIncrements() throws RunException, InterruptedException
     {
-        final long wanted = counters.total() + COUNTS_OF_A_STEP;
+        final long wanted = counters.total() + INCREMENTS_PER_STEP;
         awaitClients("the clients have made no progress", () -> counters.total() >= wanted);
     }
 
-    private void loseOwner() throws RunException, InterruptedException
+    private void killOwner() throws RunException, InterruptedException
     {
         final ChildProcess owner = cluster.process(OWNER);
         screen.step("kill", text("kill -9 %d: the owner, %s, after %,d increments", owner.pid(), owner.name(), counters.total()));
         cluster.kill(OWNER);
         awaitClients(STANDBY + " has not taken over", () -> cluster.isLive(STANDBY, 1));
-        awaitCounts();
-        screen.verdict("node", true, STANDBY + " took over automatically, and the clients continue  W=1");
+        awaitIncrements();
+        screen.result("node", true, STANDBY + " took over automatically, and the clients continue  W=1");
 
-        final ChildProcess again = cluster.launchNode(OWNER);
+        final ChildProcess restarted = cluster.launchNode(OWNER);
         awaitClients(OWNER + " has not rejoined", () -> cluster.isLive(STANDBY, 2));
-        screen.verdict("node", true, text("%s rejoined as the standby, pid %d  W=2", OWNER, again.pid()));
+        screen.result("node", true, text("%s rejoined as the standby, pid %d  W=2", OWNER, restarted.pid()));
     }
 
-    private void loseStore(final BelayStore store) throws RunException, InterruptedException
+    private void killStoreReplica(final BelayStore store) throws RunException, InterruptedException
     {
         final ChildProcess victim = cluster.process("kv-" + STANDBY);
         screen.step("kill", text("kill -9 %d: the store replica of %s, the new owner, after %,d increments",
             victim.pid(), STANDBY, counters.total()));
         cluster.kill("kv-" + STANDBY);
-        awaitCounts();
-        screen.verdict("store", true, "the clients continue with the store replica of " + OWNER);
+        awaitIncrements();
+        screen.result("store", true, "the clients continue with the store replica of " + OWNER);
 
-        final ChildProcess again = launchStore(STANDBY);
-        awaitClients("the store replica of " + STANDBY + " has not recovered", () -> again.isReady() && areReady(store));
-        awaitCounts();
-        screen.verdict("store", true, text("the store replica of %s restarted and caught up, pid %d", STANDBY, again.pid()));
+        final ChildProcess restarted = launchStore(STANDBY);
+        awaitClients("the store replica of " + STANDBY + " has not recovered", () -> restarted.isReady() && areReady(store));
+        awaitIncrements();
+        screen.result("store", true, text("the store replica of %s restarted and caught up, pid %d", STANDBY, restarted.pid()));
     }
 
     private long get(final String name, final String... more) throws RunException, InterruptedException
@@ -163,7 +163,7 @@ final class KvDemo extends Demo
             "kv", "get", SHOWN_KEY, "--store", STORE, "--config", cluster.file(OWNER).toString()));
         command.addAll(List.of(more));
         final ChildProcess get = processes.start(name, command);
-        processes.awaitDone(get, PATIENCE_MS);
+        processes.awaitDone(get, TIMEOUT_MS);
 
         return get.lastOutput().lines().filter((line) -> line.matches("[0-9]+")).mapToLong(Long::parseLong).findFirst().orElse(0);
     }
@@ -171,23 +171,23 @@ final class KvDemo extends Demo
     private int checkAndReport(final BelayStore store, final long valueBefore, final long valueNow)
         throws RunException, IOException, InterruptedException
     {
-        final List<Long> values = Counters.KEYS.stream().map((key) -> Counters.valueOf(store, key)).toList();
+        final List<Long> values = CounterClients.KEYS.stream().map((key) -> CounterClients.valueOf(store, key)).toList();
         final long sum = values.stream().mapToLong(Long::longValue).sum();
-        final boolean isExact = values.equals(Counters.KEYS.stream().map(counters::count).toList());
+        final boolean isExact = values.equals(CounterClients.KEYS.stream().map(counters::count).toList());
         screen.step("clients", text("%,d transactions committed; %,d UNKNOWN results were resolved by resending",
             counters.total(), counters.unknownCount()));
         check("check", isExact, text("no increment was lost or duplicated: the values are %s, %,d in total", values, sum));
 
         await("the store replicas have not reached the same txid", () ->
-            areReady(store) && copies.get(0).txid() == copies.get(1).txid());
-        final boolean isSame = copies.get(0).digest() == copies.get(1).digest();
+            areReady(store) && replicas.get(0).txid() == replicas.get(1).txid());
+        final boolean isSame = replicas.get(0).digest() == replicas.get(1).digest();
         check("check", isSame, text("both store replicas are identical at txid %,d: digests %016x and %016x",
-            copies.get(0).txid(), copies.get(0).digest(), copies.get(1).digest()));
+            replicas.get(0).txid(), replicas.get(0).digest(), replicas.get(1).digest()));
         check("check", valueNow == values.get(0) && 0 < valueBefore && valueBefore < valueNow,
             "historical reads work: 'belay kv get' ran with --at just before the clients stopped, and without it afterwards");
 
         final boolean isPassed = report("belay-demo-kv/1", BenchJson.object(
-            "counted", counters.total(), "sum", sum, "unknown", counters.unknownCount(), "txid", copies.get(0).txid(),
+            "counted", counters.total(), "sum", sum, "unknown", counters.unknownCount(), "txid", replicas.get(0).txid(),
             "digestsEqual", isSame, "valueNow", valueNow, "valueBefore", valueBefore, "seed", config.seed()));
         screen.step("now", text("belay kv get %s           ->  %d", SHOWN_KEY, valueNow));
         screen.step("before", text("belay kv get %s --at -%ds  ->  %d", SHOWN_KEY, PAST_S, valueBefore));

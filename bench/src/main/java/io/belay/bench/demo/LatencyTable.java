@@ -24,13 +24,13 @@ final class LatencyTable
     }
 
     /** Prints the table. All numeric columns have the width of the longest value. */
-    static void print(final Screen screen, final StageTimes report, final boolean asap, final String title)
+    static void print(final DemoConsole screen, final StageTimes report, final boolean asap, final String title)
     {
         screen.line(title);
         final List<Stage> stages = Stream.of(Stage.values()).filter((stage) -> report.count(stage) > 0).toList();
-        final Stream<String> figures =
+        final Stream<String> values =
             stages.stream().flatMap((stage) -> Arrays.stream(PERCENTILES).mapToObj((each) -> micros(report, stage, each)));
-        final int width = TextTable.widthOf(Stream.concat(Stream.of(NAMES), figures), 0);
+        final int width = TextTable.widthOf(Stream.concat(Stream.of(NAMES), values), 0);
         final TextTable<Stage> table = new TextTable<>(stages);
         table.left("", (stage) -> stage.label(asap));
         for (int i = 0; i < NAMES.length; i++)

@@ -49,13 +49,13 @@ final class PullDemo extends FilesDemo
     /** A sample file. The first component of its name is the directory with which it is published. */
     private record Sample(String name, int length)
     {
-        boolean isOf(final String batch)
+        boolean isInBatch(final String batch)
         {
             return name.startsWith(batch + "/");
         }
     }
 
-    PullDemo(final DemoConfig config, final Screen screen) throws RunException
+    PullDemo(final DemoConfig config, final DemoConsole screen) throws RunException
     {
         super(config, screen);
     }
@@ -79,25 +79,26 @@ final class PullDemo extends FilesDemo
         writeSamples();
         startNodes(List.of(MARKET), List.of());
         final ChildProcess serve = cluster.launchReadServer(server);
-        startFilesBesideNodes("market=" + MARKET);
-        announce(OWNER, BEFORE);
-        announce(STANDBY, ORPHANED);
+        startFilesProcesses("market=" + MARKET);
+        publish(OWNER, BEFORE);
+        publish(STANDBY, ORPHANED);
 
         // Only the standby's files process is killed. Its node stays up, because without coordinators the owner could not
         // continue at W=1, and no further file could be published.
         await(OWNER + " has not downloaded the file published at " + STANDBY, () -> has(OWNER, ORPHANED));
         cluster.kill("files-" + STANDBY);
-        IoUtil.delete(folderOf(STANDBY).toFile(), true);
-        check("kill", !Files.exists(folderOf(STANDBY)), text("%s downloaded '%s'; its origin, 'belay files run' at %s, was " +
+        IoUtil.delete(filesDirectory(STANDBY).toFile(), true);
+        check("kill", !Files.exists(filesDirectory(STANDBY)),
+            text("%s downloaded '%s'; its origin, 'belay files run' at %s, was " +
             "then killed (kill -9) and its files deleted", OWNER, ORPHANED, STANDBY));
 
         processes.awaitReady(serve);
         startThird();
         // The third machine downloads on its own. Waiting until it has caught up ensures that it learns of the last batch live.
-        if (comes(() -> has(THIRD, BEFORE) && has(THIRD, ORPHANED)))
+        if (tryAwait(() -> has(THIRD, BEFORE) && has(THIRD, ORPHANED)))
         {
-            announce(OWNER, AFTER);
-            comes(() -> has(THIRD, AFTER));
+            publish(OWNER, AFTER);
+            tryAwait(() -> has(THIRD, AFTER));
         }
 
         return compare();
@@ -118,29 +119,29 @@ final class PullDemo extends FilesDemo
         screen.step("samples", SAMPLES.size() + " files of random bytes, seed " + config.seed());
     }
 
-    private void announce(final String node, final String batch) throws RunException, InterruptedException
+    private void publish(final String node, final String batch) throws RunException, InterruptedException
     {
         processes.awaitDone(processes.start("add-" + batch,
-            filesCommand(node, "files", "add", directories.data().resolve(batch).toString())), PATIENCE_MS);
-        screen.verdict("publish", true, "'belay files add' at " + node + ": " +
-            String.join(", ", SAMPLES.stream().filter((sample) -> sample.isOf(batch)).map(Sample::name).toList()));
+            filesCommand(node, "files", "add", directories.data().resolve(batch).toString())), TIMEOUT_MS);
+        screen.result("publish", true, "'belay files add' at " + node + ": " +
+            String.join(", ", SAMPLES.stream().filter((sample) -> sample.isInBatch(batch)).map(Sample::name).toList()));
     }
 
     private void startThird() throws RunException, IOException, InterruptedException
     {
         Files.write(cluster.file(THIRD), List.of("belay.node=" + THIRD));
         final ChildProcess driver = cluster.startDriver(THIRD);
-        final ChildProcess puller = launchFiles(THIRD);
-        processes.awaitReady(puller);
-        screen.verdict("download", true, text("%s has no node: 'belay files run' pid %d, media driver pid %d; learns of files " +
-            "from 'belay serve' at %s", THIRD, puller.pid(), driver.pid(), server));
+        final ChildProcess downloader = launchFiles(THIRD);
+        processes.awaitReady(downloader);
+        screen.result("download", true, text("%s has no node: 'belay files run' pid %d, media driver pid %d; learns of files " +
+            "from 'belay serve' at %s", THIRD, downloader.pid(), driver.pid(), server));
     }
 
     /** Returns whether a machine has all files of a batch. A file becomes visible only when it is complete. */
     private boolean has(final String machine, final String batch)
     {
-        return SAMPLES.stream().filter((sample) -> sample.isOf(batch))
-            .allMatch((sample) -> Files.exists(folderOf(machine).resolve(sample.name())));
+        return SAMPLES.stream().filter((sample) -> sample.isInBatch(batch))
+            .allMatch((sample) -> Files.exists(filesDirectory(machine).resolve(sample.name())));
     }
 
     /** Compares the downloaded files with the originals. The published digests are not used, because they are under test too. */
@@ -150,15 +151,15 @@ final class PullDemo extends FilesDemo
         int missing = 0;
         for (final Sample sample : SAMPLES)
         {
-            final Path pulled = folderOf(THIRD).resolve(sample.name());
-            final String wanted = digest(directories.data().resolve(sample.name()));
-            final String found = Files.exists(pulled) ? digest(pulled) : "";
+            final Path downloaded = filesDirectory(THIRD).resolve(sample.name());
+            final String expected = digest(directories.data().resolve(sample.name()));
+            final String found = Files.exists(downloaded) ? digest(downloaded) : "";
             missing += found.isEmpty() ? 1 : 0;
-            check("check", wanted.equals(found), text("%-22s %,11d bytes  %s", sample.name(), sample.length(),
+            check("check", expected.equals(found), text("%-22s %,11d bytes  %s", sample.name(), sample.length(),
                 found.isEmpty() ? "missing at " + THIRD :
-                "SHA-256 at " + THIRD + " " + found.substring(0, 16) + ", original " + wanted.substring(0, 16)));
+                "SHA-256 at " + THIRD + " " + found.substring(0, 16) + ", original " + expected.substring(0, 16)));
             files.add(BenchJson.object(
-                "name", sample.name(), "bytes", sample.length(), "sha256", wanted, "equal", wanted.equals(found)));
+                "name", sample.name(), "bytes", sample.length(), "sha256", expected, "equal", expected.equals(found)));
         }
 
         final boolean isPassed =

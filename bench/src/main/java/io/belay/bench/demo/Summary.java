@@ -23,39 +23,39 @@ final class Summary
 
     static Map<String, Object> of(
         final DemoConfig config,
-        final Verdict verdict,
-        final AccidentReport accident,
+        final DemoChecks checks,
+        final FaultReport faultReport,
         final StageTimes latencies,
         final long elapsedMs)
     {
-        final TraderResult trader = verdict.trader();
+        final TraderResult trader = checks.trader();
         final HexFormat hex = HexFormat.of();
         final Map<String, Object> summary = BenchJson.object(
             "schema", "belay-demo/1",
-            "passed", verdict.isPassed(),
+            "passed", checks.isPassed(),
             "acked", trader.acked(),
-            "ownerEntries", verdict.owner().entries(),
-            "standbyEntries", verdict.standby().entries(),
-            "lost", verdict.lost(),
-            "duplicated", verdict.duplicated(),
-            "gaps", verdict.gaps(),
-            "unacknowledged", verdict.unacknowledged(),
+            "ownerEntries", checks.owner().entries(),
+            "standbyEntries", checks.standby().entries(),
+            "lost", checks.lost(),
+            "duplicated", checks.duplicated(),
+            "gaps", checks.gaps(),
+            "unacknowledged", checks.unacknowledged(),
             "unknown", trader.unknown(),
             "refusedAttempts", trader.refused(),
             "outcomesOutOfOrder", trader.disordered(),
-            "payloadsEqual", verdict.arePayloadsEqual(),
-            "stateHashEqual", verdict.isStateHashEqual(),
+            "payloadsEqual", checks.arePayloadsEqual(),
+            "stateHashEqual", checks.isStateHashEqual(),
             "stateHash", BenchJson.object(
                 "trader", hex.toHexDigits(trader.stateHash()),
-                "owner", hex.toHexDigits(verdict.owner().stateHash()),
-                "standby", hex.toHexDigits(verdict.standby().stateHash())),
+                "owner", hex.toHexDigits(checks.owner().stateHash()),
+                "standby", hex.toHexDigits(checks.standby().stateHash())),
             "restingOrders", trader.resting(),
             "readers", config.readers(),
-            "readersWhole", verdict.areReadersWhole(),
+            "readersWhole", checks.areReadersWhole(),
             "sealed", config.sealed());
-        if (Fault.NONE != accident.fault())
+        if (Fault.NONE != faultReport.fault())
         {
-            summary.put("accident", accident.json(verdict));
+            summary.put("accident", faultReport.json(checks));
         }
 
         final Map<String, Object> stages = new LinkedHashMap<>();

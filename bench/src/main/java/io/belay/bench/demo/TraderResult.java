@@ -67,7 +67,7 @@ record TraderResult(
 
         final int acked = (int)history.durableCount();
         final long elapsedNs = Math.max(1, endNs - startNs);
-        final History.Sum sum = history.sum();
+        final History.Totals sum = history.totals();
 
         return new TraderResult(
             acked, appends.size() - acked, sum.resent(), disordered, elapsedNs, (appends.size() - prelude) * 1e9 / elapsedNs,

@@ -58,7 +58,7 @@ public final class FrameTimes implements AutoCloseable
      * @param txid   the frame's txid.
      * @param timeNs a value of {@link System#nanoTime()}, which is the same clock in all processes of a machine.
      */
-    public void note(final long txid, final long timeNs)
+    public void recordTime(final long txid, final long timeNs)
     {
         final int slot = slot(txid);
         buffer.putLong(slot, txid);

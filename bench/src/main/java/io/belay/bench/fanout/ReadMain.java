@@ -13,7 +13,7 @@ import io.belay.bench.result.BenchJson;
  */
 public final class ReadMain
 {
-    private static final long LOOK_MS = 2;
+    private static final long POLL_INTERVAL_MS = 2;
 
     private ReadMain()
     {
@@ -24,19 +24,19 @@ public final class ReadMain
         ChildMain.run((parent) -> read(BenchJson.ofLine(args[0], ReadSpec.class)));
     }
 
-    private static void read(final ReadSpec told) throws InterruptedException
+    private static void read(final ReadSpec spec) throws InterruptedException
     {
-        final FrameTimes times = FrameTimes.open(Path.of(told.times()));
+        final FrameTimes times = FrameTimes.open(Path.of(spec.times()));
         final List<TimedReader> readers = new ArrayList<>();
-        for (int i = 0; i < told.live() + told.stopped(); i++)
+        for (int i = 0; i < spec.live() + spec.stopped(); i++)
         {
-            readers.add(new TimedReader(told, times, 0 == i && 0 == told.lastTxid(), i >= told.live()));
+            readers.add(new TimedReader(spec, times, 0 == i && 0 == spec.lastTxid(), i >= spec.live()));
         }
 
         System.out.println(ChildMain.READY);
-        Until.holds(LOOK_MS, () -> times.hasBegun() || times.hasEnded());
+        Until.holds(POLL_INTERVAL_MS, () -> times.hasBegun() || times.hasEnded());
         readers.forEach(TimedReader::start);
-        Until.holds(LOOK_MS, () -> readers.stream().noneMatch(TimedReader::isConnecting));
+        Until.holds(POLL_INTERVAL_MS, () -> readers.stream().noneMatch(TimedReader::isConnecting));
         times.followed();
         for (final TimedReader each : readers)
         {
@@ -44,6 +44,6 @@ public final class ReadMain
         }
 
         System.out.println(ChildMain.DONE + BenchJson.line(readers.get(0).result(
-            readers.subList(0, told.live()).stream().mapToLong(TimedReader::frames).min().orElse(0))));
+            readers.subList(0, spec.live()).stream().mapToLong(TimedReader::frames).min().orElse(0))));
     }
 }

@@ -22,7 +22,7 @@ final class TimedReader implements Runnable
     private final AllocationMeter allocated = new AllocationMeter();
     private final ReadSpec spec;
     private final FrameTimes times;
-    private final boolean isNoting;
+    private final boolean isRecording;
     private final boolean isStopping;
     private long lastTxid;
     private long frames;
@@ -31,7 +31,7 @@ final class TimedReader implements Runnable
     /**
      * Whether the thread completed normally. An Error such as OutOfMemoryError ends the thread without setting {@link #failure}.
      */
-    private boolean isWhole;
+    private boolean hasCompleted;
     private volatile boolean isConnected;
     private RuntimeException failure;
 
@@ -40,14 +40,14 @@ final class TimedReader implements Runnable
      *
      * @param spec       the parameters shared by all readers.
      * @param times      signals when to stop.
-     * @param isNoting   whether this reader records delivery times.
+     * @param isRecording   whether this reader records delivery times.
      * @param isStopping whether this reader stops polling after its first frame.
      */
-    TimedReader(final ReadSpec spec, final FrameTimes times, final boolean isNoting, final boolean isStopping)
+    TimedReader(final ReadSpec spec, final FrameTimes times, final boolean isRecording, final boolean isStopping)
     {
         this.spec = spec;
         this.times = times;
-        this.isNoting = isNoting;
+        this.isRecording = isRecording;
         this.isStopping = isStopping;
     }
 
@@ -65,7 +65,7 @@ final class TimedReader implements Runnable
     void join() throws InterruptedException
     {
         thread.join();
-        if (!isWhole)
+        if (!hasCompleted)
         {
             throw new LoadException("a reader failed after txid " + lastTxid +
                 (null == failure ? "; see the error that its thread printed" : ": " + failure), failure);
@@ -96,7 +96,7 @@ final class TimedReader implements Runnable
             }
 
             timeNs = System.nanoTime() - startNs;
-            isWhole = true;
+            hasCompleted = true;
         }
         catch (final RuntimeException ex)
         {
@@ -112,9 +112,9 @@ final class TimedReader implements Runnable
     private void onFrame(final CommittedFrame frame)
     {
         final long txid = frame.txid();
-        if (isNoting)
+        if (isRecording)
         {
-            times.note(txid, System.nanoTime());
+            times.recordTime(txid, System.nanoTime());
         }
 
         if (0 == frames)
@@ -141,6 +141,6 @@ final class TimedReader implements Runnable
 
     ReadResult result(final long fewestFrames)
     {
-        return new ReadResult(fewestFrames, allocated.median(), allocated.looks(), timeNs);
+        return new ReadResult(fewestFrames, allocated.median(), allocated.sampleCount(), timeNs);
     }
 }

@@ -18,8 +18,8 @@ import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.bench.system.BelaySystem;
 import io.belay.cli.common.FilesSettings;
 import io.belay.files.pull.Announcement;
@@ -35,7 +35,7 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  * for each measurement with an empty cold tier and without the published file. Their backlog therefore outlasts the measurement,
  * and they work at their rate limit throughout.
  */
-final class AcksPart implements Part<Machines>
+final class AcksPart implements Part<FilesFixture>
 {
     private static final String RATE_KEY = "belay.files.rate";
     private static final String FILE = "noise";
@@ -48,7 +48,7 @@ final class AcksPart implements Part<Machines>
     /** Allowance for process startup. */
     private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final ColdPlaces places;
+    private final TemporaryColdTiers coldTiers;
     private final long bytesPerSecond;
     private final List<LoadPlan> warmups;
     private final LoadPlan plan;
@@ -56,11 +56,11 @@ final class AcksPart implements Part<Machines>
     private final long frames;
 
     /** Creates the part. A null {@code rate} selects the default rate limit. */
-    AcksPart(final ColdPlaces places, final String rate, final long warmupNs, final long windowNs)
+    AcksPart(final TemporaryColdTiers coldTiers, final String rate, final long warmupNs, final long windowNs)
     {
         final Properties keys = new Properties();
         keys.putAll(null == rate ? Map.of() : Map.of(RATE_KEY, rate));
-        this.places = places;
+        this.coldTiers = coldTiers;
         bytesPerSecond = new FilesSettings(Settings.of(keys)).bytesPerSecond();
         warmups = List.of(LoadPlan.closed(64, BYTES, warmupNs, 0), LoadPlan.openWarmup(BYTES, warmupNs / 3));
         plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, warmupNs / 2, windowNs);
@@ -88,20 +88,20 @@ final class AcksPart implements Part<Machines>
     }
 
     @Override
-    public void measure(final Machines machines, final Notes notes, final int rounds)
+    public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
         final BelaySystem system = machines.start(((3 * mebibytes) << 20) + 8 * frames * ENTRY_BYTES);
         final List<LoadPlan> plans = Stream.concat(warmups.stream(), Stream.of(plan)).toList();
         notes.found().describe(Goals.BELAY, machines.settings.describe(), LoadPlan.warmUp(plans));
         notes.found().describe(FileGoals.BUSY, machines.settings.with(List.of(
-            RATE_KEY + "=" + bytesPerSecond, "cold tier=" + places.kind())).describe(), LoadPlan.warmUp(plans));
-        Contents.orders(machines.cluster, frames);
-        try (ChildProcess origin = machines.runFiles(OWNER, Machines.UNLIMITED))
+            RATE_KEY + "=" + bytesPerSecond, "cold tier=" + coldTiers.kind())).describe(), LoadPlan.warmUp(plans));
+        FilesTestData.orders(machines.cluster, frames);
+        try (ChildProcess origin = machines.runFiles(OWNER, FilesFixture.UNLIMITED))
         {
-            machines.add(Contents.noise(machines.scratch(FILE), mebibytes));
-            final Path shown = machines.folder(OWNER).resolve(FILE);
-            machines.await("the file has not appeared at the owner", 20, () -> Files.exists(shown), origin);
+            machines.add(FilesTestData.noise(machines.scratch(FILE), mebibytes));
+            final Path published = machines.filesDirectory(OWNER).resolve(FILE);
+            machines.await("the file has not appeared at the owner", 20, () -> Files.exists(published), origin);
         }
 
         final LoadedSystem load = system.load(Goals.BELAY, 1, plans, null);
@@ -125,13 +125,13 @@ final class AcksPart implements Part<Machines>
         load.end();
     }
 
-    private void measureBusy(final Machines machines, final Notes notes, final LoadedSystem load, final int round)
+    private void measureBusy(final FilesFixture machines, final PartRecorder notes, final LoadedSystem load, final int round)
         throws RunException, IOException, InterruptedException
     {
-        final Path pulled = machines.folder(STANDBY).resolve(FILE);
+        final Path pulled = machines.filesDirectory(STANDBY).resolve(FILE);
         final File parts = pulled.resolveSibling(Announcement.STATE_DIRECTORY).resolve("parts").toFile();
         final String rate = "-D" + RATE_KEY + "=" + bytesPerSecond;
-        try (ColdPlaces.Place cold = places.next(machines);
+        try (TemporaryColdTiers.Tier cold = coldTiers.next(machines);
             ChildProcess puller = machines.runFiles(STANDBY, rate, cold.define());
             ChildProcess origin = machines.runFiles(OWNER, rate, cold.define()))
         {
@@ -142,7 +142,7 @@ final class AcksPart implements Part<Machines>
             final Measurement busy = load.run(plan);
             final long length = lengthOf(parts);
             final long position = cold.lastPosition();
-            final double seconds = Notes.secondsSince(startNs);
+            final double seconds = PartRecorder.secondsSince(startNs);
             machines.cluster.processes().requireAlive(origin, puller);
             if (length <= lengthBefore || position <= positionBefore || position >= frames)
             {
@@ -155,7 +155,7 @@ final class AcksPart implements Part<Machines>
                 notes.figure("acks.pulled", round, (length - lengthBefore) / seconds / (1 << 20), "MiB/s", "downloaded during " +
                     "the load");
                 notes.figure("acks.stored", round, (position - positionBefore) / seconds, "/s",
-                    "entries packed and uploaded to " + places.kind() + " during the load");
+                    "entries packed and uploaded to " + coldTiers.kind() + " during the load");
             }
         }
 
@@ -163,9 +163,9 @@ final class AcksPart implements Part<Machines>
         IoUtil.delete(parts, true);
     }
 
-    private static long lengthOf(final File folder)
+    private static long lengthOf(final File directory)
     {
-        final File[] files = folder.listFiles();
+        final File[] files = directory.listFiles();
 
         return null == files ? 0 : Stream.of(files).mapToLong(File::length).sum();
     }

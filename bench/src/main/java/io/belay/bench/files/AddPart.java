@@ -11,8 +11,8 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.support.child.ChildProcess;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
@@ -21,7 +21,7 @@ import static io.belay.bench.process.LocalCluster.OWNER;
  * Times {@code files add} of many small files, including the start of its JVM, against another build. Each build runs with
  * its own {@code files run} at the owner. Both use the same pair of nodes.
  */
-record AddPart(int count, JavaCommand baseline) implements Part<Machines>
+record AddPart(int count, JavaCommand baseline) implements Part<FilesFixture>
 {
     @Override
     public String name()
@@ -37,10 +37,10 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
     }
 
     @Override
-    public void measure(final Machines machines, final Notes notes, final int rounds)
+    public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        machines.start((1L + 2L * rounds) * count * ManyPart.ROOM_BYTES_A_FILE);
+        machines.start((1L + 2L * rounds) * count * ManyPart.DISK_BYTES_PER_FILE);
         notes.found().describe(name(), machines.settings.describe());
         final Path source = ManyPart.writeFiles(machines, count);
         for (int round = 1; round <= rounds; round++)
@@ -56,7 +56,7 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
     }
 
     private double add(
-        final Machines machines, final JavaCommand build, final List<String> addFlags, final Path source, final String name)
+        final FilesFixture machines, final JavaCommand build, final List<String> addFlags, final Path source, final String name)
         throws RunException, IOException, InterruptedException
     {
         try (RunProcesses processes = machines.use(build))
@@ -66,7 +66,7 @@ record AddPart(int count, JavaCommand baseline) implements Part<Machines>
             machines.awaitQuietDisk();
             final double seconds =
                 machines.run("add", addFlags, machines.files(OWNER, "add", source.toString(), "--as", name));
-            final Path last = ManyPart.placeOf(machines.folder(OWNER).resolve(name), count - 1);
+            final Path last = ManyPart.pathOf(machines.filesDirectory(OWNER).resolve(name), count - 1);
             machines.await("the files have not arrived", 100, () -> Files.exists(last), puller);
             machines.run("pull", machines.files(OWNER, "pull")); // This command fails unless every file has arrived.
             processes.requireAlive(puller);

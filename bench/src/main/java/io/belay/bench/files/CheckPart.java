@@ -14,8 +14,8 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.fanout.BelayReader;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
@@ -33,12 +33,12 @@ import static io.belay.bench.process.LocalCluster.OWNER;
  * Compares {@code files check} of a cold tier with that of one a tenth its size. Both are local directories with one market, and
  * one real entry per segment. The time includes the start of the JVM. The heap is the smallest limit that suffices.
  */
-record CheckPart(int count) implements Part<Machines>
+record CheckPart(int count) implements Part<FilesFixture>
 {
     /** The large cold tier has this many times the objects of the small one. */
     static final int SCALE = 10;
 
-    private static final int ROOM_BYTES_AN_OBJECT = 8 << 10;
+    private static final int DISK_BYTES_PER_OBJECT = 8 << 10;
     private static final int HEAP_MEBIBYTES_MIN = 4;
     private static final int HEAP_MEBIBYTES_MAX = 1_024;
     private static final double HEAP_PRECISION = 1.1;
@@ -58,12 +58,12 @@ record CheckPart(int count) implements Part<Machines>
     }
 
     @Override
-    public void measure(final Machines machines, final Notes notes, final int rounds)
+    public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        machines.start((long)count * ROOM_BYTES_AN_OBJECT);
+        machines.start((long)count * DISK_BYTES_PER_OBJECT);
         notes.found().describe(name(), machines.settings.describe());
-        Contents.orders(machines.cluster, count);
+        FilesTestData.orders(machines.cluster, count);
         fill(machines, count);
         fill(machines, count / SCALE);
         for (int round = 1; round <= rounds; round++)
@@ -87,32 +87,32 @@ record CheckPart(int count) implements Part<Machines>
         return String.format(Locale.ROOT, "%s %,d objects", lead, objects);
     }
 
-    private static Path placeOf(final Machines machines, final int objects)
+    private static Path directoryOf(final FilesFixture machines, final int objects)
     {
         return machines.scratch("cold-" + objects);
     }
 
-    private static List<String> command(final Machines machines, final int objects)
+    private static List<String> command(final FilesFixture machines, final int objects)
     {
-        return List.of("files", "check", "--from", placeOf(machines, objects).toString(), "--market", Machines.ORDERS);
+        return List.of("files", "check", "--from", directoryOf(machines, objects).toString(), "--market", FilesFixture.ORDERS);
     }
 
     /** Writes the object with the market's name, and one segment for each of the market's first entries. */
-    private static void fill(final Machines machines, final int objects) throws RunException, IOException
+    private static void fill(final FilesFixture machines, final int objects) throws RunException, IOException
     {
-        final Path place = placeOf(machines, objects);
+        final Path directory = directoryOf(machines, objects);
         final Path origin =
-            place.resolve(new ObjectName(ObjectName.Kind.ORIGIN, MarketId.of(Machines.ORDERS), 0, 0, 1).toString());
+            directory.resolve(new ObjectName(ObjectName.Kind.ORIGIN, MarketId.of(FilesFixture.ORDERS), 0, 0, 1).toString());
         Files.createDirectories(origin.getParent());
-        Files.writeString(origin, Machines.ORDERS);
+        Files.writeString(origin, FilesFixture.ORDERS);
         final MutableInteger left = new MutableInteger(objects - 1);
-        try (BelayReader reader = BelayReader.connect(new BelayReader.Context().node(OWNER).markets(Machines.ORDERS)
+        try (BelayReader reader = BelayReader.connect(new BelayReader.Context().node(OWNER).markets(FilesFixture.ORDERS)
             .aeronDirectoryName(machines.cluster.directories().aeron().toString()).wholeEntries(true)))
         {
             while (left.get() > 0)
             {
                 final int read = reader.await(
-                    (frame) -> writeSegment(place, frame.entry()), left.get(), TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
+                    (frame) -> writeSegment(directory, frame.entry()), left.get(), TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
                 if (0 == read)
                 {
                     throw new RunException(ExitCodes.NOT_DURABLE, "the market lacks " + left + " of the appended entries");
@@ -123,7 +123,7 @@ record CheckPart(int count) implements Part<Machines>
         }
     }
 
-    private static void writeSegment(final Path place, final DirectBuffer entry)
+    private static void writeSegment(final Path directory, final DirectBuffer entry)
     {
         final PackedSegment.Builder builder = new PackedSegment.Builder(RateLimiter.NONE);
         builder.add(entry);
@@ -133,7 +133,7 @@ record CheckPart(int count) implements Part<Machines>
             new ObjectName(ObjectName.Kind.SEGMENT, head.marketId(), head.firstPosition(), head.lastPosition(), head.lastEpoch());
         try (InputStream in = segment.open(0))
         {
-            Files.copy(in, place.resolve(name.toString()));
+            Files.copy(in, directory.resolve(name.toString()));
         }
         catch (final IOException ex)
         {
@@ -141,7 +141,7 @@ record CheckPart(int count) implements Part<Machines>
         }
     }
 
-    private static int leastHeap(final Machines machines, final int objects) throws RunException, InterruptedException
+    private static int leastHeap(final FilesFixture machines, final int objects) throws RunException, InterruptedException
     {
         int failed = HEAP_MEBIBYTES_MIN;
         int enough = HEAP_MEBIBYTES_MAX;

@@ -105,20 +105,21 @@ public final class FilesCommand extends PartsBenchmark
             throw new LoadException("--only: 'add' needs --baseline DIR");
         }
 
-        final ColdPlaces places = new ColdPlaces(cold);
-        final List<Part<Machines>> parts = new ArrayList<>(List.of(
-            new PullPart(mebibytes), new AcksPart(places, rate, warmup.ns(), duration.ns()), new ManyPart(files, heapMebibytes)));
+        final TemporaryColdTiers coldTiers = new TemporaryColdTiers(cold);
+        final List<Part<FilesFixture>> parts = new ArrayList<>(List.of(
+            new PullPart(mebibytes), new AcksPart(coldTiers, rate, warmup.ns(), duration.ns()),
+            new ManyPart(files, heapMebibytes)));
         if (null != baseline)
         {
             parts.add(new AddPart(added, Baseline.in(baseline).nodes()));
         }
 
-        parts.add(new RebuildPart(places, frames));
+        parts.add(new RebuildPart(coldTiers, frames));
         if (!found.isQuick() || isNamed("check")) // The search for the minimum heap starts a dozen JVMs, whatever the size.
         {
             parts.add(new CheckPart(objects));
         }
 
-        return measureParts(found, parts, (site, settings) -> new Machines(site, settings.advised()));
+        return measureParts(found, parts, (site, settings) -> new FilesFixture(site, settings.advised()));
     }
 }

@@ -15,8 +15,8 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.files.FilesDirectory;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.child.Jvm;
@@ -28,12 +28,12 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  * Distributes many small files with processes that exit if they run out of heap. The result is not a ratio, so the part runs only
  * once.
  */
-record ManyPart(int count, int heapMebibytes) implements Part<Machines>
+record ManyPart(int count, int heapMebibytes) implements Part<FilesFixture>
 {
-    static final int ROOM_BYTES_A_FILE = 16 << 10;
+    static final int DISK_BYTES_PER_FILE = 16 << 10;
 
-    private static final String FOLDER = "many";
-    private static final int FILES_A_FOLDER = 1000;
+    private static final String DIRECTORY = "many";
+    private static final int FILES_PER_DIRECTORY = 1000;
     private static final Pattern TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
     @Override
@@ -50,10 +50,10 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     }
 
     @Override
-    public void measure(final Machines machines, final Notes notes, final int rounds)
+    public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        machines.start((long)count * ROOM_BYTES_A_FILE);
+        machines.start((long)count * DISK_BYTES_PER_FILE);
         notes.found().describe(name(), machines.settings.describe());
         final Path source = writeFiles(machines, count);
         try (RunProcesses limited = machines.limitHeap(heapMebibytes))
@@ -62,15 +62,16 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
             final ChildProcess puller = machines.runFiles(STANDBY);
             final long startNs = System.nanoTime();
             notes.figure("many.add", 1, machines.add(source), "s", "belay files add");
-            final Path last = placeOf(machines.folder(STANDBY).resolve(FOLDER), count - 1);
-            final FilesDirectory folder = new FilesDirectory(machines.folder(STANDBY));
+            final Path last = pathOf(machines.filesDirectory(STANDBY).resolve(DIRECTORY), count - 1);
+            final FilesDirectory directory = new FilesDirectory(machines.filesDirectory(STANDBY));
             // The standby may learn of the last commit slightly later than the publishing command does.
             Until.holds(20, TimeUnit.SECONDS.toNanos(1), () -> Files.exists(last));
-            final long asked = folder.requestScan();
+            final long asked = directory.requestScan();
             machines.await("the downloads have not finished", 100,
-                () -> folder.state().getOrDefault(FilesDirectory.COMPLETED_SCAN, 0L) >= asked, origin, puller);
-            notes.figure("many.time", 1, Notes.secondsSince(startNs), "s", "from its start until all downloads are finished");
-            notes.figure(FileGoals.MISSING, 1, missing(machines.folder(STANDBY).resolve(FOLDER)), "",
+                () -> directory.state().getOrDefault(FilesDirectory.COMPLETED_SCAN, 0L) >= asked, origin, puller);
+            notes.figure("many.time", 1, PartRecorder.secondsSince(startNs), "s",
+                "from its start until all downloads are finished");
+            notes.figure(FileGoals.MISSING, 1, missing(machines.filesDirectory(STANDBY).resolve(DIRECTORY)), "",
                 "files missing or different at the other node");
             limited.requireAlive(origin, puller);
             noteHeap(machines, notes, origin);
@@ -79,13 +80,13 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     }
 
     /** Returns a directory with the given number of fsynced files of about 1 KB each. */
-    static Path writeFiles(final Machines machines, final int count) throws RunException, IOException, InterruptedException
+    static Path writeFiles(final FilesFixture machines, final int count) throws RunException, IOException, InterruptedException
     {
-        final Path source = machines.scratch(FOLDER);
+        final Path source = machines.scratch(DIRECTORY);
         for (int i = 0; i < count; i++)
         {
-            Files.createDirectories(placeOf(source, i).getParent());
-            Files.writeString(placeOf(source, i), textOf(i));
+            Files.createDirectories(pathOf(source, i).getParent());
+            Files.writeString(pathOf(source, i), textOf(i));
         }
 
         machines.tool("sync", "--file-system", source.toString());
@@ -93,9 +94,9 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
         return source;
     }
 
-    static Path placeOf(final Path folder, final int index)
+    static Path pathOf(final Path directory, final int index)
     {
-        return folder.resolve(String.format(Locale.ROOT, "%04d/rates-%07d.csv", index / FILES_A_FOLDER, index));
+        return directory.resolve(String.format(Locale.ROOT, "%04d/rates-%07d.csv", index / FILES_PER_DIRECTORY, index));
     }
 
     private static String textOf(final int index)
@@ -104,19 +105,19 @@ record ManyPart(int count, int heapMebibytes) implements Part<Machines>
     }
 
     /** Counts missing or different files by reading them, without relying on the downloader's own status. */
-    private int missing(final Path folder) throws IOException
+    private int missing(final Path directory) throws IOException
     {
         int missing = 0;
         for (int i = 0; i < count; i++)
         {
-            missing += Files.exists(placeOf(folder, i)) && textOf(i).equals(Files.readString(placeOf(folder, i))) ? 0 : 1;
+            missing += Files.exists(pathOf(directory, i)) && textOf(i).equals(Files.readString(pathOf(directory, i))) ? 0 : 1;
         }
 
         return missing;
     }
 
     /** Reports the live heap from a class histogram, which triggers a full GC. Does nothing without a JDK's {@code jcmd}. */
-    private static void noteHeap(final Machines machines, final Notes notes, final ChildProcess process)
+    private static void noteHeap(final FilesFixture machines, final PartRecorder notes, final ChildProcess process)
         throws RunException, InterruptedException
     {
         final Path jcmd = Path.of(Jvm.JAVA).resolveSibling("jcmd");

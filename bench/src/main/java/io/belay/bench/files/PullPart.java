@@ -9,8 +9,8 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.files.FilesDirectory;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
@@ -22,7 +22,7 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  * Measures downloading one large file from a peer. Both {@code belay files} processes keep running between rounds, as in
  * production. The download and the copy that it is compared with both read from the page cache.
  */
-record PullPart(int mebibytes) implements Part<Machines>
+record PullPart(int mebibytes) implements Part<FilesFixture>
 {
     private static final String FILE = "noise";
 
@@ -40,18 +40,18 @@ record PullPart(int mebibytes) implements Part<Machines>
     }
 
     @Override
-    public void measure(final Machines machines, final Notes notes, final int rounds)
+    public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
         machines.start((4L * mebibytes) << 20);
         notes.found().describe(name(), machines.settings.describe(), "one pull");
         final ChildProcess[] peers = {
-            machines.runFiles(OWNER, Machines.UNLIMITED), machines.runFiles(STANDBY, Machines.UNLIMITED)};
-        final Path source = Contents.noise(machines.scratch(FILE), mebibytes);
-        final Path pulled = machines.folder(STANDBY).resolve(FILE);
+            machines.runFiles(OWNER, FilesFixture.UNLIMITED), machines.runFiles(STANDBY, FilesFixture.UNLIMITED)};
+        final Path source = FilesTestData.noise(machines.scratch(FILE), mebibytes);
+        final Path pulled = machines.filesDirectory(STANDBY).resolve(FILE);
         machines.add(source);
         machines.await("the file has not arrived", 20,
-            () -> Files.exists(pulled) && Files.exists(machines.folder(OWNER).resolve(FILE)), peers);
+            () -> Files.exists(pulled) && Files.exists(machines.filesDirectory(OWNER).resolve(FILE)), peers);
         for (int round = 1; round <= rounds; round++)
         {
             for (final boolean isPull : List.of(1 == round % 2, 0 == round % 2))
@@ -74,7 +74,7 @@ record PullPart(int mebibytes) implements Part<Machines>
         }
     }
 
-    private static double pull(final Machines machines, final Path pulled, final ChildProcess... peers)
+    private static double pull(final FilesFixture machines, final Path pulled, final ChildProcess... peers)
         throws RunException, IOException, InterruptedException
     {
         Files.delete(pulled);
@@ -83,10 +83,10 @@ record PullPart(int mebibytes) implements Part<Machines>
         new FilesDirectory(pulled.getParent()).requestScan();
         machines.await("the file has not been downloaded again", 5, () -> Files.exists(pulled), peers);
 
-        return Notes.secondsSince(startNs);
+        return PartRecorder.secondsSince(startNs);
     }
 
-    private static void copy(final Machines machines, final Notes notes, final int round, final Path source)
+    private static void copy(final FilesFixture machines, final PartRecorder notes, final int round, final Path source)
         throws RunException, IOException, InterruptedException
     {
         final Path copy = machines.scratch("copy");
@@ -95,9 +95,9 @@ record PullPart(int mebibytes) implements Part<Machines>
         // Some file systems would otherwise copy no data.
         machines.tool("cp", "--reflink=never", source.toString(), copy.toString());
         machines.tool("sync", copy.toString());
-        final double copied = Notes.secondsSince(startNs);
+        final double copied = PartRecorder.secondsSince(startNs);
         machines.tool("sha256sum", copy.toString());
-        notes.figure(FileGoals.PULL_FLOOR, round, Notes.secondsSince(startNs), "s", "cp, sync and sha256sum");
+        notes.figure(FileGoals.PULL_FLOOR, round, PartRecorder.secondsSince(startNs), "s", "cp, sync and sha256sum");
         notes.figure("pull.copy", round, copied, "s", "cp and sync only");
         Files.delete(copy);
     }

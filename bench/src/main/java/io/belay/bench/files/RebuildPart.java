@@ -10,8 +10,8 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.node.NodeStatus;
@@ -28,9 +28,9 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  * Measures {@code belay rebuild}. Real nodes write a market to a cold tier and are then killed, and the market is restored from
  * the cold tier.
  */
-record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
+record RebuildPart(TemporaryColdTiers coldTiers, int frames) implements Part<FilesFixture>
 {
-    private static final int ROOM_BYTES_A_FRAME = 600;
+    private static final int DISK_BYTES_PER_FRAME = 600;
 
     @Override
     public String name()
@@ -46,12 +46,12 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
     }
 
     @Override
-    public void measure(final Machines machines, final Notes notes, final int rounds)
+    public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        try (ColdPlaces.Place cold = places.next(machines))
+        try (TemporaryColdTiers.Tier cold = coldTiers.next(machines))
         {
-            notes.found().describe(name(), machines.settings.with(List.of("cold tier=" + places.kind())).describe());
+            notes.found().describe(name(), machines.settings.with(List.of("cold tier=" + coldTiers.kind())).describe());
             fill(machines, notes, cold);
             final Path directory = machines.scratch("rebuilt");
             for (int round = 1; round <= rounds; round++)
@@ -59,8 +59,8 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
                 final double before = 0 == round % 2 ? copy(machines, cold.store()) : 0;
                 machines.awaitQuietDisk();
                 notes.figure(FileGoals.REBUILD, round, machines.run("rebuild",
-                    List.of("rebuild", directory.toString(), "--from", cold.name(), "--market", Machines.ORDERS)),
-                    "s", "belay rebuild from " + places.kind());
+                    List.of("rebuild", directory.toString(), "--from", cold.name(), "--market", FilesFixture.ORDERS)),
+                    "s", "belay rebuild from " + coldTiers.kind());
                 requireAllFrames(machines);
                 final double verified = machines.run("verify", List.of("verify", directory.resolve("journal").toString()));
                 IoUtil.delete(directory.toFile(), false);
@@ -71,29 +71,29 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
         }
     }
 
-    private void fill(final Machines machines, final Notes notes, final ColdPlaces.Place cold)
+    private void fill(final FilesFixture machines, final PartRecorder notes, final TemporaryColdTiers.Tier cold)
         throws RunException, IOException, InterruptedException
     {
-        machines.start((long)frames * ROOM_BYTES_A_FRAME);
-        Contents.orders(machines.cluster, frames);
+        machines.start((long)frames * DISK_BYTES_PER_FRAME);
+        FilesTestData.orders(machines.cluster, frames);
         final long startNs = System.nanoTime();
         try (ChildProcess writer =
-            machines.runFiles(OWNER, Machines.UNLIMITED, cold.define(), "-Dbelay.files.cold.interval=2s"))
+            machines.runFiles(OWNER, FilesFixture.UNLIMITED, cold.define(), "-Dbelay.files.cold.interval=2s"))
         {
             final long last = machines.cluster.markets(OWNER).stream()
-                .filter((market) -> Machines.ORDERS.equals(market.name())).mapToLong(NodeStatus.Market::position).sum();
+                .filter((market) -> FilesFixture.ORDERS.equals(market.name())).mapToLong(NodeStatus.Market::position).sum();
             machines.await("the upload to the cold tier has not finished", 500, () -> cold.lastPosition() >= Math.max(last,
                 frames + 1L), writer);
         }
 
-        notes.figure("rebuild.fill", 1, Notes.secondsSince(startNs), "s", "packing and uploading all frames");
+        notes.figure("rebuild.fill", 1, PartRecorder.secondsSince(startNs), "s", "packing and uploading all frames");
         notes.figure("rebuild.stored", 1, cold.store().list("", "").stream().mapToDouble(StoredObject::length).sum() / (1 << 20),
             "MiB", "in the cold tier");
         machines.cluster.kill(OWNER, STANDBY);
         NODES.forEach(machines.cluster.directories()::deleteNode);
     }
 
-    private void requireAllFrames(final Machines machines) throws RunException, IOException
+    private void requireAllFrames(final FilesFixture machines) throws RunException, IOException
     {
         final Path log = machines.cluster.directories().log("rebuild");
         if (!Files.readString(log).contains(" lastTxid=" + frames + " "))
@@ -105,23 +105,23 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
     /**
      * Copies the objects to disk one at a time. Uses Belay's own object store client, because no other is sure to be installed.
      */
-    private static double copy(final Machines machines, final SegmentStore store)
+    private static double copy(final FilesFixture machines, final SegmentStore store)
         throws RunException, IOException, InterruptedException
     {
-        final Path folder = Files.createDirectory(machines.scratch("copy"));
+        final Path directory = Files.createDirectory(machines.scratch("copy"));
         machines.awaitQuietDisk();
         final long startNs = System.nanoTime();
-        for (final StoredObject object : store.list(MarketId.toHex(MarketId.of(Machines.ORDERS)) + "/", ""))
+        for (final StoredObject object : store.list(MarketId.toHex(MarketId.of(FilesFixture.ORDERS)) + "/", ""))
         {
             try (InputStream in = store.open(object.name(), 0, SegmentStore.TO_THE_END))
             {
-                Files.copy(in, folder.resolve(Path.of(object.name()).getFileName()));
+                Files.copy(in, directory.resolve(Path.of(object.name()).getFileName()));
             }
         }
 
-        machines.tool("sync", "--file-system", folder.toString());
-        final double seconds = Notes.secondsSince(startNs);
-        IoUtil.delete(folder.toFile(), false);
+        machines.tool("sync", "--file-system", directory.toString());
+        final double seconds = PartRecorder.secondsSince(startNs);
+        IoUtil.delete(directory.toFile(), false);
 
         return seconds;
     }
@@ -129,6 +129,6 @@ record RebuildPart(ColdPlaces places, int frames) implements Part<Machines>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(FileGoals.rebuild(found.results(), frames, places.kind()));
+        return List.of(FileGoals.rebuild(found.results(), frames, coldTiers.kind()));
     }
 }

@@ -9,7 +9,7 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
-import io.belay.bench.load.Idles;
+import io.belay.bench.load.LoadIdleStrategies;
 import io.belay.bench.process.ChildMain;
 import io.belay.wake.Sleeper;
 import org.agrona.DirectBuffer;
@@ -26,9 +26,9 @@ public final class AeronPong implements ControlledFragmentHandler
 
     private final BufferClaim claim = new BufferClaim();
     private final ExclusivePublication publication;
-    private final EchoWaiting waiting;
+    private final EchoIdler waiting;
 
-    private AeronPong(final ExclusivePublication publication, final EchoWaiting waiting)
+    private AeronPong(final ExclusivePublication publication, final EchoIdler waiting)
     {
         this.publication = publication;
         this.waiting = waiting;
@@ -52,17 +52,17 @@ public final class AeronPong implements ControlledFragmentHandler
     private static void listen(final String[] args) throws InterruptedException
     {
         final EchoChannels channels = new EchoChannels("udp".equals(args[1]), Integer.parseInt(args[2]));
-        try (EchoWaiting waiting = EchoWaiting.NAME.equals(args[3]) ?
-            new EchoWaiting(Sleeper.ofAgent(Path.of(args[0]))) : null;
+        try (EchoIdler waiting = EchoIdler.NAME.equals(args[3]) ?
+            new EchoIdler(Sleeper.ofAgent(Path.of(args[0]))) : null;
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(args[0]));
             Subscription subscription = aeron.addSubscription(
-                channels.at(EchoChannels.ANY_PORT), EchoChannels.PING_STREAM_ID, EchoWaiting.listener(waiting), null);
+                channels.at(EchoChannels.ANY_PORT), EchoChannels.PING_STREAM_ID, EchoIdler.listener(waiting), null);
             ExclusivePublication publication =
                 aeron.addExclusivePublication(channels.to(args[4]), EchoChannels.PONG_STREAM_ID))
         {
             System.out.println(ChildMain.READY + channels.endpoint(subscription));
             final AeronPong pong = new AeronPong(publication, waiting);
-            final IdleStrategy idle = null == waiting ? Idles.of(args[3]) : waiting.idle();
+            final IdleStrategy idle = null == waiting ? LoadIdleStrategies.of(args[3]) : waiting.idle();
             while (!subscription.isClosed())
             {
                 idle.idle(subscription.controlledPoll(pong, FRAGMENT_LIMIT));

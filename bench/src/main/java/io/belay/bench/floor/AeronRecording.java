@@ -59,7 +59,7 @@ final class AeronRecording implements Target
     private final LongPredicate onAnswered;
 
     private Archive archive;
-    private EchoWaiting waiting;
+    private EchoIdler waiting;
     private Aeron aeron;
     private ExclusivePublication publication;
     private FrameTimes recordedTimes;
@@ -111,7 +111,7 @@ final class AeronRecording implements Target
             .fileSyncLevel(SYNC_LEVEL)
             .catalogFileSyncLevel(SYNC_LEVEL)
             .errorHandler(this::onError));
-        waiting = new EchoWaiting(Sleeper.ofCaller(spec.aeron()));
+        waiting = new EchoIdler(Sleeper.ofCaller(spec.aeron()));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(directory));
         try (AeronArchive client = AeronArchive.connect(client().aeron(aeron).agentInvoker(archive.invoker())))
         {
@@ -179,7 +179,7 @@ final class AeronRecording implements Target
     {
         if (0 == work())
         {
-            waiting.heldBack();
+            waiting.onBackPressure();
             LockSupport.parkNanos(PARK_NS);
         }
 
@@ -221,7 +221,7 @@ final class AeronRecording implements Target
         }
         else if (Publication.BACK_PRESSURED == result)
         {
-            waiting.heldBack();
+            waiting.onBackPressure();
         }
         else if (Publication.ADMIN_ACTION != result)
         {
@@ -246,7 +246,7 @@ final class AeronRecording implements Target
                 ends.pollLong();
                 if (onAnswered.test(answered++))
                 {
-                    recordedTimes.note(answered, nowNs);
+                    recordedTimes.recordTime(answered, nowNs);
                 }
             }
         }

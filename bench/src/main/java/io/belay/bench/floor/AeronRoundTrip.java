@@ -13,8 +13,8 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
@@ -39,11 +39,11 @@ final class AeronRoundTrip implements Target, FragmentHandler
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final BufferClaim claim = new BufferClaim();
     private final int messageBytes;
-    private final AnswerListener listener;
+    private final CompletionListener listener;
     private final EchoChannels channels;
     private final String idle;
 
-    private EchoWaiting waiting;
+    private EchoIdler waiting;
     private Aeron aeron;
     private Subscription subscription;
     private ChildProcess pong;
@@ -57,12 +57,12 @@ final class AeronRoundTrip implements Target, FragmentHandler
      *                 {@code wait}, which needs shared memory, both sides idle as Belay does.
      * @param listener receives the responses.
      */
-    AeronRoundTrip(final boolean isUdp, final ChildSpec spec, final AnswerListener listener) throws InterruptedException
+    AeronRoundTrip(final boolean isUdp, final ChildSpec spec, final CompletionListener listener) throws InterruptedException
     {
         this.listener = listener;
         messageBytes = spec.bytesUpTo(EchoChannels.MTU_BYTES - HEADER_BYTES);
         channels = new EchoChannels(isUdp, (int)spec.number("term.bytes", TERM_BYTES));
-        idle = EchoWaiting.NAME.equals(spec.idle()) ? EchoWaiting.NAME : "adaptive";
+        idle = EchoIdler.NAME.equals(spec.idle()) ? EchoIdler.NAME : "adaptive";
         settings.put("medium", channels.isUdp() ? "udp loopback" : "ipc");
         settings.put("message", messageBytes + " bytes, claimed and written in place, both ways");
         settings.put("mtu", EchoChannels.MTU_BYTES + " bytes");
@@ -77,10 +77,10 @@ final class AeronRoundTrip implements Target, FragmentHandler
         try
         {
             final String directory = driver.toString();
-            waiting = EchoWaiting.NAME.equals(idle) ? new EchoWaiting(Sleeper.ofCaller(driver)) : null;
+            waiting = EchoIdler.NAME.equals(idle) ? new EchoIdler(Sleeper.ofCaller(driver)) : null;
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(directory));
             subscription = aeron.addSubscription(
-                channels.at(EchoChannels.ANY_PORT), EchoChannels.PONG_STREAM_ID, EchoWaiting.listener(waiting), null);
+                channels.at(EchoChannels.ANY_PORT), EchoChannels.PONG_STREAM_ID, EchoIdler.listener(waiting), null);
             pong = LineProtocol.start("pong", AeronPong.class, List.of(
                 directory,
                 channels.isUdp() ? "udp" : "ipc",
@@ -167,7 +167,7 @@ final class AeronRoundTrip implements Target, FragmentHandler
             waiting.reset();
         }
 
-        listener.onAnswered(buffer.getLong(offset));
+        listener.onCompleted(buffer.getLong(offset));
     }
 
     @Override

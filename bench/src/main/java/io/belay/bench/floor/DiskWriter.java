@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.Target;
 import org.agrona.CloseHelper;
 
@@ -17,13 +17,13 @@ final class DiskWriter implements Target
 {
     private static final long FILE_BYTES = 64L << 20;
 
-    private final AnswerListener listener;
+    private final CompletionListener listener;
     private final ByteBuffer record;
     private final PreparedFile file;
     private long written;
     private long answered;
 
-    DiskWriter(final ChildSpec spec, final AnswerListener listener)
+    DiskWriter(final ChildSpec spec, final CompletionListener listener)
     {
         this.listener = listener;
         record = ByteBuffer.allocateDirect(spec.bytesUpTo(NioPair.BATCH_BYTES));
@@ -59,7 +59,7 @@ final class DiskWriter implements Target
 
         while (answered < written)
         {
-            listener.onAnswered(answered++);
+            listener.onCompleted(answered++);
         }
 
         return count;

@@ -40,7 +40,7 @@ public final class FloorMain
             case DISK -> new DiskWriter(spec, answers);
             case UDP, ECHO, IPC -> new AeronRoundTrip(!IPC.equals(spec.system()), spec, answers);
             case NIO_PAIR, Goals.KEEPING_PAIR -> new NioPair(spec, answers);
-            case FanoutGoals.ARCHIVE -> new AeronRecording(spec, answers::onAnswered);
+            case FanoutGoals.ARCHIVE -> new AeronRecording(spec, answers::onCompleted);
             default -> throw new LoadException("unknown floor benchmark '" + spec.system() + "'");
         });
     }

@@ -95,7 +95,7 @@ public final class JournalReplay
         processes.awaitDone(child, TIMEOUT_MS);
         if (null == result.get())
         {
-            throw processes.ended(child);
+            throw processes.unexpectedExit(child);
         }
 
         return JsonParser.parseString(result.get()).getAsJsonObject().get("framesPerSecond").getAsDouble();

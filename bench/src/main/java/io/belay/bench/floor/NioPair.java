@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
@@ -42,7 +42,7 @@ final class NioPair implements Target
 
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final int recordBytes;
-    private final AnswerListener listener;
+    private final CompletionListener listener;
     private final ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES);
     private final ByteBuffer answer = ByteBuffer.allocateDirect(Long.BYTES);
     private RecordStore file;
@@ -57,7 +57,7 @@ final class NioPair implements Target
      * Prepares both files, starts the standby process and connects to it. The option {@code file.bytes} sets the length of each
      * file.
      */
-    NioPair(final ChildSpec spec, final AnswerListener listener)
+    NioPair(final ChildSpec spec, final CompletionListener listener)
     {
         this.listener = listener;
         recordBytes = spec.bytesUpTo(BATCH_BYTES);
@@ -78,7 +78,7 @@ final class NioPair implements Target
     {
         try
         {
-            DiskRoom.require(directory, 2 * fileBytes);
+            DiskSpaceCheck.require(directory, 2 * fileBytes);
             standby = LineProtocol.start("standby of the NIO pair", NioStandby.class, List.of(
                 directory.resolve("pair-standby.dat").toString(),
                 Long.toString(fileBytes),
@@ -198,7 +198,7 @@ final class NioPair implements Target
         final int count = (int)(durable - answered);
         while (answered < durable)
         {
-            listener.onAnswered(answered++);
+            listener.onCompleted(answered++);
         }
 
         return count;

@@ -66,13 +66,13 @@ public final class NioStandby
             final int records = arrived.position() / recordBytes;
             if (records > 0)
             {
-                keep(records);
-                tell();
+                persist(records);
+                acknowledge();
             }
         }
     }
 
-    private void keep(final int records)
+    private void persist(final int records)
     {
         final int length = records * recordBytes;
         final int end = arrived.position();
@@ -92,7 +92,7 @@ public final class NioStandby
         arrived.compact();
     }
 
-    private void tell() throws IOException
+    private void acknowledge() throws IOException
     {
         answer.clear().putLong(durable).flip();
         while (answer.hasRemaining())

@@ -66,7 +66,7 @@ final class PreparedFile implements RecordStore
         final Path directory = path.toAbsolutePath().getParent();
         try
         {
-            DiskRoom.require(directory, lengthBytes + SPARE_BYTES);
+            DiskSpaceCheck.require(directory, lengthBytes + SPARE_BYTES);
             final FileChannel channel = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
             path.toFile().deleteOnExit(); // Covers termination by a signal during the measurement.
@@ -105,7 +105,7 @@ final class PreparedFile implements RecordStore
     }
 
     /** Returns whether that many bytes can be appended without overwriting a record. */
-    boolean hasRoomFor(final int length)
+    boolean hasSpaceFor(final int length)
     {
         return position + length <= lengthBytes;
     }
@@ -114,7 +114,7 @@ final class PreparedFile implements RecordStore
     public void append(final ByteBuffer records)
     {
         final int length = records.remaining();
-        if (!hasRoomFor(length))
+        if (!hasSpaceFor(length))
         {
             position = 0;
         }

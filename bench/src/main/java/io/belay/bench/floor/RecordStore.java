@@ -17,7 +17,7 @@ interface RecordStore extends AutoCloseable
      */
     static RecordStore create(final Path path, final long fileBytes, final boolean keepsData)
     {
-        return keepsData ? new KeptFiles(path, fileBytes) : PreparedFile.create(path, fileBytes);
+        return keepsData ? new AppendOnlyFiles(path, fileBytes) : PreparedFile.create(path, fileBytes);
     }
 
     /**

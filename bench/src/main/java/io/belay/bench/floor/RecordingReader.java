@@ -26,7 +26,7 @@ public final class RecordingReader implements ControlledFragmentHandler
     private static final int REPLAY_STREAM_ID = 1002;
     private static final int BATCH = 256;
     private static final long WAIT_NS = 50_000_000;
-    private static final long LOOK_MS = 2;
+    private static final long POLL_INTERVAL_MS = 2;
 
     private final FrameTimes times;
     private final CountersReader counters;
@@ -61,14 +61,14 @@ public final class RecordingReader implements ControlledFragmentHandler
     {
         final long lastId = Long.parseLong(args[4]);
         try (FrameTimes times = FrameTimes.open(Path.of(args[1]));
-            EchoWaiting waiting = new EchoWaiting(Sleeper.ofAgent(Path.of(args[0])));
+            EchoIdler waiting = new EchoIdler(Sleeper.ofAgent(Path.of(args[0])));
             Aeron aeron = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(args[0])
                 .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
-                .availableImageHandler(EchoWaiting.listener(waiting))))
+                .availableImageHandler(EchoIdler.listener(waiting))))
         {
             System.out.println(ChildMain.READY);
-            Until.holds(LOOK_MS, times::hasBegun);
+            Until.holds(POLL_INTERVAL_MS, times::hasBegun);
             try (PersistentSubscription messages = PersistentSubscription.create(new PersistentSubscription.Context()
                 .aeron(aeron)
                 .aeronArchiveContext(AeronRecording.client())
@@ -87,7 +87,7 @@ public final class RecordingReader implements ControlledFragmentHandler
         }
     }
 
-    private void follow(final PersistentSubscription messages, final EchoWaiting waiting)
+    private void follow(final PersistentSubscription messages, final EchoIdler waiting)
     {
         while (0 == lastId ? !times.hasEnded() : id < lastId)
         {
@@ -137,7 +137,7 @@ public final class RecordingReader implements ControlledFragmentHandler
         id = next;
         if (0 == lastId)
         {
-            times.note(id, System.nanoTime());
+            times.recordTime(id, System.nanoTime());
         }
 
         return Action.CONTINUE;

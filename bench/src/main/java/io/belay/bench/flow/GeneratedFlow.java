@@ -45,27 +45,27 @@ public final class GeneratedFlow implements OrderFlow
     public void next(final OrderEvent event)
     {
         advanceTime();
-        final int dice = live.isFull() ? 99 : random.below(100);
-        if (0 == live.count() || dice < 46)
+        final int roll = live.isFull() ? 99 : random.below(100);
+        if (0 == live.count() || roll < 46)
         {
             place(event);
         }
-        else if (dice < 52)
+        else if (roll < 52)
         {
             cancelPart(event);
         }
-        else if (dice < 62)
+        else if (roll < 62)
         {
             execute(event);
         }
-        else if (dice < 64)
+        else if (roll < 64)
         {
             event.set(timeNs, OrderEvent.HIDDEN_EXECUTION, 0, size(), price, direction());
         }
         else
         {
             final int index = random.below(live.count());
-            take(event, OrderEvent.DELETE, index, live.get(index).size);
+            removeShares(event, OrderEvent.DELETE, index, live.get(index).size);
         }
     }
 
@@ -107,11 +107,11 @@ public final class GeneratedFlow implements OrderFlow
         final int size = live.get(index).size;
         if (1 == size)
         {
-            take(event, OrderEvent.DELETE, index, size);
+            removeShares(event, OrderEvent.DELETE, index, size);
         }
         else
         {
-            take(event, OrderEvent.PARTIAL_CANCEL, index, 1 + random.below(size - 1));
+            removeShares(event, OrderEvent.PARTIAL_CANCEL, index, 1 + random.below(size - 1));
         }
     }
 
@@ -125,10 +125,10 @@ public final class GeneratedFlow implements OrderFlow
         }
 
         final int size = live.get(best).size;
-        take(event, OrderEvent.EXECUTION, best, random.below(10) < 7 ? size : 1 + random.below(size));
+        removeShares(event, OrderEvent.EXECUTION, best, random.below(10) < 7 ? size : 1 + random.below(size));
     }
 
-    private void take(final OrderEvent event, final int type, final int index, final int shares)
+    private void removeShares(final OrderEvent event, final int type, final int index, final int shares)
     {
         final LiveOrders.Order order = live.get(index);
         event.set(timeNs, type, order.id, shares, order.price, order.direction);

@@ -98,7 +98,7 @@ public final class LobsterFile
     private void parse(final Path path, final Handler handler) throws IOException
     {
         final LobsterLine line = new LobsterLine(path.toString());
-        try (CsvReader<CsvRecord> rows = CsvForm.of(path, LobsterLine.COLUMN_COUNT).open(path))
+        try (CsvReader<CsvRecord> rows = CsvDialect.of(path, LobsterLine.COLUMN_COUNT).open(path))
         {
             for (final CsvRecord row : rows)
             {
@@ -130,7 +130,7 @@ public final class LobsterFile
     {
         if (count == COUNT_MAX)
         {
-            throw line.wrong(": more than " + COUNT_MAX + " events; shorten the file");
+            throw line.formatError(": more than " + COUNT_MAX + " events; shorten the file");
         }
 
         if (0 == count)

@@ -79,13 +79,14 @@ final class LobsterLine
             final String field = fields.get(i);
             if (field.chars().anyMatch((c) -> c < ' '))
             {
-                throw wrong(": not a LOBSTER message file, which is text with " + COLUMN_COUNT + " columns");
+                throw formatError(": not a LOBSTER message file, which is text with " + COLUMN_COUNT + " columns");
             }
 
             final int column = COLUMNS.indexOf(field.toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", " "));
             if (column >= 0 && column != i)
             {
-                throw wrong(i + 1, "is the heading of this column, but the columns must be in the order " + String.join(", ",
+                throw formatError(i + 1, "is the heading of this column, but the columns must be in the order " +
+                    String.join(", ",
                     COLUMNS));
             }
         }
@@ -98,22 +99,22 @@ final class LobsterLine
     {
         if (fields.size() != COLUMN_COUNT)
         {
-            throw wrong(
+            throw formatError(
                 ": " + fields.size() + " columns instead of " + COLUMN_COUNT + " (" + String.join(", ", COLUMNS) + ")");
         }
 
         final long timeNs = time();
-        final int type = (int)whole(TYPE, OrderEvent.NEW, OrderEvent.HALT);
-        final boolean isOfOrder = type <= OrderEvent.EXECUTION;
+        final int type = (int)integer(TYPE, OrderEvent.NEW, OrderEvent.HALT);
+        final boolean hasOrderId = type <= OrderEvent.EXECUTION;
         final boolean isHalt = OrderEvent.HALT == type;
         // Hidden executions, auctions and halts refer to no visible order. Data sets use the order id 0 or -1 for them.
-        final long orderId = whole(ORDER_ID, isOfOrder ? 1 : -1, Long.MAX_VALUE / 2);
-        final int size = (int)whole(SIZE, isHalt ? 0 : 1, Integer.MAX_VALUE);
-        final long price = whole(PRICE, isHalt ? -1 : 1, isHalt ? 1 : PRICE_MAX);
-        final int direction = (int)whole(DIRECTION, OrderEvent.SELL, OrderEvent.BUY);
+        final long orderId = integer(ORDER_ID, hasOrderId ? 1 : -1, Long.MAX_VALUE / 2);
+        final int size = (int)integer(SIZE, isHalt ? 0 : 1, Integer.MAX_VALUE);
+        final long price = integer(PRICE, isHalt ? -1 : 1, isHalt ? 1 : PRICE_MAX);
+        final int direction = (int)integer(DIRECTION, OrderEvent.SELL, OrderEvent.BUY);
         if (0 == direction)
         {
-            throw wrong(DIRECTION, "is neither 1 (buy) nor -1 (sell)");
+            throw formatError(DIRECTION, "is neither 1 (buy) nor -1 (sell)");
         }
 
         previousTimeNs = timeNs;
@@ -128,57 +129,57 @@ final class LobsterLine
             "34200.004241176");
         if (timeNs < 0 || timeNs > TIME_MAX_NS)
         {
-            throw wrong(TIME, "is not in the range 0 to " + TIME_MAX_NS / 1_000_000_000 + " seconds after midnight");
+            throw formatError(TIME, "is not in the range 0 to " + TIME_MAX_NS / 1_000_000_000 + " seconds after midnight");
         }
 
         if (timeNs < previousTimeNs)
         {
-            throw wrong(TIME, "is earlier than the time of the previous event");
+            throw formatError(TIME, "is earlier than the time of the previous event");
         }
 
         return timeNs;
     }
 
-    private long whole(final int column, final long min, final long max) throws LobsterFormatException
+    private long integer(final int column, final long min, final long max) throws LobsterFormatException
     {
         final long value = number(column, 0, "is not an integer");
         if (value < min || value > max)
         {
-            throw wrong(column, "is not in the range " + min + " to " + max);
+            throw formatError(column, "is not in the range " + min + " to " + max);
         }
 
         return value;
     }
 
-    private long number(final int column, final int decimals, final String why) throws LobsterFormatException
+    private long number(final int column, final int decimals, final String problem) throws LobsterFormatException
     {
         try
         {
-            return SavedNumber.parse(fields.get(column - 1), decimals, decimals / 3);
+            return SpreadsheetNumber.parse(fields.get(column - 1), decimals, decimals / 3);
         }
         catch (final NumberFormatException | ArithmeticException ex)
         {
-            throw wrong(column, why);
+            throw formatError(column, problem);
         }
         catch (final IllegalArgumentException ex)
         {
-            throw wrong(column, ex.getMessage());
+            throw formatError(column, ex.getMessage());
         }
     }
 
-    private LobsterFormatException wrong(final int column, final String why)
+    private LobsterFormatException formatError(final int column, final String problem)
     {
-        return wrong(", column " + column + " (" + COLUMNS.get(column - 1) + "): '" + shown(fields.get(column - 1)) +
-            "' " + why);
+        return formatError(", column " + column + " (" + COLUMNS.get(column - 1) + "): '" + abbreviate(fields.get(column - 1)) +
+            "' " + problem);
     }
 
     /** Returns an exception whose message begins with the file name and the line number. */
-    LobsterFormatException wrong(final String what)
+    LobsterFormatException formatError(final String problem)
     {
-        return new LobsterFormatException(file + ": line " + number + what);
+        return new LobsterFormatException(file + ": line " + number + problem);
     }
 
-    private static String shown(final String field)
+    private static String abbreviate(final String field)
     {
         return TerminalText.of(field.length() <= SHOWN_MAX ? field : field.substring(0, SHOWN_MAX) + "...");
     }

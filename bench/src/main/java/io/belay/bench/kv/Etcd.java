@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.process.Loader;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.KvGoals;
-import io.belay.bench.run.Notes;
+import io.belay.bench.run.PartRecorder;
 
 /** Starts and stops the etcd clusters. Each cluster is managed by a {@code bench/peers} process, which also runs its client. */
 final class Etcd
@@ -31,10 +31,11 @@ final class Etcd
      *
      * @return the clusters by number of members.
      */
-    static Map<Integer, Loader> start(
-        final StoreSite site, final Notes notes, final Turns turns, final int keys, final boolean isTransactions)
+    static Map<Integer, LoadProcessHandle> start(
+        final KvFixture site, final PartRecorder notes, final AlternatingRunner turns, final int keys,
+        final boolean isTransactions)
     {
-        final Map<Integer, Loader> clusters = new TreeMap<>();
+        final Map<Integer, LoadProcessHandle> clusters = new TreeMap<>();
         try
         {
             final Path program = find(System.getenv().getOrDefault("PATH", ""));
@@ -45,7 +46,7 @@ final class Etcd
                     Workload.OPTION_MEMBERS, Integer.toString(members), Workload.OPTION_KEYS, Integer.toString(keys),
                     Workload.OPTION_TRANSACTIONS, Boolean.toString(isTransactions));
                 final String name = Workload.ETCD + "-" + members;
-                final Loader loader = new Loader(site.processes(), name, command,
+                final LoadProcessHandle loader = new LoadProcessHandle(site.processes(), name, command,
                     site.processes().spec(name, 1, "wait", Workload.VALUE_BYTES, options));
                 turns.warm(loader::run);
                 clusters.put(members, loader);
@@ -60,10 +61,10 @@ final class Etcd
     }
 
     /** Stops the clusters and records their settings. */
-    static void end(final Map<Integer, Loader> clusters, final Notes notes, final Turns turns)
+    static void end(final Map<Integer, LoadProcessHandle> clusters, final PartRecorder notes, final AlternatingRunner turns)
         throws RunException, InterruptedException
     {
-        for (final Map.Entry<Integer, Loader> cluster : clusters.entrySet())
+        for (final Map.Entry<Integer, LoadProcessHandle> cluster : clusters.entrySet())
         {
             notes.found().describe(Workload.ETCD + "-" + cluster.getKey(), cluster.getValue().end().settings(), turns.warmUp());
         }
@@ -71,8 +72,8 @@ final class Etcd
 
     static Path find(final String path)
     {
-        return Stream.of(path.split(File.pathSeparator, -1)).filter((folder) -> !folder.isEmpty())
-            .map((folder) -> Path.of(folder, Workload.ETCD).toAbsolutePath())
+        return Stream.of(path.split(File.pathSeparator, -1)).filter((directory) -> !directory.isEmpty())
+            .map((directory) -> Path.of(directory, Workload.ETCD).toAbsolutePath())
             .filter((file) -> Files.isRegularFile(file) && Files.isExecutable(file)).findFirst()
             .orElseThrow(() -> new LoadException("etcd was not found on the PATH; on Debian: apt install etcd-server"));
     }

@@ -8,14 +8,14 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 
 /**
  * Compares plain appends on two pairs of nodes, one of which has an idle key-value store. With a single pair, the store's
  * processes would have to restart for each measurement, which would put the measurements seconds apart.
  */
-record IdlePart(Turns turns, int keys) implements Part<StoreSite>
+record IdlePart(AlternatingRunner turns, int keys) implements Part<KvFixture>
 {
     @Override
     public String name()
@@ -30,26 +30,27 @@ record IdlePart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
-    public void measure(final StoreSite site, final Notes notes, final int rounds)
+    public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(name(), site.start(keys, turns.warmupNs()), turns.warmUp());
         try (StoreClient store = new StoreClient(site, keys))
         {
             store.warmAndFill(turns);
-            site.awaitRest(store, turns.commitWaitNs());
+            site.awaitIdle(store, turns.commitWaitNs());
         }
 
-        try (LocalCluster other = new LocalCluster(site.folder().resolve("without"), false);
+        try (LocalCluster other = new LocalCluster(site.directory().resolve("without"), false);
             PlainAppends alone = new PlainAppends(site.withoutStore(other));
             PlainAppends beside = new PlainAppends(site))
         {
             turns.warm(alone.appends());
             turns.warm(beside.appends());
-            Turns.take(notes, rounds, List.of(
-                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL + ", no store", Calls.oneByOne(site, alone::append)),
+            AlternatingRunner.take(notes, rounds, List.of(
+                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL + ", no store",
+                BlockingCallTarget.oneByOne(site, alone::append)),
                 turns.latency(name() + KvGoals.BELAY, PlainAppends.LABEL + ", idle store",
-                    Calls.oneByOne(site, beside::append))));
+                    BlockingCallTarget.oneByOne(site, beside::append))));
             site.requireServing();
         }
     }

@@ -76,8 +76,8 @@ public final class KvCommand extends PartsBenchmark
                 VERSIONS_MIN);
         }
 
-        final Turns turns = new Turns(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
-        final List<Part<StoreSite>> parts = List.of(
+        final AlternatingRunner turns = new AlternatingRunner(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
+        final List<Part<KvFixture>> parts = List.of(
             new PutPart(turns, keys),
             new RatePart(turns, keys, turn.ns()),
             new TxnPart(turns, keys),
@@ -85,6 +85,6 @@ public final class KvCommand extends PartsBenchmark
             new SizePart(turns, versions),
             new IdlePart(turns, keys));
 
-        return measureParts(found, parts, StoreSite::new);
+        return measureParts(found, parts, KvFixture::new);
     }
 }

@@ -2,7 +2,7 @@ package io.belay.bench.kv;
 
 import java.util.function.Consumer;
 
-import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.client.BelayClient;
@@ -18,18 +18,19 @@ final class PlainAppends implements AutoCloseable
     static final String LABEL = "plain append of " + StoreClient.PUT_BYTES + " bytes";
 
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[StoreClient.PUT_BYTES]);
-    private final StoreSite site;
+    private final KvFixture site;
     private final BelayClient client;
     private final Market market;
     private Consumer<Outcome> outcomeHandler = (outcome) -> { };
 
-    PlainAppends(final StoreSite site)
+    PlainAppends(final KvFixture site)
     {
         this.site = site;
-        client = Calls.guarded(() -> BelayClient.connect(new BelayClient.Context().aeronDirectoryName(site.driverDirectory())
-            .node(OWNER).clientName("belay-bench").connectTimeoutNs(StoreSite.TIMEOUT_NS)
-            .outcomeTimeoutNs(StoreSite.TIMEOUT_NS).outcomeHandler((outcome) -> outcomeHandler.accept(outcome))));
-        market = client.market(StoreSite.PLAIN_MARKET);
+        client = BlockingCallTarget.guarded(
+            () -> BelayClient.connect(new BelayClient.Context().aeronDirectoryName(site.driverDirectory())
+            .node(OWNER).clientName("belay-bench").connectTimeoutNs(KvFixture.TIMEOUT_NS)
+            .outcomeTimeoutNs(KvFixture.TIMEOUT_NS).outcomeHandler((outcome) -> outcomeHandler.accept(outcome))));
+        market = client.market(KvFixture.PLAIN_MARKET);
     }
 
     void append()
@@ -42,9 +43,9 @@ final class PlainAppends implements AutoCloseable
     }
 
     /** Returns a load of pipelined appends. */
-    Turns.Loaded appends()
+    AlternatingRunner.Loaded appends()
     {
-        return Calls.of(site, Pipeline::new);
+        return BlockingCallTarget.of(site, Pipeline::new);
     }
 
     @Override
@@ -58,13 +59,13 @@ final class PlainAppends implements AutoCloseable
     {
         private long sequenceOfIdZero;
 
-        Pipeline(final AnswerListener listener)
+        Pipeline(final CompletionListener listener)
         {
             outcomeHandler = (outcome) ->
             {
                 if (outcome.isDurable())
                 {
-                    listener.onAnswered(outcome.clientSequence() - sequenceOfIdZero);
+                    listener.onCompleted(outcome.clientSequence() - sequenceOfIdZero);
                 }
                 else
                 {

@@ -7,11 +7,11 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 
 /** Compares the latency of sequential puts with plain appends on the same nodes, and also measures gets. */
-record PutPart(Turns turns, int keys) implements Part<StoreSite>
+record PutPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
 {
     @Override
     public String name()
@@ -26,18 +26,18 @@ record PutPart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
-    public void measure(final StoreSite site, final Notes notes, final int rounds)
+    public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.sliceNs()), turns.warmUp());
         try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
-            Turns.take(notes, rounds, List.of(
-                turns.latency("put.applied", "applied get", Calls.oneByOne(site, store::getApplied)),
-                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, Calls.oneByOne(site, plain::append)),
-                turns.latency(name() + KvGoals.BELAY, "put", Calls.oneByOne(site, store::put)),
-                turns.latency("put.current", "current get", Calls.oneByOne(site, store::getCurrent))));
+            AlternatingRunner.take(notes, rounds, List.of(
+                turns.latency("put.applied", "applied get", BlockingCallTarget.oneByOne(site, store::getApplied)),
+                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, BlockingCallTarget.oneByOne(site, plain::append)),
+                turns.latency(name() + KvGoals.BELAY, "put", BlockingCallTarget.oneByOne(site, store::put)),
+                turns.latency("put.current", "current get", BlockingCallTarget.oneByOne(site, store::getCurrent))));
             site.requireServing();
         }
     }

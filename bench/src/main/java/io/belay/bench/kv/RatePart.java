@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 import io.belay.bench.load.LoadPlan;
-import io.belay.bench.process.Loader;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 
 /**
  * Measures put throughput with many requests in flight. Each system's turn is long, because with short turns the store's
  * checkpoints would run during etcd's turns.
  */
-record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
+record RatePart(AlternatingRunner turns, int keys, long turnNs) implements Part<KvFixture>
 {
     @Override
     public String name()
@@ -34,45 +34,45 @@ record RatePart(Turns turns, int keys, long turnNs) implements Part<StoreSite>
     }
 
     @Override
-    public void measure(final StoreSite site, final Notes notes, final int rounds)
+    public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final LoadPlan plan = LoadPlan.closed(Turns.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs);
-        final LoadPlan brief = LoadPlan.closed(Turns.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs / 4);
+        final LoadPlan plan = LoadPlan.closed(AlternatingRunner.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs);
+        final LoadPlan brief = LoadPlan.closed(AlternatingRunner.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs / 4);
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * plan.lengthNs()), turns.warmUp());
         try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
-            final Map<Integer, Loader> clusters = Etcd.start(site, notes, turns, keys, false);
-            final Turns.Loaded puts = store.puts();
-            final Turns.Loaded appends = plain.appends();
-            final List<Turns.Side> sides = new ArrayList<>();
-            sides.add(new Turns.Side(name() + KvGoals.FLOOR, "/s", PlainAppends.LABEL + ", 64 in flight",
+            final Map<Integer, LoadProcessHandle> clusters = Etcd.start(site, notes, turns, keys, false);
+            final AlternatingRunner.Loaded puts = store.puts();
+            final AlternatingRunner.Loaded appends = plain.appends();
+            final List<AlternatingRunner.Side> sides = new ArrayList<>();
+            sides.add(new AlternatingRunner.Side(name() + KvGoals.FLOOR, "/s", PlainAppends.LABEL + ", 64 in flight",
                 () -> rate(site, appends, brief)));
-            sides.add(new Turns.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
+            sides.add(new AlternatingRunner.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
             {
                 final double rate = rate(site, puts, plan);
-                site.awaitRest(store, turns.commitWaitNs());
+                site.awaitIdle(store, turns.commitWaitNs());
 
                 return rate;
             }));
-            clusters.forEach((members, etcd) -> sides.add(new Turns.Side(name() + KvGoals.ETCD + members, "/s",
+            clusters.forEach((members, etcd) -> sides.add(new AlternatingRunner.Side(name() + KvGoals.ETCD + members, "/s",
                 "puts of " + KvGoals.etcd(members) + ", 64 in flight", () -> rate(site, etcd::run, plan))));
             for (int round = 1; round <= rounds; round++)
             {
-                Turns.round(notes, round, 1, sides);
+                AlternatingRunner.round(notes, round, 1, sides);
             }
 
             Etcd.end(clusters, notes, turns);
         }
     }
 
-    private static double rate(final StoreSite site, final Turns.Loaded system, final LoadPlan plan)
+    private static double rate(final KvFixture site, final AlternatingRunner.Loaded system, final LoadPlan plan)
         throws RunException, IOException
     {
         site.awaitQuietDisk();
 
-        return Turns.sound(system.run(plan)).rate();
+        return AlternatingRunner.requireNoFailures(system.run(plan)).rate();
     }
 
     @Override

@@ -7,11 +7,11 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 
 /** Compares a full scan of the versioned store with a raw LMDB cursor over the same table. */
-record ScanPart(Turns turns, int keys) implements Part<StoreSite>
+record ScanPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
 {
     @Override
     public String name()
@@ -26,13 +26,15 @@ record ScanPart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
-    public void measure(final StoreSite site, final Notes notes, final int rounds)
+    public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final CopyProcess copy = CopyProcess.start(site, "copy", keys, keys);
-        Turns.take(notes, rounds, List.of(
-            new Turns.Side(name() + KvGoals.FLOOR, "keys/s", "raw cursor", () -> copy.ask(CopyProcess.Ask.WALK, turns.sliceNs())),
-            new Turns.Side(name() + KvGoals.BELAY, "keys/s", "scan", () -> copy.ask(CopyProcess.Ask.SCAN, turns.sliceNs()))));
+        final StandaloneReplicaProcess replica = StandaloneReplicaProcess.start(site, "copy", keys, keys);
+        AlternatingRunner.take(notes, rounds, List.of(
+            new AlternatingRunner.Side(name() + KvGoals.FLOOR, "keys/s", "raw cursor",
+            () -> replica.request(StandaloneReplicaProcess.Request.WALK, turns.sliceNs())),
+            new AlternatingRunner.Side(name() + KvGoals.BELAY, "keys/s", "scan",
+            () -> replica.request(StandaloneReplicaProcess.Request.SCAN, turns.sliceNs()))));
     }
 
     @Override

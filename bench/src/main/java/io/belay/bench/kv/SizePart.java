@@ -9,14 +9,14 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 
 /**
  * Compares two replicas with files of equal size, one of which contains ten times as much data. Each measurement makes the same
  * number of puts, a tenth of the smaller replica's versions, and ends with a commit.
  */
-record SizePart(Turns turns, int versions) implements Part<StoreSite>
+record SizePart(AlternatingRunner turns, int versions) implements Part<KvFixture>
 {
     private static final int FACTOR = 10;
     /** The typical rate at which the replicas are filled. */
@@ -35,36 +35,40 @@ record SizePart(Turns turns, int versions) implements Part<StoreSite>
     }
 
     @Override
-    public void measure(final StoreSite site, final Notes notes, final int rounds)
+    public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final int keys = versions / LoneCopy.VERSIONS_A_KEY;
-        final List<CopyProcess> copies =
-            List.of(CopyProcess.start(site, "small", keys / FACTOR, keys), CopyProcess.start(site, "large", keys, keys));
-        final List<Turns.Side> memory = Stream.of(
-            sides(copies, "own", "MiB", "anonymous resident memory", CopyProcess.Ask.ANONYMOUS, 0),
-            sides(copies, "heap", "MiB", "heap in use", CopyProcess.Ask.HEAP, 0),
-            sides(copies, "mapped", "MiB", "resident mapped files, not counted", CopyProcess.Ask.MAPPED, 0))
+        final int keys = versions / StandaloneReplica.VERSIONS_PER_KEY;
+        final List<StandaloneReplicaProcess> replicas =
+            List.of(StandaloneReplicaProcess.start(site, "small", keys / FACTOR, keys),
+            StandaloneReplicaProcess.start(site, "large", keys, keys));
+        final List<AlternatingRunner.Side> memory = Stream.of(
+            sides(replicas, "own", "MiB", "anonymous resident memory", StandaloneReplicaProcess.Request.ANONYMOUS, 0),
+            sides(replicas, "heap", "MiB", "heap in use", StandaloneReplicaProcess.Request.HEAP, 0),
+            sides(replicas, "mapped", "MiB", "resident mapped files, not counted", StandaloneReplicaProcess.Request.MAPPED, 0))
             .flatMap(List::stream).toList();
         for (int round = 0; round <= rounds; round++)
         {
-            Turns.round(notes, round, 1, sides(copies, "put", "us", "put", CopyProcess.Ask.PUT, versions / FACTOR / FACTOR));
-            Turns.round(notes, round, Turns.SLICES, sides(copies, "get", "us", "get", CopyProcess.Ask.GET, turns.sliceNs() / 4));
-            Turns.round(notes, round, 1, memory);
+            AlternatingRunner.round(notes, round, 1,
+                sides(replicas, "put", "us", "put", StandaloneReplicaProcess.Request.PUT, versions / FACTOR / FACTOR));
+            AlternatingRunner.round(notes, round, AlternatingRunner.SLICES,
+                sides(replicas, "get", "us", "get", StandaloneReplicaProcess.Request.GET, turns.sliceNs() / 4));
+            AlternatingRunner.round(notes, round, 1, memory);
         }
     }
 
-    private List<Turns.Side> sides(
-        final List<CopyProcess> copies,
+    private List<AlternatingRunner.Side> sides(
+        final List<StandaloneReplicaProcess> replicas,
         final String figure,
         final String unit,
         final String label,
-        final CopyProcess.Ask ask,
+        final StandaloneReplicaProcess.Request request,
         final long amount)
     {
-        return copies.stream().map((copy) -> new Turns.Side(
-            name() + "." + figure + (copy.equals(copies.get(0)) ? KvGoals.SMALL : KvGoals.LARGE), unit,
-            String.format(Locale.ROOT, "%,d versions: %s", copy.versions(), label), () -> copy.ask(ask, amount))).toList();
+        return replicas.stream().map((replica) -> new AlternatingRunner.Side(
+            name() + "." + figure + (replica.equals(replicas.get(0)) ? KvGoals.SMALL : KvGoals.LARGE), unit,
+            String.format(Locale.ROOT, "%,d versions: %s", replica.versions(), label), () -> replica.request(request, amount)))
+            .toList();
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-import io.belay.bench.load.AnswerListener;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
@@ -25,7 +25,7 @@ final class StoreClient implements AutoCloseable
         KvCommandEncoder.OpsEncoder.sbeHeaderSize() + KvCommandEncoder.OpsEncoder.sbeBlockLength() +
         KvCommandEncoder.bytesHeaderLength() + Workload.KEY_BYTES + Workload.VALUE_BYTES;
 
-    private final StoreSite site;
+    private final KvFixture site;
     private final Workload workload;
     private final BelayStore store;
     private final Batch batch = new Batch();
@@ -33,18 +33,18 @@ final class StoreClient implements AutoCloseable
     private final long[] timestamps;
     private Consumer<Answer> answerHandler = (answer) -> { };
 
-    StoreClient(final StoreSite site, final int keys)
+    StoreClient(final KvFixture site, final int keys)
     {
         this.site = site;
         workload = new Workload(keys);
         timestamps = new long[keys];
-        store = Calls.guarded(() -> BelayStore.connect(new BelayStore.Context(StoreSite.STORE)
-            .aeronDirectoryName(site.driverDirectory()).connectTimeoutNs(StoreSite.TIMEOUT_NS)
+        store = BlockingCallTarget.guarded(() -> BelayStore.connect(new BelayStore.Context(KvFixture.STORE)
+            .aeronDirectoryName(site.driverDirectory()).connectTimeoutNs(KvFixture.TIMEOUT_NS)
             .answerHandler((answer) -> answerHandler.accept(answer))));
     }
 
     /** Warms up with puts, and then writes each key once. */
-    void warmAndFill(final Turns turns) throws RunException
+    void warmAndFill(final AlternatingRunner turns) throws RunException
     {
         turns.warm(puts());
         for (int from = 0; from < workload.count(); from += Workload.FILL_COUNT)
@@ -52,17 +52,17 @@ final class StoreClient implements AutoCloseable
             final int to = Math.min(workload.count(), from + Workload.FILL_COUNT);
             batch.clear();
             IntStream.range(from, to).forEach((number) -> batch.put(Workload.key(number), workload.value()));
-            Arrays.fill(timestamps, from, to, Calls.guarded(() -> store.commit(batch)).timestamp());
+            Arrays.fill(timestamps, from, to, BlockingCallTarget.guarded(() -> store.commit(batch)).timestamp());
         }
     }
 
     /** Returns whether all known replicas are serving and have applied the same txid. */
-    boolean areCopiesLevel()
+    boolean areReplicasCaughtUp()
     {
-        final Collection<CopyStatus> copies = Calls.guarded(store::status).values();
+        final Collection<CopyStatus> replicas = BlockingCallTarget.guarded(store::status).values();
 
-        return copies.stream().allMatch((copy) -> null != copy && copy.isReady()) &&
-            1 == copies.stream().mapToLong(CopyStatus::txid).distinct().count();
+        return replicas.stream().allMatch((replica) -> null != replica && replica.isReady()) &&
+            1 == replicas.stream().mapToLong(CopyStatus::txid).distinct().count();
     }
 
     void put()
@@ -121,9 +121,9 @@ final class StoreClient implements AutoCloseable
     }
 
     /** Returns a load of pipelined puts. */
-    Turns.Loaded puts()
+    AlternatingRunner.Loaded puts()
     {
-        return Calls.of(site, Submits::new);
+        return BlockingCallTarget.of(site, Submits::new);
     }
 
     @Override
@@ -135,10 +135,10 @@ final class StoreClient implements AutoCloseable
 
     private final class Submits implements Target
     {
-        private final AnswerListener listener;
-        private long ticketOfIdZero;
+        private final CompletionListener listener;
+        private long firstRequestId;
 
-        Submits(final AnswerListener listener)
+        Submits(final CompletionListener listener)
         {
             this.listener = listener;
         }
@@ -146,27 +146,27 @@ final class StoreClient implements AutoCloseable
         @Override
         public void beginLoad(final LoadPlan plan)
         {
-            answerHandler = this::onAnswer;
+            answerHandler = this::onResponse;
         }
 
         @Override
         public boolean send(final long id)
         {
             final long ticket = store.submit(batch.clear().put(Workload.key(workload.draw()), workload.value()));
-            ticketOfIdZero = BelayStore.TRY_LATER == ticket ? ticketOfIdZero : ticket - id;
+            firstRequestId = BelayStore.TRY_LATER == ticket ? firstRequestId : ticket - id;
 
             return BelayStore.TRY_LATER != ticket;
         }
 
-        private void onAnswer(final Answer answer)
+        private void onResponse(final Answer answer)
         {
             if (answer.isDone())
             {
-                listener.onAnswered(answer.ticket() - ticketOfIdZero);
+                listener.onCompleted(answer.ticket() - firstRequestId);
             }
             else
             {
-                listener.onFailed(answer.ticket() - ticketOfIdZero, "the store returned " + answer);
+                listener.onFailed(answer.ticket() - firstRequestId, "the store returned " + answer);
             }
         }
 

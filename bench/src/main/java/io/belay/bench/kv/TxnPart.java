@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.bench.process.Loader;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 
 /**
  * Measures the latency of sequential transactions. Belay's transaction reads first, so it needs one more round trip than etcd's.
  */
-record TxnPart(Turns turns, int keys) implements Part<StoreSite>
+record TxnPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
 {
     @Override
     public String name()
@@ -31,22 +31,23 @@ record TxnPart(Turns turns, int keys) implements Part<StoreSite>
     }
 
     @Override
-    public void measure(final StoreSite site, final Notes notes, final int rounds)
+    public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.durationNs()), turns.warmUp());
         try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
-            final Map<Integer, Loader> clusters = Etcd.start(site, notes, turns, keys, true);
-            final List<Turns.Side> sides = new ArrayList<>(List.of(
-                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, Calls.oneByOne(site, plain::append)),
-                turns.latency("txn.expect", "batch: one expect, two puts", Calls.oneByOne(site, store::expectAndPut)),
+            final Map<Integer, LoadProcessHandle> clusters = Etcd.start(site, notes, turns, keys, true);
+            final List<AlternatingRunner.Side> sides = new ArrayList<>(List.of(
+                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, BlockingCallTarget.oneByOne(site, plain::append)),
+                turns.latency("txn.expect", "batch: one expect, two puts",
+                BlockingCallTarget.oneByOne(site, store::expectAndPut)),
                 turns.latency(name() + KvGoals.BELAY, "transaction: one get, two puts",
-                    Calls.oneByOne(site, store::transaction))));
+                    BlockingCallTarget.oneByOne(site, store::transaction))));
             clusters.forEach((members, etcd) -> sides.add(turns.latency(
                 name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": one comparison, two puts", etcd::run)));
-            Turns.take(notes, rounds, sides);
+            AlternatingRunner.take(notes, rounds, sides);
             site.requireServing();
             Etcd.end(clusters, notes, turns);
         }

@@ -12,11 +12,11 @@ import org.agrona.collections.LongArrayList;
  */
 public final class AllocationMeter
 {
-    private static final int STRETCH = 100;
+    private static final int FRAMES_PER_SAMPLE = 100;
 
     private final com.sun.management.ThreadMXBean threads =
         (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
-    private final LongArrayList stretches = new LongArrayList();
+    private final LongArrayList samples = new LongArrayList();
     private long allocatedBefore;
     private long frames;
 
@@ -30,10 +30,10 @@ public final class AllocationMeter
     /** Counts one frame. */
     public void count()
     {
-        if (0 == ++frames % STRETCH)
+        if (0 == ++frames % FRAMES_PER_SAMPLE)
         {
             final long now = threads.getCurrentThreadAllocatedBytes();
-            stretches.addLong(now - allocatedBefore);
+            samples.addLong(now - allocatedBefore);
             allocatedBefore = now;
         }
     }
@@ -41,9 +41,9 @@ public final class AllocationMeter
     /**
      * Returns the number of completed sampling intervals.
      */
-    public int looks()
+    public int sampleCount()
     {
-        return stretches.size();
+        return samples.size();
     }
 
     /**
@@ -51,6 +51,6 @@ public final class AllocationMeter
      */
     public double median()
     {
-        return stretches.isEmpty() ? 0 : PerRound.median(stretches.longStream().asDoubleStream().toArray()) / STRETCH;
+        return samples.isEmpty() ? 0 : PerRound.median(samples.longStream().asDoubleStream().toArray()) / FRAMES_PER_SAMPLE;
     }
 }

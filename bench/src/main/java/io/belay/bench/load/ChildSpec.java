@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param system  the system's name in the results.
  * @param round   the round in which the process starts, from 1.
- * @param idle    the load thread's idle strategy; see {@link Idles}.
+ * @param idle    the load thread's idle strategy; see {@link LoadIdleStrategies}.
  * @param bytes   the length of the longest request.
  * @param data    an empty directory on the measured disk.
  * @param shared  a directory in shared memory. Both directories are deleted when the system stops.

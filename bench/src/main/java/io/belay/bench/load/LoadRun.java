@@ -23,7 +23,7 @@ import org.agrona.concurrent.NanoClock;
  * moment at which a response freed a slot. Every request scheduled within the window is measured to completion, however late.
  * This class does no allocation or I/O while a load runs: the interval histograms are preallocated.
  */
-public final class LoadRun implements AnswerListener
+public final class LoadRun implements CompletionListener
 {
     private static final int RING_LENGTH = LoadPlan.IN_FLIGHT_MAX;
     private static final int RING_MASK = RING_LENGTH - 1;
@@ -51,7 +51,7 @@ public final class LoadRun implements AnswerListener
     private long windowStartNs;
     private long windowEndNs;
     private boolean isClosed;
-    private long answeredInWindow;
+    private long completedInWindow;
     private long failed;
     private String failure;
 
@@ -102,11 +102,11 @@ public final class LoadRun implements AnswerListener
         intervalNs = Math.max(INTERVAL_NS_MIN, (plan.windowNs() + INTERVALS - 1) / INTERVALS);
         intervals = isMeasured ? histograms((int)((plan.windowNs() + intervalNs - 1) / intervalNs)) : new Histogram[0];
         isClosed = LoadPlan.Kind.CLOSED == plan.kind();
-        answeredInWindow = 0;
+        completedInWindow = 0;
         failed = 0;
         failure = null;
         final Arrivals due = arrivals(plan);
-        final CpuUse cpu = new CpuUse(pids);
+        final CpuUsageMeter cpu = new CpuUsageMeter(pids);
         cpu.begin();
         final String startedAt = Instant.now().plusNanos(plan.warmupNs()).toString();
         final HiccupMeter hiccups = new HiccupMeter(plan.warmupNs(), intervalNs, intervals.length);
@@ -121,7 +121,7 @@ public final class LoadRun implements AnswerListener
             // A cold system's first response can take longer than warm-up and window together, which would leave nothing to
             // measure.
             drain();
-            answeredInWindow = 0;
+            completedInWindow = 0;
             windowStartNs = clock.nanoTime();
             windowEndNs = windowStartNs + plan.windowNs();
         }
@@ -131,9 +131,9 @@ public final class LoadRun implements AnswerListener
         sendBacklog(plan, due, startNs);
         drain();
         target.endLoad();
-        final HiccupFigures seen = hiccups.stop();
+        final HiccupFigures hiccupFigures = hiccups.stop();
 
-        return isMeasured ? figures(plan, startedAt, cpu.end(), backlog, seen) : null;
+        return isMeasured ? figures(plan, startedAt, cpu.end(), backlog, hiccupFigures) : null;
     }
 
     private Arrivals arrivals(final LoadPlan plan)
@@ -266,7 +266,7 @@ public final class LoadRun implements AnswerListener
     }
 
     @Override
-    public boolean onAnswered(final long id)
+    public boolean onCompleted(final long id)
     {
         final long nowNs = clock.nanoTime();
         final long atNs = dueNs(id);
@@ -278,7 +278,7 @@ public final class LoadRun implements AnswerListener
         if (isInWindow && (isClosed || isMeasured))
         {
             // Responses to an open loop's backlog from the warm-up do not count, because they would inflate the rate.
-            answeredInWindow++;
+            completedInWindow++;
         }
 
         if (isMeasured)
@@ -322,7 +322,7 @@ public final class LoadRun implements AnswerListener
     private Measurement figures(
         final LoadPlan plan,
         final String startedAt,
-        final CpuUse.Shares cpu,
+        final CpuUsageMeter.Shares cpu,
         final long backlog,
         final HiccupFigures hiccups)
     {
@@ -350,7 +350,7 @@ public final class LoadRun implements AnswerListener
             plan.windowNs(),
             all.getTotalCount(),
             failed,
-            answeredInWindow * 1e9 / plan.windowNs(),
+            completedInWindow * 1e9 / plan.windowNs(),
             null == invalid,
             invalid,
             false,

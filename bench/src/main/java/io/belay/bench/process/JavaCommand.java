@@ -51,7 +51,7 @@ public final class JavaCommand
             System.getProperty("java.class.path"));
         final String archive = System.getProperty("test.class.archive");
 
-        return null == archive ? java : java.from(Path.of(archive));
+        return null == archive ? java : java.withArchive(Path.of(archive));
     }
 
     /**
@@ -83,18 +83,18 @@ public final class JavaCommand
      * @param archive the archive, which need not exist. A file with the added suffix {@code .path} lists its jars.
      * @return a command that uses the archive, or this command if the archive is missing or stale.
      */
-    JavaCommand from(final Path archive)
+    JavaCommand withArchive(final Path archive)
     {
         try
         {
-            final Set<String> places = new LinkedHashSet<>(places(Files.readString(Path.of(archive + ".path"))));
-            final boolean isOld = places.stream().anyMatch(
+            final Set<String> entries = new LinkedHashSet<>(entries(Files.readString(Path.of(archive + ".path"))));
+            final boolean isStale = entries.stream().anyMatch(
                 (jar) -> new File(jar).lastModified() > archive.toFile().lastModified());
-            places.addAll(places(classPath));
+            entries.addAll(entries(classPath));
 
-            return isOld ? this :
+            return isStale ? this :
                 with(List.of("-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-BytecodeVerificationRemote"), String.join(File.pathSeparator, places));
+                    "-XX:-BytecodeVerificationRemote"), String.join(File.pathSeparator, entries));
         }
         catch (final IOException ignore)
         {
@@ -102,9 +102,9 @@ public final class JavaCommand
         }
     }
 
-    private static List<String> places(final String classPath)
+    private static List<String> entries(final String classPath)
     {
-        return Stream.of(classPath.split(File.pathSeparator, -1)).filter((place) -> !place.isEmpty()).toList();
+        return Stream.of(classPath.split(File.pathSeparator, -1)).filter((entry) -> !entry.isEmpty()).toList();
     }
 
     /**
@@ -118,21 +118,21 @@ public final class JavaCommand
     /**
      * Returns this command with further flags and another class path.
      *
-     * @param more       the flags to add, which override those of this process.
-     * @param otherwhere the class path to use.
+     * @param extraFlags       the flags to add, which override those of this process.
+     * @param otherClassPath the class path to use.
      */
-    public JavaCommand with(final List<String> more, final String otherwhere)
+    public JavaCommand with(final List<String> extraFlags, final String otherClassPath)
     {
         final List<String> all = new ArrayList<>(flags);
-        all.addAll(more);
+        all.addAll(extraFlags);
 
-        return new JavaCommand(java, all, otherwhere);
+        return new JavaCommand(java, all, otherClassPath);
     }
 
     /** Returns this command with further flags, which override the earlier ones. */
-    public JavaCommand withFlags(final List<String> more)
+    public JavaCommand withFlags(final List<String> extraFlags)
     {
-        return with(more, classPath);
+        return with(extraFlags, classPath);
     }
 
     /** Returns this command with timeouts that tolerate {@link RunProcesses#pause}. */

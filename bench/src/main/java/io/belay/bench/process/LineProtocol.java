@@ -79,8 +79,8 @@ public final class LineProtocol
 
     private static String lastOutput(final ChildProcess child)
     {
-        final String words = child.lastOutput();
+        final String output = child.lastOutput();
 
-        return "; last output: " + (words.isEmpty() ? "none" : words.replace(System.lineSeparator(), " | "));
+        return "; last output: " + (output.isEmpty() ? "none" : output.replace(System.lineSeparator(), " | "));
     }
 }

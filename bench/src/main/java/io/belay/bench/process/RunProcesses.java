@@ -26,13 +26,13 @@ public final class RunProcesses implements AutoCloseable
     };
 
     /** The JVM flags that {@code launch.sh} adds for monitoring commands. {@code ScriptsTest} checks that the two agree. */
-    public static final List<String> ONLOOKER_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
+    public static final List<String> MONITORING_FLAGS = List.of("-Xms16m", "-XX:TieredStopAtLevel=1");
 
     /** The JVM flags that {@code launch.sh} adds for {@code files add}. */
     public static final List<String> FILES_ADD_FLAGS = List.of(
         "-XX:Tier4InvocationThreshold=500000", "-XX:Tier4MinInvocationThreshold=500000", "-XX:Tier4BackEdgeThreshold=5000000");
 
-    private static final List<String> ONLOOKER_PREFIX = List.of("nice", "-n", "19");
+    private static final List<String> MONITORING_PREFIX = List.of("nice", "-n", "19");
     private static final List<String> BACKGROUND_PREFIX = List.of("nice", "-n", "10");
     private static final long READY_TIMEOUT_MS = 60_000;
 
@@ -63,7 +63,7 @@ public final class RunProcesses implements AutoCloseable
     /** Starts a process that has a media driver. If this process dies, the child deletes the run's shared memory directory. */
     ChildProcess startWithCleanup(final String name, final List<String> command) throws RunException
     {
-        return startOther(name, java.asChild(command, directories.shared()), ChildMain.READY, IGNORE);
+        return startProcess(name, java.asChild(command, directories.shared()), ChildMain.READY, IGNORE);
     }
 
     /**
@@ -80,35 +80,35 @@ public final class RunProcesses implements AutoCloseable
         final String name, final List<String> command, final String readyPrefix, final Consumer<String> listener)
         throws RunException
     {
-        return startOther(name, java.asChild(command), readyPrefix, listener);
+        return startProcess(name, java.asChild(command), readyPrefix, listener);
     }
 
     /** Starts a monitoring command such as {@code metrics}, with the priority and JVM flags that the launcher gives it. */
-    public ChildProcess startOnlooker(final String name, final List<String> command) throws RunException
+    public ChildProcess startMonitoring(final String name, final List<String> command) throws RunException
     {
-        final List<String> whole = new ArrayList<>(ONLOOKER_PREFIX);
-        whole.addAll(java.withFlags(ONLOOKER_FLAGS).asChild(command));
+        final List<String> commandLine = new ArrayList<>(MONITORING_PREFIX);
+        commandLine.addAll(java.withFlags(MONITORING_FLAGS).asChild(command));
 
-        return startOther(name, whole, ChildMain.READY, null);
+        return startProcess(name, commandLine, ChildMain.READY, null);
     }
 
     /** Starts a {@code belay} command with further JVM flags. */
     public ChildProcess startWithFlags(final String name, final List<String> flags, final List<String> command)
         throws RunException
     {
-        return startOther(name, java.withFlags(flags).asChild(command), ChildMain.READY, IGNORE);
+        return startProcess(name, java.withFlags(flags).asChild(command), ChildMain.READY, IGNORE);
     }
 
     /** Starts a background service such as {@code files run}, at the priority that the launcher gives it. */
     public ChildProcess startInBackground(final String name, final List<String> command) throws RunException
     {
-        final List<String> whole = new ArrayList<>(BACKGROUND_PREFIX);
-        whole.addAll(java.asChild(command));
+        final List<String> commandLine = new ArrayList<>(BACKGROUND_PREFIX);
+        commandLine.addAll(java.asChild(command));
 
-        return startOther(name, whole, ChildMain.READY, IGNORE);
+        return startProcess(name, commandLine, ChildMain.READY, IGNORE);
     }
 
-    private synchronized ChildProcess startOther(
+    private synchronized ChildProcess startProcess(
         final String name, final List<String> command, final String readyPrefix, final Consumer<String> listener)
         throws RunException
     {
@@ -174,16 +174,17 @@ public final class RunProcesses implements AutoCloseable
     }
 
     /** Starts a {@link ChildMain} process, and passes it an object as a JSON argument. */
-    public ChildProcess talk(final String name, final List<String> command, final Object argument) throws RunException
+    public ChildProcess startWithArgument(final String name, final List<String> command,
+        final Object argument) throws RunException
     {
-        final List<String> whole = new ArrayList<>(command);
-        whole.add(BenchJson.line(argument));
+        final List<String> commandLine = new ArrayList<>(command);
+        commandLine.add(BenchJson.line(argument));
 
-        return startOther(name, whole, ChildProcess.END, null);
+        return startProcess(name, commandLine, ChildProcess.END, null);
     }
 
     /** Like {@link LineProtocol#await}, but a failure aborts the run with a {@link RunException}. */
-    public String hear(final ChildProcess child, final String prefix, final long timeoutNs) throws RunException
+    public String awaitLine(final ChildProcess child, final String prefix, final long timeoutNs) throws RunException
     {
         try
         {
@@ -200,7 +201,7 @@ public final class RunProcesses implements AutoCloseable
     public <T> T result(final ChildProcess child, final Class<T> type, final long timeoutNs)
         throws RunException, InterruptedException
     {
-        final String line = hear(child, ChildMain.DONE, timeoutNs);
+        final String line = awaitLine(child, ChildMain.DONE, timeoutNs);
         awaitDone(child, READY_TIMEOUT_MS);
 
         return BenchJson.ofLine(line, type);
@@ -219,7 +220,7 @@ public final class RunProcesses implements AutoCloseable
         {
             if (child.awaitExit(1000))
             {
-                throw ended(child);
+                throw unexpectedExit(child);
             }
 
             throw new RunException(ExitCodes.NOT_DURABLE, child.name() + " is not ready after " +
@@ -244,7 +245,7 @@ public final class RunProcesses implements AutoCloseable
 
         if (ExitCodes.OK != child.exitCode())
         {
-            throw ended(child);
+            throw unexpectedExit(child);
         }
     }
 
@@ -262,7 +263,7 @@ public final class RunProcesses implements AutoCloseable
             if (!child.isAlive())
             {
                 child.awaitExit(1000);
-                throw ended(child);
+                throw unexpectedExit(child);
             }
         }
     }
@@ -270,7 +271,7 @@ public final class RunProcesses implements AutoCloseable
     /**
      * Returns the exception for a process that has exited unexpectedly, with its exit status and last output.
      */
-    public RunException ended(final ChildProcess child)
+    public RunException unexpectedExit(final ChildProcess child)
     {
         final int code = child.exitCode();
         final boolean isKnown = ExitCodes.USAGE == code || ExitCodes.CORRUPTION == code || ExitCodes.UNREACHABLE == code ||

@@ -52,10 +52,10 @@ final class BookTarget implements ReplayTarget
         return true;
     }
 
-    private CommandException refusal(final ReplayFrame frame, final String words)
+    private CommandException refusal(final ReplayFrame frame, final String problem)
     {
         return new CommandException(ExitCodes.PRECONDITION, "the frame with txid " +
-            Long.toUnsignedString(frame.txid()) + " of market " + names.show(frame.marketId()) + " " + words +
+            Long.toUnsignedString(frame.txid()) + " of market " + names.show(frame.marketId()) + " " + problem +
             "; the sample order books accept only frames written by 'belay demo'");
     }
 

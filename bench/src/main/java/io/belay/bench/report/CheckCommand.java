@@ -63,15 +63,16 @@ public final class CheckCommand implements Callable<Integer>
             return refuse(ex.getMessage());
         }
 
-        if (difference.isApart() || (difference.changes().isEmpty() && difference.losses().isEmpty()))
+        if (difference.hasNoCommonLoad() || (difference.changes().isEmpty() && difference.losses().isEmpty()))
         {
             return refuse("nothing to compare: no load has a valid Belay measurement in both runs");
         }
 
-        if (!difference.foreignness().isEmpty())
+        if (!difference.machineDifferences().isEmpty())
         {
             return refuse("the two runs are from different machines, and at least one did not measure the floor: " +
-                String.join(" ", difference.foreignness()) + " Measure both on one machine, or with 'belay bench compare'");
+                String.join(" ", difference.machineDifferences()) +
+                " Measure both on one machine, or with 'belay bench compare'");
         }
 
         return print(difference) ? ExitCodes.OK : ExitCodes.NEGATIVE;
@@ -80,10 +81,10 @@ public final class CheckCommand implements Callable<Integer>
     private boolean print(final RunDifference difference)
     {
         final PrintWriter out = spec.commandLine().getOut();
-        final List<Change> worse = difference.changes().stream()
+        final List<MetricChange> worse = difference.changes().stream()
             .filter((each) -> each.isRegression(tolerance)).toList();
-        final TextTable<Change> table = new TextTable<>(difference.changes());
-        table.left("what", Change::what).atLeast(WHAT_WIDTH_MIN);
+        final TextTable<MetricChange> table = new TextTable<>(difference.changes());
+        table.left("what", MetricChange::what).atLeast(WHAT_WIDTH_MIN);
         table.right("base", (each) -> value(each, each.base())).width(10);
         table.right("new", (each) -> value(each, each.now())).width(10);
         table.right("change", CheckCommand::percent).width(8);
@@ -109,7 +110,7 @@ public final class CheckCommand implements Callable<Integer>
         return ExitCodes.USAGE;
     }
 
-    private static String value(final Change change, final double value)
+    private static String value(final MetricChange change, final double value)
     {
         return switch (String.valueOf(change.unit()))
         {
@@ -119,13 +120,13 @@ public final class CheckCommand implements Callable<Integer>
         };
     }
 
-    private static String unit(final Change change)
+    private static String unit(final MetricChange change)
     {
         return "ns".equals(change.unit()) || null == change.unit() ? "" : change.unit();
     }
 
     /** Formats the raw change: any decrease is negative, whether it is an improvement or not. */
-    private static String percent(final Change change)
+    private static String percent(final MetricChange change)
     {
         if (0 == change.base())
         {

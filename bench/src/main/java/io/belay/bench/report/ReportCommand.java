@@ -46,7 +46,7 @@ public final class ReportCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        final Merge merge;
+        final MergedRuns merge;
         try
         {
             merge = merged();
@@ -65,9 +65,9 @@ public final class ReportCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    private void write(final Merge merge) throws IOException
+    private void write(final MergedRuns merge) throws IOException
     {
-        final PrintWriter out = output.words(spec.commandLine());
+        final PrintWriter out = output.messageWriter(spec.commandLine());
         output.write(merge.file(), merge.remarks());
         final Headline verdict = Headline.of(new Run(merge.file()));
         out.println(verdict.text());
@@ -79,7 +79,7 @@ public final class ReportCommand implements Callable<Integer>
         out.flush();
     }
 
-    private Merge merged() throws IOException
+    private MergedRuns merged() throws IOException
     {
         final Map<String, BenchFile> runs = new LinkedHashMap<>();
         for (final Path file : files)
@@ -90,6 +90,6 @@ public final class ReportCommand implements Callable<Integer>
             }
         }
 
-        return Merge.of(runs);
+        return MergedRuns.of(runs);
     }
 }

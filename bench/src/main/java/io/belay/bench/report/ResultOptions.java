@@ -32,18 +32,18 @@ public final class ResultOptions
      * @param commandLine the command that has these options.
      * @throws IOException if a result cannot be written to the requested path.
      */
-    public PrintWriter words(final CommandLine commandLine) throws IOException
+    public PrintWriter messageWriter(final CommandLine commandLine) throws IOException
     {
-        PrintWriter words = commandLine.getOut();
+        PrintWriter messageWriter = commandLine.getOut();
         for (final Path result : new Path[]{json, html})
         {
             if (null != result && OutputFile.of(result).isStandardOutput())
             {
-                words = commandLine.getErr();
+                messageWriter = commandLine.getErr();
             }
         }
 
-        return words;
+        return messageWriter;
     }
 
     /**
@@ -61,7 +61,7 @@ public final class ResultOptions
         }
         if (null != html)
         {
-            new Page(file, remarks).write(html);
+            new HtmlReport(file, remarks).write(html);
         }
         if (null != hgrm)
         {

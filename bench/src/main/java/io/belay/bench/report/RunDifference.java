@@ -25,12 +25,12 @@ final class RunDifference
 
     private final Run base;
     private final Run now;
-    private final List<Change> changes = new ArrayList<>();
+    private final List<MetricChange> changes = new ArrayList<>();
     private final List<String> losses = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
     private int comparedLoads;
     private boolean isRelative;
-    private boolean isPlain;
+    private boolean isAbsolute;
 
     RunDifference(final BenchFile base, final BenchFile now)
     {
@@ -48,13 +48,13 @@ final class RunDifference
     }
 
     /** Returns the changes of all metrics that both runs have. */
-    List<Change> changes()
+    List<MetricChange> changes()
     {
         return changes;
     }
 
     /** Returns whether the base run measured Belay but the runs have no such load in common. */
-    boolean isApart()
+    boolean hasNoCommonLoad()
     {
         return 0 == comparedLoads && losses.isEmpty() &&
             base.series().stream().anyMatch((each) -> each.system().startsWith("belay"));
@@ -63,9 +63,9 @@ final class RunDifference
     /**
      * Returns the CPU differences that make absolute results incomparable; empty if results are compared relative to the floor.
      */
-    List<String> foreignness()
+    List<String> machineDifferences()
     {
-        return isRelative ? List.of() : otherProcessors();
+        return isRelative ? List.of() : cpuDifferences();
     }
 
     /**
@@ -118,13 +118,13 @@ final class RunDifference
         final double nowRatio = now.timePerFloor(after, value);
         if (Double.isNaN(baseRatio) || Double.isNaN(nowRatio))
         {
-            isPlain = true;
-            changes.add(new Change(what, "ns", before.median(value), after.median(value), true));
+            isAbsolute = true;
+            changes.add(new MetricChange(what, "ns", before.median(value), after.median(value), true));
         }
         else
         {
             isRelative = true;
-            changes.add(new Change(what, "x floor", baseRatio, nowRatio, true));
+            changes.add(new MetricChange(what, "x floor", baseRatio, nowRatio, true));
         }
     }
 
@@ -143,12 +143,12 @@ final class RunDifference
         final double nowRatio = now.ratePerFloor(after);
         if (Double.isNaN(baseRatio) || Double.isNaN(nowRatio))
         {
-            changes.add(new Change(
+            changes.add(new MetricChange(
                 what + ": rate", "/s", before.median(Measurement::rate), after.median(Measurement::rate), false));
         }
         else
         {
-            changes.add(new Change(what + ": rate", "per floor", baseRatio, nowRatio, false));
+            changes.add(new MetricChange(what + ": rate", "per floor", baseRatio, nowRatio, false));
         }
     }
 
@@ -161,7 +161,7 @@ final class RunDifference
             if (after.containsKey(name) && !name.startsWith(Goals.CLUSTER_PREFIX))
             {
                 final String unit = figures.get(0).unit();
-                changes.add(new Change(name, unit,
+                changes.add(new MetricChange(name, unit,
                     PerRound.median(figures, Figure::value), PerRound.median(after.get(name), Figure::value),
                     !unit.endsWith("/s"),
                     name.contains(Goals.ALLOCATED_PREFIX) || name.endsWith(Goals.ALLOCATION_MEAN) ? ALLOCATED_NEGLIGIBLE : 0));
@@ -174,21 +174,21 @@ final class RunDifference
         return file.figures().stream().collect(Collectors.groupingBy(Figure::name, TreeMap::new, Collectors.toList()));
     }
 
-    private List<String> otherProcessors()
+    private List<String> cpuDifferences()
     {
-        return Surroundings.differences(
-            Surroundings.PROCESSORS, "the base", base.file().environment(), "the new run", now.file().environment());
+        return EnvironmentDifferences.differences(
+            EnvironmentDifferences.CPUS, "the base", base.file().environment(), "the new run", now.file().environment());
     }
 
     private void addRemarks()
     {
-        remarks.addAll(otherProcessors());
+        remarks.addAll(cpuDifferences());
         if (isRelative)
         {
             remarks.add("Latencies are ratios to the floor of the same round (x floor). Rates are responses per p50 of the " +
                 "floor (per floor).");
         }
-        if (isPlain)
+        if (isAbsolute)
         {
             remarks.add("At least one run did not measure the floor, so absolute values are compared. They depend on the " +
                 "machine as much as on Belay.");

@@ -11,13 +11,13 @@ import static io.belay.bench.result.Bounds.atMost;
 public final class FanoutGoals
 {
     /** System name: Belay without readers. */
-    public static final String CALM = "belay";
+    public static final String NO_READERS = "belay";
     /** System name: Belay with 16 live readers and one that has stopped polling. */
-    public static final String CROWD = "belay-16-readers";
+    public static final String SIXTEEN_READERS = "belay-16-readers";
     /** System name: Belay with four live readers. */
-    public static final String FEW = "belay-4-readers";
+    public static final String FOUR_READERS = "belay-4-readers";
     /** System name: Belay with one live reader. */
-    public static final String ONE = "belay-1-reader";
+    public static final String ONE_READER = "belay-1-reader";
     /** System name: the latency from commit at the owner to delivery at that single reader. */
     public static final String TRIP = "belay-commit-to-reader";
     /** System name: a shared memory round trip with the same idle strategy as the readers. */
@@ -53,10 +53,11 @@ public final class FanoutGoals
 
         return List.of(
             results.ratio("p50 of acks at 5,000/s, with 16 readers and a stopped one", atMost(1.15, 1.05),
-                results.latencyRatio(CROWD, CALM, Measurement::p50Ns)),
+                results.latencyRatio(SIXTEEN_READERS, NO_READERS, Measurement::p50Ns)),
             results.ratio("p99 of acks at 5,000/s, with 16 readers and a stopped one", atMost(1.3, 1.1),
-                results.latencyRatio(CROWD, CALM, Measurement::p99Ns)),
-            results.ratio("frames/s, 256 in flight, with 4 readers", atLeast(0.9, 0.97), results.rateRatio(FEW, CALM)),
+                results.latencyRatio(SIXTEEN_READERS, NO_READERS, Measurement::p99Ns)),
+            results.ratio("frames/s, 256 in flight, with 4 readers", atLeast(0.9, 0.97),
+            results.rateRatio(FOUR_READERS, NO_READERS)),
             results.ratio("p50 from commit to reader, one in flight, against one way over Aeron IPC", atMost(1.5, 1),
                 trips.dividedBy(results.loop(ECHO, true, (each) -> each.p50Ns() / 2.0))),
             againstReplay(results),

@@ -24,9 +24,9 @@ public final class Goals
     /** System name: Belay in its default configuration, to which the goals apply. */
     public static final String BELAY = "belay";
     /** System name: Belay with a client that requests early acknowledgements. */
-    public static final String HELD_SYSTEM = "belay-held";
+    public static final String EARLY_ACK_SYSTEM = "belay-held";
     /** Metric name: the median latency of early acknowledgements, in nanoseconds. */
-    public static final String HELD_P50 = "held.p50";
+    public static final String EARLY_ACK_P50 = "held.p50";
     /** Metric name: context switches of driver, nodes and client per append, with 1 in flight. */
     public static final String SWITCHES = "switches";
     /** System name: Belay with the settings of {@code --variant}. No goal applies to it. */

@@ -13,14 +13,14 @@ import static io.belay.bench.result.Bounds.atMost;
 public final class LinkGoals
 {
     /** System name: Belay with encrypted links. */
-    public static final String SEALED = "belay-sealed";
+    public static final String ENCRYPTED = "belay-sealed";
     /** System name: the baseline with encrypted links. */
-    public static final String BASELINE_SEALED = "baseline-sealed";
+    public static final String BASELINE_ENCRYPTED = "baseline-sealed";
     /** System name: the encrypted system while its owner receives unauthenticated datagrams. */
     public static final String FLOODED = "belay-flooded";
 
     /** System name: the encrypted system while the same datagrams go to an unrelated socket. */
-    public static final String BESIDE_FLOOD = "belay-beside-flood";
+    public static final String UNRELATED_FLOOD = "belay-beside-flood";
 
     /** Appended to a system's name to form the metric for unauthenticated datagrams sent per second. */
     public static final String FLOOD_RATE = ".flood.rate";
@@ -40,15 +40,15 @@ public final class LinkGoals
 
         return List.of(
             results.ratio("p50 of acks at 5,000/s, sealed against plain", atMost(1.25, 1.1),
-                results.latencyRatio(SEALED, Goals.BELAY, Measurement::p50Ns)),
+                results.latencyRatio(ENCRYPTED, Goals.BELAY, Measurement::p50Ns)),
             results.ratio("p99 of acks at 5,000/s, sealed against plain", atMost(1.5, 1.15),
-                results.latencyRatio(SEALED, Goals.BELAY, Measurement::p99Ns)),
+                results.latencyRatio(ENCRYPTED, Goals.BELAY, Measurement::p99Ns)),
             results.ratio("frames/s, 256 in flight, sealed against plain", atLeast(0.75, 0.9),
-                results.rateRatio(SEALED, Goals.BELAY)),
+                results.rateRatio(ENCRYPTED, Goals.BELAY)),
             results.ratio("p99 of acks under 50,000 foreign datagrams/s, against none", atMost(2, 1.3),
-                results.latencyRatio(FLOODED, SEALED, Measurement::p99Ns)),
+                results.latencyRatio(FLOODED, ENCRYPTED, Measurement::p99Ns)),
             results.goal("p99 under 50,000 foreign datagrams/s, against an unrelated socket", "x", atMost(2, 1.2),
-                isTooWeak ? new PerRound(Map.of()) : results.latencyRatio(FLOODED, BESIDE_FLOOD, Measurement::p99Ns),
+                isTooWeak ? new PerRound(Map.of()) : results.latencyRatio(FLOODED, UNRELATED_FLOOD, Measurement::p99Ns),
                 isTooWeak ? String.format(Locale.ROOT, "only %,.0f datagrams/s were sent", sent) : Results.NOT_MEASURED));
     }
 
@@ -57,8 +57,8 @@ public final class LinkGoals
     {
         return List.of(
             results.ratio("p50 of acks at 5,000/s, sealed against the baseline sealed", atMost(1.05, 1.02),
-                results.latencyRatio(SEALED, BASELINE_SEALED, Measurement::p50Ns)),
+                results.latencyRatio(ENCRYPTED, BASELINE_ENCRYPTED, Measurement::p50Ns)),
             results.ratio("frames/s, 256 in flight, sealed against the baseline sealed", atLeast(0.95, 0.98),
-                results.rateRatio(SEALED, BASELINE_SEALED)));
+                results.rateRatio(ENCRYPTED, BASELINE_ENCRYPTED)));
     }
 }

@@ -11,9 +11,9 @@ import static io.belay.bench.result.Bounds.atMost;
 public final class RecoveryGoals
 {
     /** System name: Belay running degraded (W=1) while its standby is down. */
-    public static final String CALM = "belay-alone";
+    public static final String DEGRADED = "belay-alone";
     /** System name: Belay while its standby is catching up. */
-    public static final String BUSY = "belay-catch-up";
+    public static final String CATCHING_UP = "belay-catch-up";
     /** Metric name: frames per second of the standby's catch-up. */
     public static final String CATCH_UP = "catch-up.rate";
     /** Metric name: frames per second of a replay that only reads and validates. */
@@ -35,7 +35,7 @@ public final class RecoveryGoals
                 atLeast(0.5, 1), CATCH_UP, REPLAY_AERON),
             results.ratio("the same against a replay that only reads and checks them", atLeast(0.5, 1), CATCH_UP, REPLAY),
             results.ratio("p99 of live appends beside a catch-up, against without", atMost(2, 1.2),
-                results.latencyRatio(BUSY, CALM, Measurement::p99Ns)),
+                results.latencyRatio(CATCHING_UP, DEGRADED, Measurement::p99Ns)),
             results.goal("restart of an owner after a kill, until its market is live on two disks", "s", atMost(3, 2), RESTART));
     }
 }

@@ -29,16 +29,16 @@ public record Results(List<Measurement> measurements, List<Figure> figures, bool
     }
 
     /** Returns each round's largest value among the metrics whose name matches. */
-    PerRound largest(final Predicate<String> isMeant)
+    PerRound largest(final Predicate<String> filter)
     {
-        return new PerRound(figures.stream().filter((each) -> isMeant.test(each.name()))
+        return new PerRound(figures.stream().filter((each) -> filter.test(each.name()))
             .collect(Collectors.toMap(Figure::round, Figure::value, Math::max, TreeMap::new)));
     }
 
     /** Returns the valid and invalid measurements of one system under the matching loads. */
-    public List<Measurement> of(final String system, final Predicate<Load> isMeant)
+    public List<Measurement> of(final String system, final Predicate<Load> filter)
     {
-        return measurements.stream().filter((each) -> system.equals(each.system()) && isMeant.test(each.load())).toList();
+        return measurements.stream().filter((each) -> system.equals(each.system()) && filter.test(each.load())).toList();
     }
 
     /**

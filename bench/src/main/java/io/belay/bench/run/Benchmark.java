@@ -58,7 +58,7 @@ public abstract class Benchmark implements Callable<Integer>
     @Override
     public final Integer call() throws IOException, InterruptedException
     {
-        final BenchScreen screen = new BenchScreen(output.words(spec.commandLine()), showsStages());
+        final BenchScreen screen = new BenchScreen(output.messageWriter(spec.commandLine()), showsStages());
         quick.applyTo(spec.commandLine());
         try
         {

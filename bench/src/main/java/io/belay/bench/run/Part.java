@@ -22,7 +22,7 @@ public interface Part<M>
      * Runs the measurements. The two sides of a ratio alternate in going first, so that drift in the machine's speed affects both
      * equally.
      */
-    void measure(M machines, Notes notes, int rounds) throws RunException, IOException, InterruptedException;
+    void measure(M machines, PartRecorder notes, int rounds) throws RunException, IOException, InterruptedException;
 
     List<Goal> goals(Findings found);
 }

@@ -75,7 +75,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
         final int failureCount = found.failures().size();
         try (LocalCluster site = new LocalCluster(found.directory().resolve(part.name()), false))
         {
-            part.measure(machines.apply(site, system.settings("wait", 2)), new Notes(found, found.failures()), rounds);
+            part.measure(machines.apply(site, system.settings("wait", 2)), new PartRecorder(found, found.failures()), rounds);
             if (found.failures().size() == failureCount) // After a failure, keep the logs for diagnosis.
             {
                 site.discard();

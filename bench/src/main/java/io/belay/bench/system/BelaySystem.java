@@ -9,11 +9,11 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 import io.belay.bench.fanout.ReadResult;
-import io.belay.bench.fanout.Readers;
+import io.belay.bench.fanout.ReaderProcess;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LoadedSystem;
-import io.belay.bench.process.Loader;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -63,7 +63,7 @@ public final class BelaySystem
      * @param plans   the loads that it will run.
      * @param readers readers that connect before the first measured load and need the commit times; null for none.
      */
-    public LoadedSystem load(final String name, final int round, final List<LoadPlan> plans, final Readers readers)
+    public LoadedSystem load(final String name, final int round, final List<LoadPlan> plans, final ReaderProcess readers)
         throws RunException
     {
         final Map<String, String> options = new TreeMap<>();
@@ -73,14 +73,14 @@ public final class BelaySystem
             options.put(BelayTarget.OPTION_READ, readers.readFile().toString());
         }
 
-        return new WatchedLoad(
+        return new MonitoredLoad(
             name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), options), cluster, settings);
     }
 
     /** Starts a load generator, without readers, whose client batches its appends. */
     public LoadedSystem loadInBatches(final String name, final int round, final List<LoadPlan> plans) throws RunException
     {
-        return new WatchedLoad(
+        return new MonitoredLoad(
             name, round, plans, loader(name, round, plans, JavaCommand.ofThisProcess(), BATCHING), cluster, settings);
     }
 
@@ -90,7 +90,7 @@ public final class BelaySystem
         return new ComparedLoad(name, plans, loader(name, 1, plans, client.pausable(), BATCHING), cluster, settings);
     }
 
-    private Loader loader(
+    private LoadProcessHandle loader(
         final String name, final int round, final List<LoadPlan> plans, final JavaCommand java, final Map<String, String> more)
         throws RunException
     {
@@ -98,7 +98,7 @@ public final class BelaySystem
         options.put(BelayTarget.OPTION_MARKETS, Integer.toString(settings.markets()));
         options.put(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(most(plans, LoadPlan::inFlight)));
 
-        return new Loader(processes, "load", java.running(BelayTarget.class, List.of()),
+        return new LoadProcessHandle(processes, "load", java.running(BelayTarget.class, List.of()),
             processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options));
     }
 
@@ -114,9 +114,9 @@ public final class BelaySystem
      * @param stopped number of additional readers that consume a few frames and then stop polling.
      * @return the readers, which the caller must close.
      */
-    public Readers follow(final int live, final int stopped) throws RunException
+    public ReaderProcess follow(final int live, final int stopped) throws RunException
     {
-        return new Readers(processes, directories, marketName(0), live, stopped, 0);
+        return new ReaderProcess(processes, directories, marketName(0), live, stopped, 0);
     }
 
     /**
@@ -136,7 +136,7 @@ public final class BelaySystem
                 " has no frames");
         }
 
-        try (Readers readers = new Readers(processes, directories, marketName(0), 1, 0, lastTxid))
+        try (ReaderProcess readers = new ReaderProcess(processes, directories, marketName(0), 1, 0, lastTxid))
         {
             readers.begin();
             final ReadResult result = readers.result();

@@ -9,10 +9,10 @@ import java.util.Map;
 import io.belay.bench.fanout.FrameTimes;
 import io.belay.bench.latency.StageTimes;
 import io.belay.bench.load.AllocationMeter;
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
-import io.belay.bench.load.Idles;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadIdleStrategies;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.LoadProcess;
@@ -56,7 +56,7 @@ public final class BelayTarget implements Target, OutcomeHandler
     static final String OPTION_READ = "readTimes";
 
     private static final long LIVE_TIMEOUT_NS = 60_000_000_000L;
-    private static final long LOOK_NS = 2_000_000;
+    private static final long POLL_INTERVAL_NS = 2_000_000;
     private static final int WINDOW_MAX = 8192;
 
     /** Above this many in flight, stage times are sampled: recording all would cost Belay CPU time that no peer spends. */
@@ -65,9 +65,9 @@ public final class BelayTarget implements Target, OutcomeHandler
     /** A prime, so that samples fall on every position of a batch. */
     private static final int STAGE_SAMPLE_INTERVAL = 61;
 
-    private final AnswerListener answers;
+    private final CompletionListener listener;
     private final StageTimes stages = new StageTimes();
-    private final Histogram heldTimes = HistogramText.empty();
+    private final Histogram earlyAckTimes = HistogramText.empty();
     private final List<BenchFile.Figure> figures = new ArrayList<>();
     private final UnsafeBuffer payload;
     private final int round;
@@ -88,9 +88,9 @@ public final class BelayTarget implements Target, OutcomeHandler
     private int bytes;
     private int marketCount;
 
-    private BelayTarget(final ChildSpec spec, final AnswerListener answers)
+    private BelayTarget(final ChildSpec spec, final CompletionListener listener)
     {
-        this.answers = answers;
+        this.listener = listener;
         this.round = spec.round();
         payload = new UnsafeBuffer(new byte[spec.bytes()]);
         final BelayClient.Context context = new BelayClient.Context()
@@ -101,13 +101,13 @@ public final class BelayTarget implements Target, OutcomeHandler
             .outcomeTimeoutNs(LIVE_TIMEOUT_NS)
             .connectTimeoutNs(LIVE_TIMEOUT_NS)
             .outcomeHandler(this);
-        if (Goals.HELD_SYSTEM.equals(spec.system()))
+        if (Goals.EARLY_ACK_SYSTEM.equals(spec.system()))
         {
             context.heldHandler(this::onHeld);
         }
 
         batchesAppends = 1 == spec.number(OPTION_BATCH, 0) && enableBatching(context);
-        final IdleStrategy idle = Idles.of(spec.idle());
+        final IdleStrategy idle = LoadIdleStrategies.of(spec.idle());
         client = BelayClient.connect(null == idle ? context : context.idleStrategy(idle));
         markets = new Market[(int)spec.number(OPTION_MARKETS, 1)];
         final boolean isRead = spec.options().containsKey(OPTION_READ);
@@ -201,10 +201,10 @@ public final class BelayTarget implements Target, OutcomeHandler
 
     private void onHeld(final Held held)
     {
-        final long dueNs = isMeasured ? answers.dueNs(held.clientSequence() - sequenceOfIdZero) : 0;
+        final long dueNs = isMeasured ? listener.dueNs(held.clientSequence() - sequenceOfIdZero) : 0;
         if (isMeasured && dueNs - windowStartNs >= 0)
         {
-            heldTimes.recordValue(Math.min(System.nanoTime() - dueNs, HistogramText.VALUE_NS_MAX));
+            earlyAckTimes.recordValue(Math.min(System.nanoTime() - dueNs, HistogramText.VALUE_NS_MAX));
         }
     }
 
@@ -219,12 +219,12 @@ public final class BelayTarget implements Target, OutcomeHandler
         final long id = outcome.clientSequence() - sequenceOfIdZero;
         if (!outcome.isDurable())
         {
-            answers.onFailed(id, outcome.toString());
+            listener.onFailed(id, outcome.toString());
             return;
         }
 
-        final long dueNs = answers.dueNs(id);
-        if (answers.onAnswered(id))
+        final long dueNs = listener.dueNs(id);
+        if (listener.onCompleted(id))
         {
             if (!samplesStages || 0 == id % STAGE_SAMPLE_INTERVAL)
             {
@@ -233,7 +233,7 @@ public final class BelayTarget implements Target, OutcomeHandler
 
             if (null != committed)
             {
-                committed.note(outcome.txid(), outcome.outcomeTimeNs());
+                committed.recordTime(outcome.txid(), outcome.outcomeTimeNs());
             }
         }
     }
@@ -247,7 +247,7 @@ public final class BelayTarget implements Target, OutcomeHandler
         }
 
         stages.reset();
-        heldTimes.reset();
+        earlyAckTimes.reset();
         windowStartNs = System.nanoTime() + plan.warmupNs();
         isLoaded = true;
         isMeasured = plan.windowNs() > 0;
@@ -271,7 +271,7 @@ public final class BelayTarget implements Target, OutcomeHandler
                 throw new LoadException("timed out waiting for the readers to connect");
             }
 
-            client.await(LOOK_NS);
+            client.await(POLL_INTERVAL_NS);
         }
     }
 
@@ -279,10 +279,11 @@ public final class BelayTarget implements Target, OutcomeHandler
     public void endLoad()
     {
         isMeasured = false;
-        if (heldTimes.getTotalCount() > 0)
+        if (earlyAckTimes.getTotalCount() > 0)
         {
-            figures.add(new BenchFile.Figure(Goals.HELD_P50, round + figures.size(), heldTimes.getValueAtPercentile(50), "ns",
-                String.format(Locale.ROOT, "p50 of early acknowledgements; p99 %,d", heldTimes.getValueAtPercentile(99))));
+            figures.add(new BenchFile.Figure(Goals.EARLY_ACK_P50, round + figures.size(), earlyAckTimes.getValueAtPercentile(50),
+                "ns",
+                String.format(Locale.ROOT, "p50 of early acknowledgements; p99 %,d", earlyAckTimes.getValueAtPercentile(99))));
         }
     }
 
@@ -295,10 +296,10 @@ public final class BelayTarget implements Target, OutcomeHandler
     @Override
     public List<BenchFile.Figure> figures()
     {
-        if (allocated.looks() > 0)
+        if (allocated.sampleCount() > 0)
         {
             figures.add(new BenchFile.Figure("allocated.client", round, allocated.median(), "B/append",
-                String.format(Locale.ROOT, "client's thread, median of %d samples", allocated.looks())));
+                String.format(Locale.ROOT, "client's thread, median of %d samples", allocated.sampleCount())));
         }
 
         return figures;

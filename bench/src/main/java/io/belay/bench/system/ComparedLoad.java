@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LoadedSystem;
-import io.belay.bench.process.Loader;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
@@ -30,7 +30,7 @@ final class ComparedLoad implements LoadedSystem
 
     private final String name;
     private final List<LoadPlan> plans;
-    private final Loader loader;
+    private final LoadProcessHandle loader;
     private final LocalCluster cluster;
     private final BelaySettings settings;
     private final List<Figure> figures = new ArrayList<>();
@@ -39,7 +39,7 @@ final class ComparedLoad implements LoadedSystem
     private int rounds;
 
     ComparedLoad(
-        final String name, final List<LoadPlan> plans, final Loader loader, final LocalCluster cluster,
+        final String name, final List<LoadPlan> plans, final LoadProcessHandle loader, final LocalCluster cluster,
         final BelaySettings settings)
     {
         this.name = name;
@@ -91,10 +91,10 @@ final class ComparedLoad implements LoadedSystem
         final DeviceBytes device = new DeviceBytes(Path.of("/proc"), cluster.nodePids());
         device.awaitQuiet();
         device.begin();
-        final Allocations.Total allocated = new Allocations(1, cluster).total();
+        final NodeAllocationMeter.Total allocated = new NodeAllocationMeter(1, cluster).total();
         for (int round = 1; round <= rounds; round++)
         {
-            final WatchedLoad watched = new WatchedLoad(name, round, List.of(plan), loader, cluster, settings);
+            final MonitoredLoad watched = new MonitoredLoad(name, round, List.of(plan), loader, cluster, settings);
             final Measurement found = watched.run(plan);
             if (!found.valid())
             {
@@ -122,7 +122,7 @@ final class ComparedLoad implements LoadedSystem
         final ChildResult client = loader.end();
         for (final Figure each : client.figures())
         {
-            if (!Goals.HELD_P50.equals(each.name()))
+            if (!Goals.EARLY_ACK_P50.equals(each.name()))
             {
                 // One value covers all of the client's loads. It is repeated for every round, or the median would hide it.
                 allocationRounds.forEach((round) -> add(each, round));

@@ -15,7 +15,7 @@ import io.belay.bench.result.Goals;
  */
 final class IdleNodes
 {
-    private static final long LOOK_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
     private static final long SETTLE_MS_MAX = 10_000;
     private static final double QUIET_CPU = 0.1;
     private static final long WINDOW_MS = 3_000;
@@ -32,9 +32,9 @@ final class IdleNodes
     static List<Figure> measure(final int round, final int memorySamples, final List<Long> pids) throws InterruptedException
     {
         int quiet = 0;
-        for (long waitedMs = 0; quiet < 3 && waitedMs < SETTLE_MS_MAX; waitedMs += LOOK_MS)
+        for (long waitedMs = 0; quiet < 3 && waitedMs < SETTLE_MS_MAX; waitedMs += POLL_INTERVAL_MS)
         {
-            quiet = cpu(pids, LOOK_MS) < QUIET_CPU ? quiet + 1 : 0;
+            quiet = cpu(pids, POLL_INTERVAL_MS) < QUIET_CPU ? quiet + 1 : 0;
         }
 
         final List<Figure> figures = new ArrayList<>();

@@ -2,9 +2,9 @@ package io.belay.bench.trade;
 
 import java.util.SplittableRandom;
 
+import io.belay.bench.flow.EventSchedule;
 import io.belay.bench.flow.MarketFlows;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.flow.Pace;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Orders
 {
     private final MarketFlows flows;
-    private final Pace pace;
+    private final EventSchedule schedule;
     private final long lateNsMax;
     private final SplittableRandom random;
     private final UnsafeBuffer bytes;
@@ -28,17 +28,17 @@ final class Orders
      * Creates the supplier.
      *
      * @param flows     the order flows of the markets.
-     * @param pace      the schedule of the events.
+     * @param schedule      the schedule of the events.
      * @param lateNsMax the maximum lag. If an event is later than this, the rest of the schedule is shifted. With 0, the schedule
      *                  is never shifted.
      * @param lengthMax the maximum payload length. If this exceeds the length of an event, one payload in eight is padded to a
      *                  random length.
      * @param seed      the seed for the padding lengths.
      */
-    Orders(final MarketFlows flows, final Pace pace, final long lateNsMax, final int lengthMax, final long seed)
+    Orders(final MarketFlows flows, final EventSchedule schedule, final long lateNsMax, final int lengthMax, final long seed)
     {
         this.flows = flows;
-        this.pace = pace;
+        this.schedule = schedule;
         this.lateNsMax = lateNsMax;
         random = new SplittableRandom(seed);
         bytes = new UnsafeBuffer(new byte[lengthMax]);
@@ -55,7 +55,7 @@ final class Orders
     {
         if (!isReady)
         {
-            take(isLong);
+            prepareNext(isLong);
         }
 
         final long lateNs = nowNs - dueNs;
@@ -66,7 +66,7 @@ final class Orders
         return dueNs - nowNs <= 0;
     }
 
-    private void take(final boolean isLong)
+    private void prepareNext(final boolean isLong)
     {
         flows.advance();
         flows.event().copyTo(bytes, 0);
@@ -78,7 +78,7 @@ final class Orders
             bytes.putByte(i, (byte)(number() * 31 + i));
         }
 
-        dueNs = startNs + pace.dueNs(count++, flows.timeNs());
+        dueNs = startNs + schedule.dueNs(count++, flows.timeNs());
         isReady = true;
     }
 
@@ -92,9 +92,9 @@ final class Orders
      * Returns the time from which latency is measured. On a fixed schedule this is the scheduled time, however late the event is
      * sent, which avoids coordinated omission.
      */
-    long sinceNs(final long nowNs)
+    long latencyStartNs(final long nowNs)
     {
-        return 0 == lateNsMax && pace.isOpenLoop() ? dueNs : nowNs;
+        return 0 == lateNsMax && schedule.isOpenLoop() ? dueNs : nowNs;
     }
 
     long dueNs()

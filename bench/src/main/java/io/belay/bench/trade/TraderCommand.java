@@ -11,12 +11,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.audit.History;
+import io.belay.bench.flow.EventSchedule;
 import io.belay.bench.flow.GeneratedFlow;
 import io.belay.bench.flow.LobsterFile;
 import io.belay.bench.flow.LobsterFlow;
 import io.belay.bench.flow.MarketFlows;
 import io.belay.bench.flow.OrderFlow;
-import io.belay.bench.flow.Pace;
 import io.belay.bench.latency.LatencyLog;
 import io.belay.cli.common.SubCommand;
 import io.belay.client.Outcome;
@@ -42,7 +42,7 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
 
     @Option(names = "--place", required = true, split = ",", description = "Nodes and their media driver directories, as " +
         "NODE=DIR, in the order in which they are tried.")
-    private Map<String, String> places;
+    private Map<String, String> nodes;
 
     @Option(names = "--market", required = true, split = ",", description = "Markets to append to, on whichever node owns them.")
     private List<String> markets;
@@ -93,15 +93,15 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
     /**
      * Returns the arguments of {@code belay} that start a trading process. The caller may add options to the list.
      *
-     * @param places the value of {@code --place}.
+     * @param nodes the value of {@code --place}.
      * @param orders a LOBSTER message file, or null for synthetic events.
      */
     public static List<String> arguments(
-        final String places, final List<String> markets, final Path history, final long seed, final double rate,
+        final String nodes, final List<String> markets, final Path history, final long seed, final double rate,
         final Path orders)
     {
         final List<String> arguments = new ArrayList<>(List.of(
-            "trader", "--place=" + places, "--market=" + String.join(",", markets), "--history=" + history, "--seed=" + seed,
+            "trader", "--place=" + nodes, "--market=" + String.join(",", markets), "--history=" + history, "--seed=" + seed,
             "--rate=" + rate));
         if (null != orders)
         {
@@ -119,8 +119,8 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         {
             final long burstNs = TimeUnit.MILLISECONDS.toNanos(burstMs);
             final TradingProcess trader = new TradingProcess(
-                new Places(places, isResending, isBatching, 0 == burstNs), markets,
-                new Orders(flows(), pace(), 2 * burstNs, history.lengthMax(), seed),
+                new TraderConnector(nodes, isResending, isBatching, 0 == burstNs), markets,
+                new Orders(flows(), schedule(), 2 * burstNs, history.lengthMax(), seed),
                 history, (outcome, dueNs) -> measure(latencies, outcome, dueNs), burstNs);
             if (null != latencies)
             {
@@ -173,9 +173,9 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         return refused;
     }
 
-    private Pace pace()
+    private EventSchedule schedule()
     {
-        return isAsap ? Pace.asap() : speed > 0 ? Pace.ownTimes(speed) : Pace.even(rate);
+        return isAsap ? EventSchedule.asap() : speed > 0 ? EventSchedule.recordedTimes(speed) : EventSchedule.fixedRate(rate);
     }
 
     /** Creates one flow per market: either from the same file, or generated from a separate seed. */

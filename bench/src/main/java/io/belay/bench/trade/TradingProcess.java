@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ObjLongConsumer;
 
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import io.belay.bench.audit.History;
 import io.belay.bench.book.Books;
 import io.belay.bench.flow.OrderEvent;
@@ -35,33 +35,33 @@ final class TradingProcess implements OutcomeHandler
     private static final long PAUSE_NS = 5_000_000L;
     private static final long BLOCKED_WAIT_NS = 1_000_000L;
 
-    private final Places places;
+    private final TraderConnector connector;
     private final List<String> names;
     private final Orders orders;
     private final History history;
     private final ObjLongConsumer<Outcome> listener;
     private final long burstNs;
     private final Books books;
-    private final BitSet dormant = new BitSet();
-    private final UnsafeBuffer kept;
+    private final BitSet unconfirmedMarkets = new BitSet();
+    private final UnsafeBuffer payload;
     private final OrderEvent event = new OrderEvent();
     private final Crc32c crc = new Crc32c();
-    private OpenAppends open;
+    private UnresolvedAppends unresolved;
     private BelayClient client;
     private List<Market> markets;
     private long resentCount;
     private long pausedUntilNs = System.nanoTime();
     private long refusedSinceNs;
-    private boolean isElsewhere;
-    private boolean hasSentAgain;
+    private boolean shouldSwitchNode;
+    private boolean hasRetried;
     private boolean hasBegun;
-    private boolean isAheadOfPace;
+    private boolean isAheadOfSchedule;
     private Outcome refused;
 
     /**
      * Creates the process.
      *
-     * @param places   connects to the nodes.
+     * @param connector   connects to the nodes.
      * @param names    the names of the markets.
      * @param orders   supplies the payloads.
      * @param history  the history to write to, which may contain the appends of an earlier process.
@@ -69,18 +69,18 @@ final class TradingProcess implements OutcomeHandler
      * @param burstNs  how long to sleep when idle; 0 to wake for the next outcome or event.
      */
     TradingProcess(
-        final Places places, final List<String> names, final Orders orders, final History history,
+        final TraderConnector connector, final List<String> names, final Orders orders, final History history,
         final ObjLongConsumer<Outcome> listener, final long burstNs)
     {
-        this.places = places;
+        this.connector = connector;
         this.names = names;
         this.orders = orders;
         this.history = history;
         this.listener = listener;
         this.burstNs = burstNs;
         books = new Books(names);
-        kept = new UnsafeBuffer(new byte[history.lengthMax()]);
-        dormant.set(0, 0 == history.count() ? names.size() : 0);
+        payload = new UnsafeBuffer(new byte[history.lengthMax()]);
+        unconfirmedMarkets.set(0, 0 == history.count() ? names.size() : 0);
     }
 
     /**
@@ -89,7 +89,7 @@ final class TradingProcess implements OutcomeHandler
      */
     Outcome run()
     {
-        while (!isOver())
+        while (!isFinished())
         {
             try
             {
@@ -105,26 +105,26 @@ final class TradingProcess implements OutcomeHandler
                 disconnect();
             }
 
-            places.goOn();
+            connector.selectNextNode();
         }
 
-        history.sum(new History.Sum(resentCount, books.stateHash(), books.orderCount()));
+        history.totals(new History.Totals(resentCount, books.stateHash(), books.orderCount()));
 
         return refused;
     }
 
-    private boolean isOver()
+    private boolean isFinished()
     {
-        return null != refused || History.Wish.END == history.wish();
+        return null != refused || History.Instruction.END == history.instruction();
     }
 
     private void connect()
     {
-        isElsewhere = false;
-        hasSentAgain = false;
+        shouldSwitchNode = false;
+        hasRetried = false;
         refusedSinceNs = 0;
-        open = new OpenAppends(history);
-        client = places.connect(history, this);
+        unresolved = new UnresolvedAppends(history);
+        client = connector.connect(history, this);
         markets = names.stream().map(client::market).toList();
         history.connected();
     }
@@ -138,26 +138,27 @@ final class TradingProcess implements OutcomeHandler
             client = null;
         }
 
-        history.isAtRest(open.isEmpty());
+        history.isIdle(unresolved.isEmpty());
     }
 
     private void trade()
     {
-        while (client.isUsable() && !isElsewhere && !isOver())
+        while (client.isUsable() && !shouldSwitchNode && !isFinished())
         {
             int work = client.poll();
-            isAheadOfPace = false;
-            final History.Wish wish = history.wish();
-            final boolean isResting = History.Wish.REST == wish || history.isEnough();
-            history.isAtRest(isResting && open.isEmpty());
+            isAheadOfSchedule = false;
+            final History.Instruction instruction = history.instruction();
+            final boolean isPaused = History.Instruction.REST == instruction || history.isLimitReached();
+            history.isIdle(isPaused && unresolved.isEmpty());
             final long nowNs = System.nanoTime();
-            if (!open.isAnyUnknown() && hasSentAgain)
+            if (!unresolved.isAnyUnknown() && hasRetried)
             {
-                openAgain();
+                reopenMarkets();
             }
             else if (nowNs - pausedUntilNs >= 0)
             {
-                work += open.isAnyUnknown() ? settle() : isResting ? 0 : send(nowNs, History.Wish.HURRY == wish);
+                work += unresolved.isAnyUnknown() ? retryUnknown() : isPaused ? 0 :
+                    send(nowNs, History.Instruction.HURRY == instruction);
             }
 
             if (0 == work)
@@ -178,24 +179,24 @@ final class TradingProcess implements OutcomeHandler
         }
         else
         {
-            client.await(isAheadOfPace ? Math.min(orders.dueNs() - System.nanoTime(), PAUSE_NS) : BLOCKED_WAIT_NS);
+            client.await(isAheadOfSchedule ? Math.min(orders.dueNs() - System.nanoTime(), PAUSE_NS) : BLOCKED_WAIT_NS);
         }
     }
 
     /** Retries the appends with an UNKNOWN outcome in their original order, and returns the number sent. */
-    private int settle()
+    private int retryUnknown()
     {
         int sent = 0;
-        for (int index = open.nextUnknown(); index >= 0 && sent < BATCH_MAX; index = open.nextUnknown())
+        for (int index = unresolved.nextUnknown(); index >= 0 && sent < BATCH_MAX; index = unresolved.nextUnknown())
         {
-            final int length = history.copyKept(index, kept);
-            if (Market.TRY_LATER == markets.get(history.market(index)).retry(history.clientSequence(index), kept, 0, length))
+            final int length = history.copyPayload(index, payload);
+            if (Market.TRY_LATER == markets.get(history.market(index)).retry(history.clientSequence(index), payload, 0, length))
             {
                 break;
             }
 
-            history.sentAgain(index);
-            hasSentAgain = true;
+            history.recordRetry(index);
+            hasRetried = true;
             sent++;
         }
 
@@ -206,12 +207,12 @@ final class TradingProcess implements OutcomeHandler
      * Reopens the markets after retries. New sequence numbers must start after the highest one that the markets have stored,
      * which the retries may have raised.
      */
-    private void openAgain()
+    private void reopenMarkets()
     {
         if (0 == client.inFlight())
         {
             names.forEach(client::market);
-            hasSentAgain = false;
+            hasRetried = false;
         }
     }
 
@@ -222,10 +223,11 @@ final class TradingProcess implements OutcomeHandler
     private int send(final long nowNs, final boolean isHurried)
     {
         int sent = 0;
-        while (sent < BATCH_MAX && !history.isEnough() && !open.isFull() && (dormant.isEmpty() || open.isEmpty()))
+        while (sent < BATCH_MAX && !history.isLimitReached() && !unresolved.isFull() &&
+            (unconfirmedMarkets.isEmpty() || unresolved.isEmpty()))
         {
-            isAheadOfPace = !orders.isDue(nowNs, isHurried || !hasBegun, isHurried);
-            if (isAheadOfPace || !append(nowNs))
+            isAheadOfSchedule = !orders.isDue(nowNs, isHurried || !hasBegun, isHurried);
+            if (isAheadOfSchedule || !append(nowNs))
             {
                 break;
             }
@@ -242,17 +244,17 @@ final class TradingProcess implements OutcomeHandler
         final int length = orders.length();
         // An append must be recorded in the history before it leaves. A claim is not sent until its commit, and a batched append
         // not until the next call to the client.
-        final boolean isBatched = places.isBatching() && client.inFlight() > 0;
+        final boolean isBatched = connector.isBatching() && client.inFlight() > 0;
         final long sequence = isBatched ? market.append(orders.bytes(), 0, length) : market.claim(length);
         if (Market.TRY_LATER == sequence)
         {
             return false;
         }
 
-        history.sent(sequence, orders.market(), orders.number(), crc.compute(orders.bytes(), 0, length),
-            orders.sinceNs(nowNs), orders.bytes(), length);
+        history.recordSend(sequence, orders.market(), orders.number(), crc.compute(orders.bytes(), 0, length),
+            orders.latencyStartNs(nowNs), orders.bytes(), length);
         orders.sent();
-        hasBegun = dormant.isEmpty();
+        hasBegun = unconfirmedMarkets.isEmpty();
         if (!isBatched)
         {
             market.buffer().putBytes(market.offset(), orders.bytes(), 0, length);
@@ -265,17 +267,18 @@ final class TradingProcess implements OutcomeHandler
     @Override
     public void onOutcome(final Outcome outcome)
     {
-        final int index = open.index(outcome.clientSequence());
-        final Fate fate = fate(outcome, history.tries(index) > 1);
+        final int index = unresolved.index(outcome.clientSequence());
+        final AppendState fate = fate(outcome, history.tries(index) > 1);
         final long nowNs = System.nanoTime();
-        history.ended(index, fate, outcome.txid(), outcome.epoch(), outcome.hlc(), outcome.w(), outcome.isRepeated(), nowNs);
-        open.ended(index);
+        history.recordOutcome(index, fate, outcome.txid(), outcome.epoch(), outcome.hlc(), outcome.w(), outcome.isRepeated(),
+            nowNs);
+        unresolved.onOutcome(index);
         if (outcome.isDurable())
         {
             refusedSinceNs = 0;
-            dormant.clear(history.market(index));
-            history.copyKept(index, kept);
-            books.apply(outcome.market().id(), event.wrap(kept, 0));
+            unconfirmedMarkets.clear(history.market(index));
+            history.copyPayload(index, payload);
+            books.apply(outcome.market().id(), event.wrap(payload, 0));
             listener.accept(outcome, history.sentNs(index));
 
             return;
@@ -283,26 +286,26 @@ final class TradingProcess implements OutcomeHandler
 
         pausedUntilNs = nowNs + PAUSE_NS; // Back off, so that retries to a refusing node do not spin.
         refusedSinceNs = 0 == refusedSinceNs ? nowNs : refusedSinceNs;
-        isElsewhere |= RefusalCode.NOT_OWNER == outcome.code() || nowNs - refusedSinceNs >= REFUSED_NS_MAX;
-        refused = places.isResending() && outcome.isRefused() ? outcome.copy() : refused;
+        shouldSwitchNode |= RefusalCode.NOT_OWNER == outcome.code() || nowNs - refusedSinceNs >= REFUSED_NS_MAX;
+        refused = connector.isResending() && outcome.isRefused() ? outcome.copy() : refused;
     }
 
     /**
      * Classifies an outcome. A refusal applies to one attempt only, so after a retry an earlier attempt may still have been
      * stored.
      */
-    private static Fate fate(final Outcome outcome, final boolean wasSentAgain)
+    private static AppendState fate(final Outcome outcome, final boolean wasRetried)
     {
         if (outcome.isDurable())
         {
-            return Fate.DURABLE;
+            return AppendState.DURABLE;
         }
 
         return switch (outcome.code())
         {
             case TOO_OLD, OTHER_CONTENT, CLIENT_REPLACED, CLIENT_FORGOTTEN, BAD_REQUEST, FRAME_TOO_LONG,
-                UNKNOWN_MARKET -> Fate.DISOWNED;
-            default -> outcome.isRefused() && !wasSentAgain ? Fate.REFUSED : Fate.UNKNOWN;
+                UNKNOWN_MARKET -> AppendState.DISOWNED;
+            default -> outcome.isRefused() && !wasRetried ? AppendState.REFUSED : AppendState.UNKNOWN;
         };
     }
 }

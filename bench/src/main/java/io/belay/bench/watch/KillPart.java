@@ -14,8 +14,8 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.WatchGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.support.child.ChildProcess;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
@@ -25,18 +25,18 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
  * Kills the owner and the standby alternately, and measures how soon {@code cluster status --watch}, run with its defaults, shows
  * each failure.
  */
-final class KillPart implements Part<Pair>
+final class KillPart implements Part<MonitoredPair>
 {
     static final String NAME = "kill";
 
-    private static final Pattern UNWELL = Pattern.compile("(AT RISK|DOWN) at .*");
+    private static final Pattern UNHEALTHY = Pattern.compile("(AT RISK|DOWN) at .*");
     private static final Pattern DEAD_ROW = Pattern.compile("(\\S+) +\\S+ +NO ANSWER .*");
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
-    private static final long LOOK_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     /** The time at which each node was first displayed as down since the cluster was last healthy. */
     private final Map<String, Long> shownDeadNs = new ConcurrentHashMap<>();
-    private volatile boolean isWell;
+    private volatile boolean isHealthy;
 
     @Override
     public String name()
@@ -58,7 +58,7 @@ final class KillPart implements Part<Pair>
     }
 
     @Override
-    public void measure(final Pair pair, final Notes notes, final int rounds)
+    public void measure(final MonitoredPair pair, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(NAME, pair.settings().describe());
@@ -69,10 +69,10 @@ final class KillPart implements Part<Pair>
         for (int round = 1; round <= rounds; round++)
         {
             final String node = 1 == round % 2 ? OWNER : STANDBY;
-            await(cluster, watch, "the cluster as healthy", () -> isWell);
+            await(cluster, watch, "the cluster as healthy", () -> isHealthy);
             // Spread the kills over the poll interval. Otherwise each would come right after a poll.
             TimeUnit.MILLISECONDS.sleep(1000L * (round - 1) / rounds);
-            await(cluster, watch, "the cluster as healthy", () -> isWell);
+            await(cluster, watch, "the cluster as healthy", () -> isHealthy);
 
             final long killNs = System.nanoTime();
             cluster.kill(node);
@@ -96,11 +96,11 @@ final class KillPart implements Part<Pair>
         else if (line.startsWith("WELL at "))
         {
             shownDeadNs.clear();
-            isWell = true;
+            isHealthy = true;
         }
-        else if (UNWELL.matcher(line).matches())
+        else if (UNHEALTHY.matcher(line).matches())
         {
-            isWell = false;
+            isHealthy = false;
         }
     }
 
@@ -109,7 +109,8 @@ final class KillPart implements Part<Pair>
         throws RunException, InterruptedException
     {
         cluster.await(
-            "cluster status has not shown " + what, LOOK_MS, TIMEOUT_NS, () -> isShown.getAsBoolean() || !watch.isAlive());
+            "cluster status has not shown " + what, POLL_INTERVAL_MS, TIMEOUT_NS, () -> isShown.getAsBoolean() ||
+            !watch.isAlive());
         cluster.processes().requireAlive(watch);
     }
 }

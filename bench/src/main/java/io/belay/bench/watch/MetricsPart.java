@@ -15,8 +15,8 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.WatchGoals;
 import io.belay.bench.run.Findings;
-import io.belay.bench.run.Notes;
 import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
 import io.belay.support.child.ChildProcess;
 import org.agrona.SystemUtil;
 
@@ -26,12 +26,12 @@ import static io.belay.bench.process.LocalCluster.OWNER;
  * Measures append latency on one pair of nodes, with and without {@code belay metrics} running for the owner. That process is
  * restarted for each measurement.
  */
-record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pair>
+record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<MonitoredPair>
 {
     static final String NAME = "metrics";
 
     private static final int BYTES = 256;
-    private static final double APPENDS_A_SECOND = 5000;
+    private static final double APPENDS_PER_SECOND = 5000;
     private static final int WARMUP_SCRAPES = 20;
     private static final long READY_NS = TimeUnit.MINUTES.toNanos(2);
 
@@ -55,11 +55,11 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
     }
 
     @Override
-    public void measure(final Pair machines, final Notes notes, final int rounds)
+    public void measure(final MonitoredPair machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final Pair pair = machines.withMarkets(markets);
-        final LoadPlan plan = LoadPlan.open(APPENDS_A_SECOND, BYTES, windowNs / 8, windowNs).over(markets);
+        final MonitoredPair pair = machines.withMarkets(markets);
+        final LoadPlan plan = LoadPlan.open(APPENDS_PER_SECOND, BYTES, windowNs / 8, windowNs).over(markets);
         // This load has a measurement window, so that allocations are sampled here rather than while latencies are measured.
         final LoadPlan closed = LoadPlan.closed(64, BYTES, 0, warmupNs).over(markets);
         final LoadPlan open = LoadPlan.openWarmup(BYTES, warmupNs / 3).over(markets);
@@ -82,16 +82,16 @@ record MetricsPart(int markets, long warmupNs, long windowNs) implements Part<Pa
     }
 
     private Measurement scraped(
-        final LocalCluster cluster, final Notes notes, final LoadedSystem load, final LoadPlan plan, final int round)
+        final LocalCluster cluster, final PartRecorder notes, final LoadedSystem load, final LoadPlan plan, final int round)
         throws RunException, IOException, InterruptedException
     {
         final List<String> command =
             List.of("metrics", "--config", cluster.file(OWNER).toString(), "--listen", "127.0.0.1:0");
-        try (ChildProcess metrics = cluster.processes().startOnlooker("metrics", command);
-            Scraper scraper = new Scraper(cluster.processes().hear(metrics, ChildMain.READY + "metrics url=", READY_NS)))
+        try (ChildProcess metrics = cluster.processes().startMonitoring("metrics", command);
+            Scraper scraper = new Scraper(cluster.processes().awaitLine(metrics, ChildMain.READY + "metrics url=", READY_NS)))
         {
             scraper.requireMarkets(markets);
-            final double idleMs = scraper.scrapeAtOnce(WARMUP_SCRAPES);
+            final double idleMs = scraper.scrapeBackToBack(WARMUP_SCRAPES);
             scraper.begin();
             final Measurement measurement = load.run(plan);
             notes.figure(WatchGoals.SCRAPE, round, scraper.end(), "ms", "/metrics under that load, median");

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.PerRound;
-import io.belay.bench.run.Notes;
+import io.belay.bench.run.PartRecorder;
 
 /** Scrapes metrics as Prometheus does, and times each response to its last byte. Failures are thrown as {@link LoadException}. */
 final class Scraper implements AutoCloseable
@@ -38,10 +38,11 @@ final class Scraper implements AutoCloseable
     /** Checks that the response covers all markets. A response without them would be misleadingly fast. */
     void requireMarkets(final int count)
     {
-        try (InputStream answer = open())
+        try (InputStream response = open())
         {
             final long served =
-                new String(answer.readAllBytes(), UTF_8).lines().filter((line) -> line.startsWith("belay_market_info{")).count();
+                new String(response.readAllBytes(), UTF_8).lines().filter((line) -> line.startsWith("belay_market_info{"))
+                .count();
             if (count != served)
             {
                 throw new LoadException(uri + " has " + served + " markets, not " + count);
@@ -54,7 +55,7 @@ final class Scraper implements AutoCloseable
     }
 
     /** Scrapes the given number of times back to back, and returns the median duration in milliseconds. */
-    double scrapeAtOnce(final int count)
+    double scrapeBackToBack(final int count)
     {
         for (int i = 0; i < count; i++)
         {
@@ -86,10 +87,10 @@ final class Scraper implements AutoCloseable
     private void scrape()
     {
         final long startNs = System.nanoTime();
-        try (InputStream answer = open())
+        try (InputStream response = open())
         {
-            answer.transferTo(OutputStream.nullOutputStream());
-            timesMs.add(Notes.secondsSince(startNs) * 1000);
+            response.transferTo(OutputStream.nullOutputStream());
+            timesMs.add(PartRecorder.secondsSince(startNs) * 1000);
         }
         catch (final IOException ex)
         {

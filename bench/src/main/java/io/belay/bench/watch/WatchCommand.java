@@ -47,8 +47,8 @@ public final class WatchCommand extends PartsBenchmark
             throw new LoadException("--markets, --warmup and --duration must be greater than 0");
         }
 
-        final List<Part<Pair>> parts = List.of(new MetricsPart(markets, warmup.ns(), duration.ns()), new KillPart());
+        final List<Part<MonitoredPair>> parts = List.of(new MetricsPart(markets, warmup.ns(), duration.ns()), new KillPart());
 
-        return measureParts(found, parts, (site, settings) -> new Pair(site, settings.advised()));
+        return measureParts(found, parts, (cluster, settings) -> new MonitoredPair(cluster, settings.advised()));
     }
 }

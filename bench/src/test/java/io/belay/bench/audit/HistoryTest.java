@@ -24,7 +24,7 @@ class HistoryTest
 
     private static History create(final Path file)
     {
-        return History.create(file, new History.Room(1000, KEPT, 8, false), 1, List.of("ONE", "TWO"));
+        return History.create(file, new History.Capacity(1000, KEPT, 8, false), 1, List.of("ONE", "TWO"));
     }
 
     private static int sent(
@@ -33,7 +33,7 @@ class HistoryTest
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[]{(byte)number, 2, 3});
 
-        return history.sent(clientSequence, market, number, crc, nowNs, bytes, bytes.capacity());
+        return history.recordSend(clientSequence, market, number, crc, nowNs, bytes, bytes.capacity());
     }
 
     @Test
@@ -50,9 +50,9 @@ class HistoryTest
             try (History second = History.open(file))
             {
                 final UnsafeBuffer bytes = new UnsafeBuffer(new byte[8]);
-                assertEquals(3, second.copyKept(1, bytes));
+                assertEquals(3, second.copyPayload(1, bytes));
                 assertEquals(1, bytes.getByte(0));
-                assertEquals(3, second.copyKept(KEPT, bytes));
+                assertEquals(3, second.copyPayload(KEPT, bytes));
                 assertEquals((byte)KEPT, bytes.getByte(0));
             }
         }
@@ -79,13 +79,13 @@ class HistoryTest
     {
         try (History history = create(directory.resolve("history")))
         {
-            history.wanted(1);
-            assertFalse(history.isEnough());
+            history.limit(1);
+            assertFalse(history.isLimitReached());
             sent(history, 1, 0, 0, 5, 6);
-            assertTrue(history.isEnough());
+            assertTrue(history.isLimitReached());
             assertFalse(history.isFull());
-            history.wanted(1000);
-            assertFalse(history.isEnough());
+            history.limit(1000);
+            assertFalse(history.isLimitReached());
         }
     }
 
@@ -94,8 +94,8 @@ class HistoryTest
     {
         try (History history = create(directory.resolve("history")))
         {
-            history.sum(new History.Sum(3, -4, 5));
-            assertEquals(new History.Sum(3, -4, 5), history.sum());
+            history.totals(new History.Totals(3, -4, 5));
+            assertEquals(new History.Totals(3, -4, 5), history.totals());
         }
     }
 
@@ -105,11 +105,11 @@ class HistoryTest
         try (History history = create(directory.resolve("history")))
         {
             final int index = sent(history, 2, 1, 4, 5, 6);
-            history.ended(index, Fate.UNKNOWN, 7);
-            history.sentAgain(index);
-            history.ended(index, Fate.DURABLE, 8, 9, 0, 1, true, 10);
+            history.recordOutcome(index, AppendState.UNKNOWN, 7);
+            history.recordRetry(index);
+            history.recordOutcome(index, AppendState.DURABLE, 8, 9, 0, 1, true, 10);
             assertEquals(
-                List.of(new Append(1, 2, MarketId.of("TWO"), 4, 5, Fate.DURABLE, 8, 9, 0, 6, 10, 1, true, 2)),
+                List.of(new Append(1, 2, MarketId.of("TWO"), 4, 5, AppendState.DURABLE, 8, 9, 0, 6, 10, 1, true, 2)),
                 history.appends(0));
         }
     }
@@ -121,7 +121,7 @@ class HistoryTest
         {
             sent(history, 2, 1, 4, 5, 6);
             assertEquals(
-                List.of(new Append(1, 2, MarketId.of("TWO"), 4, 5, Fate.IN_FLIGHT, 0, 0, 0, 6, 0, 0, false, 1)),
+                List.of(new Append(1, 2, MarketId.of("TWO"), 4, 5, AppendState.IN_FLIGHT, 0, 0, 0, 6, 0, 0, false, 1)),
                 history.appends(0));
             assertEquals(0, history.durableCount());
         }
@@ -135,20 +135,20 @@ class HistoryTest
         {
             try (History first = History.open(file))
             {
-                first.ended(sent(first, 2, 1, 4, 5, 6), Fate.DURABLE, 7, 8, 9, 2, false, 10);
+                first.recordOutcome(sent(first, 2, 1, 4, 5, 6), AppendState.DURABLE, 7, 8, 9, 2, false, 10);
                 first.connected();
             }
 
             try (History second = History.open(file))
             {
-                second.ended(sent(second, 12, 0, 14, 15, 16), Fate.REFUSED, 17);
+                second.recordOutcome(sent(second, 12, 0, 14, 15, 16), AppendState.REFUSED, 17);
                 second.connected();
             }
 
             assertEquals(
                 List.of(
-                    new Append(1, 2, MarketId.of("TWO"), 4, 5, Fate.DURABLE, 7, 8, 9, 6, 10, 2, false, 1),
-                    new Append(1, 12, MarketId.of("ONE"), 14, 15, Fate.REFUSED, 0, 0, 0, 16, 17, 0, false, 1)),
+                    new Append(1, 2, MarketId.of("TWO"), 4, 5, AppendState.DURABLE, 7, 8, 9, 6, 10, 2, false, 1),
+                    new Append(1, 12, MarketId.of("ONE"), 14, 15, AppendState.REFUSED, 0, 0, 0, 16, 17, 0, false, 1)),
                 harness.appends(0));
             assertEquals(1, harness.durableCount());
             assertEquals(2, harness.connects());
@@ -161,16 +161,16 @@ class HistoryTest
         final Path file = directory.resolve("history");
         try (History harness = create(file); History process = History.open(file))
         {
-            assertEquals(History.Wish.TRADE, process.wish());
-            for (final History.Wish wish : History.Wish.values())
+            assertEquals(History.Instruction.TRADE, process.instruction());
+            for (final History.Instruction wish : History.Instruction.values())
             {
-                harness.wish(wish);
-                assertEquals(wish, process.wish());
+                harness.instruction(wish);
+                assertEquals(wish, process.instruction());
             }
 
-            assertFalse(harness.isAtRest());
-            process.isAtRest(true);
-            assertTrue(harness.isAtRest());
+            assertFalse(harness.isIdle());
+            process.isIdle(true);
+            assertTrue(harness.isIdle());
         }
     }
 }

@@ -20,33 +20,34 @@ import java.util.stream.Stream;
 final class ImportRules
 {
     /** Each room with its folder, and the rooms below it that it may use. All may use {@code support}. */
-    private static final Map<String, Room> ROOMS = Map.ofEntries(
-        entry("wire", new Room("sbe-schemas")),
-        entry("support", new Room("sbe-schemas/support")),
-        entry("transfer", new Room("journal/transfer")),
-        entry("journal", new Room("journal", "wire", "transfer")),
-        entry("wake", new Room("media-driver/wake")),
-        entry("transport", new Room("media-driver/transport", "wire", "wake")),
-        entry("driver", new Room("media-driver", "wire", "wake", "transport")),
-        entry("clock", new Room("engine/clock", "wire")),
-        entry("client", new Room("engine/client", "wire", "driver", "transport", "wake")),
-        entry("replication", new Room("engine/replication", "wire", "journal", "transfer", "transport", "clock")),
-        entry("fanout", new Room("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
-        entry("files", new Room("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
-        entry("kv", new Room("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
-        entry("coordination", new Room("engine/coordination", "wire", "wake", "journal", "transport", "clock", "replication")),
-        entry("node", new Room(
+    private static final Map<String, Component> ROOMS = Map.ofEntries(
+        entry("wire", new Component("sbe-schemas")),
+        entry("support", new Component("sbe-schemas/support")),
+        entry("transfer", new Component("journal/transfer")),
+        entry("journal", new Component("journal", "wire", "transfer")),
+        entry("wake", new Component("media-driver/wake")),
+        entry("transport", new Component("media-driver/transport", "wire", "wake")),
+        entry("driver", new Component("media-driver", "wire", "wake", "transport")),
+        entry("clock", new Component("engine/clock", "wire")),
+        entry("client", new Component("engine/client", "wire", "driver", "transport", "wake")),
+        entry("replication", new Component("engine/replication", "wire", "journal", "transfer", "transport", "clock")),
+        entry("fanout", new Component("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
+        entry("files", new Component("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
+        entry("kv", new Component("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
+        entry("coordination",
+        new Component("engine/coordination", "wire", "wake", "journal", "transport", "clock", "replication")),
+        entry("node", new Component(
             "engine/node", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "coordination")),
-        entry("cli", new Room(
+        entry("cli", new Component(
             "engine/cli", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "coordination", "node")),
-        entry("simulator", new Room(
+        entry("simulator", new Component(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "coordination")),
-        entry("crash", new Room(
+        entry("crash", new Component(
             "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination", "node", "cli", "bench")),
-        entry("bench", new Room(
+        entry("bench", new Component(
             "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout", "files",
             "kv", "coordination", "node", "cli")));
 
@@ -154,7 +155,7 @@ final class ImportRules
     private void check(final SourceFile source)
     {
         final String name = roomOf(HOMES_BY_TYPE.getOrDefault(source.typeName(), source.packageName()));
-        final Room room = ROOMS.get(name);
+        final Component room = ROOMS.get(name);
         if (room == null || !source.path().startsWith(room.folder()))
         {
             violations.add(source.path() + " declares " + source.packageName() + ", which has no place in that folder");
@@ -183,7 +184,7 @@ final class ImportRules
             });
     }
 
-    private void checkRoom(final SourceFile source, final String name, final Room room, final String named)
+    private void checkRoom(final SourceFile source, final String name, final Component room, final String named)
     {
         if (SourceFile.isWithin(named, "io.belay") && !SourceFile.isWithin(named, "io.belay.sbe"))
         {
@@ -212,9 +213,9 @@ final class ImportRules
         return matcher.lookingAt() ? matcher.group(1) : "";
     }
 
-    private record Room(String folder, List<String> below)
+    private record Component(String folder, List<String> below)
     {
-        Room(final String folder, final String... below)
+        Component(final String folder, final String... below)
         {
             this(folder, List.of(below));
         }

@@ -332,7 +332,7 @@ class ScriptsTest
         final List<String> ofAll = List.of(lastCall().split(" ", -1));
 
         system.run(belay, "metrics");
-        assertEquals(RunProcesses.ONLOOKER_FLAGS, lastFlagsBeyond(ofAll));
+        assertEquals(RunProcesses.MONITORING_FLAGS, lastFlagsBeyond(ofAll));
 
         system.run(belay, "files", "add");
         assertEquals(RunProcesses.FILES_ADD_FLAGS, lastFlagsBeyond(ofAll));

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.audit.Append;
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import org.junit.jupiter.api.Test;
 
 class OwnerGapTest
@@ -19,10 +19,10 @@ class OwnerGapTest
     @Test
     void shouldFindNoneWhileTheNewOwnerIsSilent()
     {
-        ended(Fate.DURABLE, 7, 900, false);
-        ended(Fate.DURABLE, 7, 1_020, false); // It was on its way.
-        ended(Fate.IN_FLIGHT, 0, 0, false);
-        ended(Fate.UNKNOWN, 0, 1_500, false);
+        ended(AppendState.DURABLE, 7, 900, false);
+        ended(AppendState.DURABLE, 7, 1_020, false); // It was on its way.
+        ended(AppendState.IN_FLIGHT, 0, 0, false);
+        ended(AppendState.UNKNOWN, 0, 1_500, false);
 
         assertNull(OwnerGap.of(appends, KILL_NS));
     }
@@ -30,10 +30,10 @@ class OwnerGapTest
     @Test
     void shouldBeginWithTheLastWordOfTheOldOwnerThoughItCameAfterTheKill()
     {
-        ended(Fate.DURABLE, 7, 900, false);
-        ended(Fate.DURABLE, 7, 1_020, false);
-        ended(Fate.DURABLE, 8, 1_600, false);
-        ended(Fate.DURABLE, 8, 1_601, false);
+        ended(AppendState.DURABLE, 7, 900, false);
+        ended(AppendState.DURABLE, 7, 1_020, false);
+        ended(AppendState.DURABLE, 8, 1_600, false);
+        ended(AppendState.DURABLE, 8, 1_601, false);
 
         assertEquals(new OwnerGap(1_020, 1_600), OwnerGap.of(appends, KILL_NS));
     }
@@ -41,15 +41,15 @@ class OwnerGapTest
     @Test
     void shouldEndWhenTheNewOwnerAnswersForWhatTheOldOneHasNumbered()
     {
-        ended(Fate.DURABLE, 6, 100, true); // After the failover before.
-        ended(Fate.DURABLE, 7, 900, false);
-        ended(Fate.DURABLE, 7, 1_550, true);
-        ended(Fate.DURABLE, 8, 1_600, false);
+        ended(AppendState.DURABLE, 6, 100, true); // After the failover before.
+        ended(AppendState.DURABLE, 7, 900, false);
+        ended(AppendState.DURABLE, 7, 1_550, true);
+        ended(AppendState.DURABLE, 8, 1_600, false);
 
         assertEquals(650, OwnerGap.of(appends, KILL_NS).ns());
     }
 
-    private void ended(final Fate fate, final long epoch, final long endedNs, final boolean isRepeated)
+    private void ended(final AppendState fate, final long epoch, final long endedNs, final boolean isRepeated)
     {
         final int number = appends.size() + 1;
         appends.add(new Append(1, number, 1, number, 0, fate, number, epoch, number, 0, endedNs, 2, isRepeated, 1));

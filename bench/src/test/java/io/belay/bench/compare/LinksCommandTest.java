@@ -44,7 +44,7 @@ class LinksCommandTest
         final BenchFile found = BenchJson.readBench(json);
         assertEquals(5, found.goals().size(), said::toString);
         assertTrue(found.goals().get(2).value() > 0, said::toString); // Open loops may end unanswered on a busy machine.
-        assertEquals("sealed", found.settings().get(LinkGoals.SEALED).get("belay.link"));
+        assertEquals("sealed", found.settings().get(LinkGoals.ENCRYPTED).get("belay.link"));
         assertNull(found.settings().get(Goals.BELAY).get("belay.link"));
     }
 }

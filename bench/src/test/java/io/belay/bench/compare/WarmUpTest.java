@@ -51,7 +51,7 @@ class WarmUpTest implements LoadedSystem
     {
         compilerAfterEachLoad = List.of(statesAndTicks);
 
-        return WarmUp.run(this, List.of(LoadPlan.closed(64, 256, 1, 3)), new Compilers(proc, List.of(7L)), limitNs);
+        return WarmUp.run(this, List.of(LoadPlan.closed(64, 256, 1, 3)), new JitCompilerThreads(proc, List.of(7L)), limitNs);
     }
 
     @Override

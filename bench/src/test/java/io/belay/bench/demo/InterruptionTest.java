@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 import io.belay.bench.audit.Append;
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import org.junit.jupiter.api.Test;
 
 class InterruptionTest
@@ -14,7 +14,7 @@ class InterruptionTest
     private static List<Append> ackedAt(final long... timesNs)
     {
         return LongStream.of(timesNs)
-            .mapToObj((ns) -> new Append(1, ns, 2, ns, 3, Fate.DURABLE, ns, 1, ns, 0, ns, ns > 100 ? 1 : 2, false, 1))
+            .mapToObj((ns) -> new Append(1, ns, 2, ns, 3, AppendState.DURABLE, ns, 1, ns, 0, ns, ns > 100 ? 1 : 2, false, 1))
             .toList();
     }
 

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.bench.audit.Fate;
+import io.belay.bench.audit.AppendState;
 import io.belay.bench.audit.History;
 import io.belay.bench.audit.Violations.Kind;
 import io.belay.bench.book.Books;
@@ -192,14 +192,14 @@ class JournalResultTest
     private JournalResult audit() throws IOException
     {
         final Path file = Files.createTempDirectory(directory, "history").resolve("history");
-        try (History history = History.create(file, new History.Room(COUNT, 1, OrderEvent.LENGTH, true),
+        try (History history = History.create(file, new History.Capacity(COUNT, 1, OrderEvent.LENGTH, true),
             AuditedJournal.CLIENT_ID, List.of(AuditedJournal.MARKET)))
         {
             for (int i = 0; i < COUNT; i++)
             {
                 final UnsafeBuffer event = AuditedJournal.event(i);
-                history.sent(i + 1, 0, i, new Crc32c().compute(event, 0, OrderEvent.LENGTH), i, event, OrderEvent.LENGTH);
-                history.ended(i, Fate.DURABLE, i + 1, AuditedJournal.EPOCH, 0, 2, false, i + 1);
+                history.recordSend(i + 1, 0, i, new Crc32c().compute(event, 0, OrderEvent.LENGTH), i, event, OrderEvent.LENGTH);
+                history.recordOutcome(i, AppendState.DURABLE, i + 1, AuditedJournal.EPOCH, 0, 2, false, i + 1);
             }
 
             return JournalResult.read(

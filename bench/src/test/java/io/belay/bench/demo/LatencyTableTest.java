@@ -64,7 +64,7 @@ class LatencyTableTest
 
         final StringWriter out = new StringWriter();
         final PrintWriter writer = new PrintWriter(out);
-        LatencyTable.print(new Screen(writer, writer, Map.of(), false, false, false), StageTimes.read(log), asap, "title");
+        LatencyTable.print(new DemoConsole(writer, writer, Map.of(), false, false, false), StageTimes.read(log), asap, "title");
 
         return out.toString().lines().toList();
     }

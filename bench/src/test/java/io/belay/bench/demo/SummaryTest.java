@@ -37,11 +37,11 @@ class SummaryTest
         assertFalse(verdict(result(10, 0, 0, 5, Kind.ALTERED)).isPassed(), "different");
         assertFalse(verdict(result(10, 0, 0, 6)).isPassed(), "state hash");
         assertFalse(verdict(result(11, 0, 0, 5)).isPassed(), "entries");
-        assertFalse(new Verdict(
+        assertFalse(new DemoChecks(
             new TraderResult(9, 1, 0, 0, 1, 1, 5, 3, Interruption.NONE), EXACT, EXACT, 10, true, true).isPassed(), "acked");
-        assertFalse(new Verdict(
+        assertFalse(new DemoChecks(
             new TraderResult(10, 0, 0, 1, 1, 1, 5, 3, Interruption.NONE), EXACT, EXACT, 10, true, true).isPassed(), "order");
-        assertFalse(new Verdict(TRADER, EXACT, EXACT, 10, false, true).isPassed(), "journals");
+        assertFalse(new DemoChecks(TRADER, EXACT, EXACT, 10, false, true).isPassed(), "journals");
         assertTrue(verdict(EXACT).isPassed());
     }
 
@@ -63,11 +63,11 @@ class SummaryTest
         final JournalResult whole = result(10, 0, 6, 5);
         final JournalResult lacking = result(10, 0, 5, 5);
 
-        assertEquals(0, new Verdict(trader, whole, whole, 10, true, true).exitCode(Fault.KILL_OWNER));
-        assertEquals(1, new Verdict(trader, whole, lacking, 10, true, true).exitCode(Fault.KILL_OWNER));
+        assertEquals(0, new DemoChecks(trader, whole, whole, 10, true, true).exitCode(Fault.KILL_OWNER));
+        assertEquals(1, new DemoChecks(trader, whole, lacking, 10, true, true).exitCode(Fault.KILL_OWNER));
         final String json = BenchJson.text(
-            new AccidentReport(Fault.KILL_OWNER, trader.pause(), 2_000_000, 9_000_000)
-                .json(new Verdict(trader, whole, lacking, 10, true, true)));
+            new FaultReport(Fault.KILL_OWNER, trader.pause(), 2_000_000, 9_000_000)
+                .json(new DemoChecks(trader, whole, lacking, 10, true, true)));
         for (final String member : List.of("\"ackedBefore\": 6", "\"presentAfter\": 5", "\"sentAgain\": 3",
             "\"duplicatesSuppressed\": 2", "\"pauseMs\": 2", "\"pauseFromPromoteMs\": 0", "\"backMs\": 9"))
         {
@@ -84,7 +84,7 @@ class SummaryTest
         final String json = BenchJson.text(Summary.of(
             new DemoConfig(null, 0, 42, 10, 20_000, 1, false, List.of("DEMO-01"), directory, false, Fault.NONE, 0, false),
             verdict(EXACT),
-            AccidentReport.NONE,
+            FaultReport.NONE,
             StageTimes.read(log),
             1234));
 
@@ -116,8 +116,8 @@ class SummaryTest
         return new JournalResult(entries, unacknowledged, presentBefore, stateHash, violations);
     }
 
-    private static Verdict verdict(final JournalResult standby)
+    private static DemoChecks verdict(final JournalResult standby)
     {
-        return new Verdict(TRADER, EXACT, standby, 10, true, true);
+        return new DemoChecks(TRADER, EXACT, standby, 10, true, true);
     }
 }

@@ -30,12 +30,12 @@ class FrameTimesTest
         try (FrameTimes committed = FrameTimes.create(directory.resolve("committed"));
             FrameTimes read = FrameTimes.create(directory.resolve("read")))
         {
-            committed.note(1, 1_000);
-            committed.note(2, 2_000);
-            committed.note(3, 3_000);
-            read.note(2, 2_400);
-            read.note(3, 2_990); // The reader saw the commit before the owner had answered.
-            read.note(4, 4_100);
+            committed.recordTime(1, 1_000);
+            committed.recordTime(2, 2_000);
+            committed.recordTime(3, 3_000);
+            read.recordTime(2, 2_400);
+            read.recordTime(3, 2_990); // The reader saw the commit before the owner had answered.
+            read.recordTime(4, 4_100);
 
             final Histogram trips = committed.until(read);
 
@@ -51,9 +51,9 @@ class FrameTimesTest
         try (FrameTimes committed = FrameTimes.create(directory.resolve("committed"));
             FrameTimes read = FrameTimes.create(directory.resolve("read")))
         {
-            committed.note(7, 1_000);
-            read.note(7, 1_100);
-            read.note(7 + SLOTS, 9_000);
+            committed.recordTime(7, 1_000);
+            read.recordTime(7, 1_100);
+            read.recordTime(7 + SLOTS, 9_000);
 
             assertEquals(0, committed.until(read).getTotalCount());
         }

@@ -33,7 +33,7 @@ class AeronRecordingTest
     {
         final ChildSpec spec = Specs.of(directory, FanoutGoals.ARCHIVE, "wait", 256, Map.of("profile", "frugal"));
         try (BelayDriver driver = SpecDriver.launch(spec);
-            AeronRecording recording = new AeronRecording(spec, load::onAnswered))
+            AeronRecording recording = new AeronRecording(spec, load::onCompleted))
         {
             recording.beginLoad(LoadPlan.closed(1, 256, 0, 1));
             assertEquals(List.of(), load.run(recording, COUNT, 1));

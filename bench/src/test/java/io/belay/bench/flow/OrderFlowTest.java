@@ -112,9 +112,10 @@ class OrderFlowTest
     @Test
     void shouldSayWhenEventsAreDueWhenThereIsAPace()
     {
-        assertEquals(5_000_000, Pace.even(2_000).dueNs(10, 77));
-        assertEquals(700, Pace.ownTimes(10).dueNs(3, 7_000));
-        assertTrue(!Pace.asap().isOpenLoop() && Pace.even(1).isOpenLoop() && Pace.ownTimes(1).isOpenLoop());
+        assertEquals(5_000_000, EventSchedule.fixedRate(2_000).dueNs(10, 77));
+        assertEquals(700, EventSchedule.recordedTimes(10).dueNs(3, 7_000));
+        assertTrue(!EventSchedule.asap().isOpenLoop() && EventSchedule.fixedRate(1).isOpenLoop() &&
+            EventSchedule.recordedTimes(1).isOpenLoop());
     }
 
     private List<String> texts(final OrderFlow flow)

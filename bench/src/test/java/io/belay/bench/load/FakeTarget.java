@@ -24,7 +24,7 @@ final class FakeTarget implements Target, NanoClock, IdleStrategy
     int roomMax = Integer.MAX_VALUE;
     long failingId = -1;
     boolean isSilent;
-    AnswerListener answers;
+    CompletionListener answers;
 
     private final Deque<Long> waiting = new ArrayDeque<>();
     private final Deque<Long> answerTimesNs = new ArrayDeque<>();
@@ -64,7 +64,7 @@ final class FakeTarget implements Target, NanoClock, IdleStrategy
             }
             else
             {
-                answers.onAnswered(id);
+                answers.onCompleted(id);
             }
             count++;
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** Asks a target so many requests with so many in flight, and hears whether each is answered once and in order. */
-public final class InOrder implements AnswerListener
+public final class InOrder implements CompletionListener
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
 
@@ -40,7 +40,7 @@ public final class InOrder implements AnswerListener
     }
 
     @Override
-    public boolean onAnswered(final long id)
+    public boolean onCompleted(final long id)
     {
         if (id != answered || id >= sent)
         {

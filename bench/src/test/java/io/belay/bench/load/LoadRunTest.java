@@ -44,7 +44,7 @@ class LoadRunTest
     @Test
     void shouldRefuseAnAnswerToWhatWasNotAsked()
     {
-        assertThrows(LoadException.class, () -> run.onAnswered(0));
+        assertThrows(LoadException.class, () -> run.onCompleted(0));
     }
 
     @Test
@@ -52,7 +52,7 @@ class LoadRunTest
     {
         run.run(LoadPlan.closed(1, 1, 0, MS));
 
-        final LoadException ex = assertThrows(LoadException.class, () -> run.onAnswered(0));
+        final LoadException ex = assertThrows(LoadException.class, () -> run.onCompleted(0));
         assertTrue(ex.getMessage().contains("has already completed"), ex.getMessage());
     }
 

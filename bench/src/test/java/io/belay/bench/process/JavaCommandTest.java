@@ -62,15 +62,15 @@ class JavaCommandTest
     {
         final Path archive = directory.resolve("a.jsa");
         final JavaCommand java = new JavaCommand("java", List.of(), "classes:c.jar:b.jar:");
-        assertEquals(java.with(List.of()), java.from(archive).with(List.of()));
+        assertEquals(java.with(List.of()), java.withArchive(archive).with(List.of()));
 
         Files.writeString(directory.resolve("a.jsa.path"), "a.jar:b.jar");
         assertEquals(
             List.of("java", "-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote", "-cp", "a.jar:b.jar:classes:c.jar", "io.belay.cli.Belay"),
-            java.from(archive).with(List.of()));
+            java.withArchive(archive).with(List.of()));
 
         Files.writeString(directory.resolve("a.jsa.path"), directory.resolve("a.jsa.path").toString());
-        assertEquals(java.with(List.of()), java.from(archive).with(List.of()), "a jar that is newer than its archive");
+        assertEquals(java.with(List.of()), java.withArchive(archive).with(List.of()), "a jar that is newer than its archive");
     }
 }

@@ -49,7 +49,8 @@ class PauserTest
         final ChildProcess shell;
         try (RunProcesses processes = new RunProcesses(JavaCommand.ofThisProcess(), directories))
         {
-            shell = processes.talk("shell", List.of("sh", "-c", "trap '' TERM; sh -c 'echo pid $$; exec cat'; exit 7"), "");
+            shell = processes.startWithArgument("shell",
+                List.of("sh", "-c", "trap '' TERM; sh -c 'echo pid $$; exec cat'; exit 7"), "");
             final long descendant = Long.parseLong(LineProtocol.await(shell, "pid", TIMEOUT_NS));
             processes.pause();
             awaitStopped(descendant, true);

@@ -141,7 +141,7 @@ class PageInBrowserTest
     private JsonObject see(final BenchFile run, final int width) throws IOException, InterruptedException
     {
         final Path page = folder.resolve("page.html");
-        Files.writeString(page, new Page(run, List.of()).html().replace("</body>", PROBE + "</body>"));
+        Files.writeString(page, new HtmlReport(run, List.of()).html().replace("</body>", PROBE + "</body>"));
         final Path frame = folder.resolve("frame.html");
         Files.writeString(frame, String.format(Locale.ROOT, """
             <!DOCTYPE html>

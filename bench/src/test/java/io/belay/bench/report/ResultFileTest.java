@@ -128,7 +128,7 @@ class ResultFileTest
         final BenchFile run = ResultFile.read(file);
 
         assertEquals("closed-64", run.measurements().get(0).load().text());
-        assertTrue(new Page(run, List.of()).html().contains("closed-64"));
+        assertTrue(new HtmlReport(run, List.of()).html().contains("closed-64"));
     }
 
     private void assertRefused(final String... words)

@@ -149,8 +149,8 @@ final class SampleRun
         figures.add(new Figure(Goals.BELAY_MARKETS + ".allocated.owner", round, 0, "B", "bytes allocated, 1,000 markets"));
         add("belay", open(5000), round, 92_000, 5000, true);
         add("belay", open(1000), round, 92_000, 1000, true);
-        add(Goals.HELD_SYSTEM, closed(1, 1), round, 82_000, 12_000, true);
-        figures.add(new Figure(Goals.HELD_P50, round, 25_000, "ns", "p50 of early acknowledgements"));
+        add(Goals.EARLY_ACK_SYSTEM, closed(1, 1), round, 82_000, 12_000, true);
+        figures.add(new Figure(Goals.EARLY_ACK_P50, round, 25_000, "ns", "p50 of early acknowledgements"));
         figures.add(new Figure(Goals.SWITCHES, round, 5.5, "/append", "context switches"));
         figures.add(new Figure("allocated.client", round, 0, "B", "bytes allocated per append, client"));
         figures.add(new Figure("allocated.owner", round, 0, "B", "bytes allocated per append, owner agent"));

@@ -26,7 +26,7 @@ class LinkGoalsTest
     private static Goal floodGoal(final double sent)
     {
         return LinkGoals.rows(new Results(
-            List.of(p99(LinkGoals.SEALED, 100), p99(LinkGoals.BESIDE_FLOOD, 600), p99(LinkGoals.FLOODED, 900)),
+            List.of(p99(LinkGoals.ENCRYPTED, 100), p99(LinkGoals.UNRELATED_FLOOD, 600), p99(LinkGoals.FLOODED, 900)),
             List.of(new Figure(LinkGoals.FLOODED + LinkGoals.FLOOD_RATE, 1, sent, "/s", "")), false)).get(4);
     }
 

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 
+import io.belay.bench.flow.EventSchedule;
 import io.belay.bench.flow.GeneratedFlow;
 import io.belay.bench.flow.MarketFlows;
 import io.belay.bench.flow.OrderEvent;
-import io.belay.bench.flow.Pace;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,7 +21,8 @@ class OrdersTest
 
     private static Orders orders(final long lateNsMax, final int lengthMax)
     {
-        return new Orders(new MarketFlows(List.of(new GeneratedFlow(1, 1000)), 40), Pace.even(1000), lateNsMax, lengthMax, 1);
+        return new Orders(new MarketFlows(List.of(new GeneratedFlow(1, 1000)), 40), EventSchedule.fixedRate(1000), lateNsMax,
+            lengthMax, 1);
     }
 
     /** How many are due at a time; each is sent. */
@@ -47,7 +48,7 @@ class OrdersTest
 
         assertFalse(orders.isDue(startNs + MS - 1, false, false));
         assertTrue(orders.isDue(startNs + 500 * MS, false, false));
-        assertEquals(startNs + MS, orders.sinceNs(startNs + 500 * MS));
+        assertEquals(startNs + MS, orders.latencyStartNs(startNs + 500 * MS));
         assertEquals(41, orders.number());
         assertEquals(500, send(orders, startNs + 500 * MS));
     }
@@ -59,7 +60,7 @@ class OrdersTest
         final long nowNs = System.nanoTime() + 500 * MS;
 
         assertEquals(11, send(orders, nowNs));
-        assertEquals(nowNs, orders.sinceNs(nowNs));
+        assertEquals(nowNs, orders.latencyStartNs(nowNs));
         assertEquals(5, send(orders, nowNs + 5 * MS));
     }
 

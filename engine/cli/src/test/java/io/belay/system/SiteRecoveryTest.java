@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.belay.files.cold.ColdFolder;
-import io.belay.files.cold.Story;
+import io.belay.files.cold.ColdDirectory;
+import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.node.JournalContent;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.config.FilesKeys;
@@ -36,17 +36,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class SiteRecoveryTest
 {
-    private final Story lost = Story.of(BTC, 60);
+    private final MarketHistoryFixture lost = MarketHistoryFixture.of(BTC, 60);
 
     @TempDir
     private Path directory;
-    private ColdFolder cold;
+    private ColdDirectory cold;
     private Site site;
 
     @BeforeEach
     void prepare() throws IOException
     {
-        cold = new ColdFolder(directory.resolve("cold"));
+        cold = new ColdDirectory(directory.resolve("cold"));
         cold.origin(BTC);
         site = new Site(directory);
         site.cluster.with(FilesKeys.COLD, cold.toString());
@@ -73,7 +73,7 @@ class SiteRecoveryTest
     @Test
     void shouldRefuseToStartANodeOnAnUnfinishedRebuild() throws IOException
     {
-        ColdFolder.corrupt(cold.segment(lost, 1, 60));
+        ColdDirectory.corrupt(cold.segment(lost, 1, 60));
         expect(3, "unfinished", rebuild("--node-id=1"));
 
         final String refusal = assertThrows(NodeRefusedException.class, () -> site.cluster.start(ALPHA)).getMessage();

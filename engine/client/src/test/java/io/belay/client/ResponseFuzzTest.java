@@ -17,7 +17,7 @@ import io.belay.sbe.client.HeldDecoder;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.OutcomeDecoder;
 import io.belay.wire.FuzzRun;
-import io.belay.wire.MessageDamage;
+import io.belay.wire.MessageCorruptor;
 import io.belay.wire.SampleMessages;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -44,7 +44,7 @@ class ResponseFuzzTest
     {
         FuzzRun.of("client messages", MESSAGE_ROUNDS, random ->
         {
-            final MessageDamage damage = new MessageDamage(random);
+            final MessageCorruptor damage = new MessageCorruptor(random);
             final byte[] message = damage.of(
                 0 == random.nextInt(8) ? damage.anySample() : SampleMessages.of(SAMPLES[random.nextInt(4)]));
             try
@@ -125,7 +125,7 @@ class ResponseFuzzTest
                 rig.node.message.byteArray(), MessageHeaderDecoder.ENCODED_LENGTH + OutcomeDecoder.BLOCK_LENGTH);
         }
 
-        final byte[] said = new MessageDamage(random).of(message);
+        final byte[] said = new MessageCorruptor(random).of(message);
         final UnsafeBuffer buffer = new UnsafeBuffer(said);
         if (said.length >= MessageHeaderDecoder.ENCODED_LENGTH + OutcomeDecoder.BLOCK_LENGTH &&
             OutcomeDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(buffer, 0).templateId())

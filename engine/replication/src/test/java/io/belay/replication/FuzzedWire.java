@@ -18,7 +18,7 @@ import io.belay.replication.log.ReplicationException;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
-import io.belay.wire.MessageDamage;
+import io.belay.wire.MessageCorruptor;
 import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -33,7 +33,7 @@ public final class FuzzedWire
     private static final int SETTLE_STEPS = 4000;
 
     private final Random random;
-    private final MessageDamage damage;
+    private final MessageCorruptor damage;
     private final TestCluster cluster = TestCluster.live();
     private final Map<Long, String> texts = new TreeMap<>();
     private final List<String> injected = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class FuzzedWire
     public FuzzedWire(final Random random)
     {
         this.random = random;
-        damage = new MessageDamage(random);
+        damage = new MessageCorruptor(random);
 
         // The streams are opened anew, so that the messages which do that are among the copies too.
         cluster.wal.restart(0);
@@ -215,13 +215,13 @@ public final class FuzzedWire
     {
         private final String name;
         private final Pipe pipe;
-        private final Pipe.Ear receiver;
-        private final Pipe.Ear tap;
+        private final Pipe.Receiver receiver;
+        private final Pipe.Receiver tap;
         private final List<byte[]> recent = new ArrayList<>();
         private final Map<Integer, byte[]> ofKind = new TreeMap<>();
         private int next;
 
-        Stream(final String name, final Pipe pipe, final Pipe.Ear receiver)
+        Stream(final String name, final Pipe pipe, final Pipe.Receiver receiver)
         {
             this.name = name;
             this.pipe = pipe;

@@ -7,7 +7,7 @@ import java.util.Random;
 import io.belay.sbe.client.Command;
 import io.belay.wire.FuzzRun;
 import io.belay.wire.MarketId;
-import io.belay.wire.MessageDamage;
+import io.belay.wire.MessageCorruptor;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,7 @@ class PeerFuzzTest
         {
             final TestNodes nodes = TestNodes.live(3, MARKET);
             final List<Wire> wires = wires(nodes);
-            final MessageDamage damage = new MessageDamage(random);
+            final MessageCorruptor damage = new MessageCorruptor(random);
             for (int i = 0; i < STEPS; i++)
             {
                 if (0 == random.nextInt(12))
@@ -84,7 +84,7 @@ class PeerFuzzTest
     private static final class Wire
     {
         private final Pipe pipe;
-        private final Pipe.Ear tap;
+        private final Pipe.Receiver tap;
         private final List<byte[]> recent = new ArrayList<>();
 
         Wire(final Pipe pipe)
@@ -102,7 +102,7 @@ class PeerFuzzTest
             }
         }
 
-        void disturb(final MessageDamage damage, final Random random)
+        void disturb(final MessageCorruptor damage, final Random random)
         {
             if (!recent.isEmpty())
             {

@@ -23,14 +23,14 @@ public final class Pipe extends QueuedOutboundStream
 
     private static int nextSourceId = 1;
 
-    private final List<Ear> ears = new ArrayList<>();
+    private final List<Receiver> ears = new ArrayList<>();
     private int sourceId = nextSourceId++;
     private boolean blocked;
     private boolean closed;
     private int messageLengthMax = 1 << 20;
 
     /** One listener's end. */
-    public static final class Ear extends MessageQueue
+    public static final class Receiver extends MessageQueue
     {
         /** The sources of the messages that were waiting when the sender restarted. */
         private final IdentityHashMap<byte[], Integer> earlierSourceIds = new IdentityHashMap<>();
@@ -38,7 +38,7 @@ public final class Pipe extends QueuedOutboundStream
         private int presentSourceId;
         private Integer lostSourceId;
 
-        Ear(final int sourceId, final SourceListener listener)
+        Receiver(final int sourceId, final SourceListener listener)
         {
             super(sourceId);
             this.listener = listener;
@@ -141,27 +141,27 @@ public final class Pipe extends QueuedOutboundStream
         super(CLAIM_LENGTH_MAX);
     }
 
-    public Ear listen(final SourceListener listener)
+    public Receiver listen(final SourceListener listener)
     {
-        final Ear ear = new Ear(sourceId, listener);
-        ears.add(ear);
+        final Receiver receiver = new Receiver(sourceId, listener);
+        ears.add(receiver);
 
-        return ear;
+        return receiver;
     }
 
-    public void deafen(final Ear ear)
+    public void deafen(final Receiver receiver)
     {
-        ears.remove(ear);
+        ears.remove(receiver);
     }
 
     /** The sender died: what the listeners did not poll of its last messages is lost. */
     public void restart(final int lostSuffix)
     {
         sourceId = nextSourceId++;
-        for (final Ear ear : ears)
+        for (final Receiver receiver : ears)
         {
-            ear.loseTail(lostSuffix);
-            ear.onRestart(sourceId);
+            receiver.loseTail(lostSuffix);
+            receiver.onRestart(sourceId);
         }
     }
 
@@ -208,7 +208,7 @@ public final class Pipe extends QueuedOutboundStream
     @Override
     protected void send(final byte[] message)
     {
-        ears.forEach((ear) -> ear.inject(message));
+        ears.forEach((receiver) -> receiver.inject(message));
     }
 
     @Override

@@ -50,13 +50,13 @@ class StandbyLossTest
         cluster.killBeta();
         cluster.killAlpha();
         cluster.startAlpha();
-        final Pipe.Ear ear = cluster.wal.listen(null);
+        final Pipe.Receiver receiver = cluster.wal.listen(null);
         cluster.run(10);
-        final int opens = ear.waiting(MarketOpenDecoder.TEMPLATE_ID);
+        final int opens = receiver.waiting(MarketOpenDecoder.TEMPLATE_ID);
         late.forEach(cluster.lastBetaAcks()::inject);
         cluster.run(10);
 
-        assertEquals(opens, ear.waiting(MarketOpenDecoder.TEMPLATE_ID), "a dead standby is opened");
+        assertEquals(opens, receiver.waiting(MarketOpenDecoder.TEMPLATE_ID), "a dead standby is opened");
     }
 
     @Test
@@ -131,13 +131,13 @@ class StandbyLossTest
         cluster.run(5); // What the standby lacks cannot be sent …
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS); // … until the standby is given up.
-        final Pipe.Ear ear = cluster.wal.listen(null);
+        final Pipe.Receiver receiver = cluster.wal.listen(null);
         cluster.wal.block(false);
         cluster.run(10);
 
         assertEquals(OwnerState.REPAIRING, cluster.view.state());
-        assertEquals(0, ear.waiting(MatchDecoder.TEMPLATE_ID), "a session that is over was matched");
-        assertEquals(0, ear.waiting(Entry.WAL_FRAME));
+        assertEquals(0, receiver.waiting(MatchDecoder.TEMPLATE_ID), "a session that is over was matched");
+        assertEquals(0, receiver.waiting(Entry.WAL_FRAME));
     }
 
     /** The standby's answer to the first MarketOpen, which its owner hears. */

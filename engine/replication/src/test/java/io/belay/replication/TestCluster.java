@@ -71,16 +71,16 @@ public final class TestCluster
     public final Pipe betaAcks = new Pipe();
     public final Pipe appends = new Pipe();
     public final Pipe responses = new Pipe();
-    public final Pipe.Ear client = responses.listen(null);
+    public final Pipe.Receiver client = responses.listen(null);
     public IntFunction<OutboundStream> clientStreams = (streamId) -> responses.reopen();
 
     public OwnerAgent owner;
     public JournalAgent alpha;
     public SharedMarketStates.SharedState alphaPlace;
     public JournalAgent beta;
-    public Pipe.Ear betaWal;
-    public Pipe.Ear alphaWal;
-    private Pipe.Ear betaAcksAtAlpha;
+    public Pipe.Receiver betaWal;
+    public Pipe.Receiver alphaWal;
+    private Pipe.Receiver betaAcksAtAlpha;
     public OwnerView view;
     public ReplicaView alphaView;
     public ReplicaView betaView;
@@ -200,7 +200,7 @@ public final class TestCluster
         wal.restart(0);
     }
 
-    public Pipe.Ear lastBetaAcks()
+    public Pipe.Receiver lastBetaAcks()
     {
         return betaAcksAtAlpha;
     }

@@ -184,21 +184,21 @@ public final class TestNode
 
     private InboundStream listen(final Pipe pipe, final int fromNodeId, final SourceListener listener)
     {
-        final Pipe.Ear ear = pipe.listen(listener);
-        graves.add(() -> pipe.deafen(ear));
+        final Pipe.Receiver receiver = pipe.listen(listener);
+        graves.add(() -> pipe.deafen(receiver));
 
-        return new Wire(ear, fromNodeId);
+        return new Wire(receiver, fromNodeId);
     }
 
     /** What one node hears of another, while they are not cut off from each other. */
     private final class Wire implements InboundStream
     {
-        private final Pipe.Ear ear;
+        private final Pipe.Receiver receiver;
         private final int fromNodeId;
 
-        Wire(final Pipe.Ear ear, final int fromNodeId)
+        Wire(final Pipe.Receiver receiver, final int fromNodeId)
         {
-            this.ear = ear;
+            this.receiver = receiver;
             this.fromNodeId = fromNodeId;
         }
 
@@ -207,22 +207,22 @@ public final class TestNode
         {
             if (nodes.isCut(nodeId, fromNodeId))
             {
-                ear.takeAll();
+                receiver.takeAll();
             }
 
-            return ear.poll(handler, countLimit);
+            return receiver.poll(handler, countLimit);
         }
 
         @Override
         public int sourceCount()
         {
-            return ear.sourceCount();
+            return receiver.sourceCount();
         }
 
         @Override
         public void close()
         {
-            ear.close();
+            receiver.close();
         }
     }
 

@@ -42,7 +42,7 @@ public final class TestOperator
 
     private final Pipe requests = new Pipe();
     private final Pipe responses = new Pipe();
-    private final Pipe.Ear ear = responses.listen(null);
+    private final Pipe.Receiver receiver = responses.listen(null);
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[2 * TestCluster.FRAME_LENGTH_MAX]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final List<Runnable> waiting = new ArrayList<>();
@@ -144,7 +144,7 @@ public final class TestOperator
 
     public void poll()
     {
-        ear.poll(this::onMessage, Integer.MAX_VALUE);
+        receiver.poll(this::onMessage, Integer.MAX_VALUE);
     }
 
     private boolean onMessage(final DirectBuffer message, final int offset, final int length, final int sourceId)

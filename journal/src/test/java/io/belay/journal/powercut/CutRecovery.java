@@ -28,7 +28,7 @@ public final class CutRecovery implements JournalListener
     private static final int NO_JOURNAL = 6;
 
     private final CutArguments arguments;
-    private final Witness witness;
+    private final SharedProgress sharedProgress;
     private final SeededFrames frames;
     private final Generations generations;
     private int verifyExitCode;
@@ -45,10 +45,10 @@ public final class CutRecovery implements JournalListener
     private CutRecovery(final CutArguments arguments) throws IOException
     {
         this.arguments = arguments;
-        this.witness = Witness.open(arguments.witness());
+        this.sharedProgress = SharedProgress.open(arguments.witness());
         this.frames = new SeededFrames(arguments.seed());
         this.generations = Generations.read(arguments.generations());
-        this.stepsLeft = witness.holdStep();
+        this.stepsLeft = sharedProgress.holdStep();
     }
 
     /**
@@ -69,12 +69,12 @@ public final class CutRecovery implements JournalListener
         junkBytesBefore = junkBytes;
         walk();
         final long beginNs = System.nanoTime();
-        witness.opening();
+        sharedProgress.opening();
         try (ChronicleJournal journal = open())
         {
             openMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
             recovered = journal.durableSequence();
-            witness.opened(recovered + 1);
+            sharedProgress.opened(recovered + 1);
             if (recovered < arguments.acked())
             {
                 return verdict(Outcome.LOST, "opened with less than was acknowledged");
@@ -131,10 +131,10 @@ public final class CutRecovery implements JournalListener
     {
         if (0 == stepsLeft)
         {
-            witness.hold();
+            sharedProgress.hold();
         }
 
-        stepsLeft = Math.max(Witness.NO_STEP, stepsLeft - 1);
+        stepsLeft = Math.max(SharedProgress.NO_STEP, stepsLeft - 1);
     }
 
     /** Reads the files as they are; behind what was acknowledged anything may lie. */

@@ -16,7 +16,7 @@ record CutResult(
     Variant variant,
     FileSystem fileSystem,
     Omission omission,
-    Witness.Saying saying,
+    SharedProgress.Saying saying,
     int recoveryCuts,
     Verdict verdict)
 {

@@ -19,17 +19,17 @@ public final class CutWriter implements JournalListener
     private static final int BATCH_MAX = 64;
 
     private final CutArguments arguments;
-    private final Witness witness;
+    private final SharedProgress sharedProgress;
     private final SeededFrames frames;
     private final Thread journalThread = Thread.currentThread();
     private ChronicleJournal journal;
     private long cycleOffset;
-    private volatile int stepsLeft = Witness.NO_STEP;
+    private volatile int stepsLeft = SharedProgress.NO_STEP;
 
     private CutWriter(final CutArguments arguments) throws IOException
     {
         this.arguments = arguments;
-        this.witness = Witness.open(arguments.witness());
+        this.sharedProgress = SharedProgress.open(arguments.witness());
         this.frames = new SeededFrames(arguments.seed());
     }
 
@@ -47,7 +47,7 @@ public final class CutWriter implements JournalListener
 
     private void run() throws IOException
     {
-        witness.opening();
+        sharedProgress.opening();
         // The control, and a writer that is held at a step, need a disk that tells; any other has the journal's own.
         journal = arguments.isDiskPlain() ?
             ChronicleJournal.open(arguments.config(), SystemEpochClock.INSTANCE, this) :
@@ -58,7 +58,7 @@ public final class CutWriter implements JournalListener
 
         final int generation =
             Generations.read(arguments.generations()).begin(journal.durableSequence() + 1);
-        witness.opened(journal.durableSequence() + 1);
+        sharedProgress.opened(journal.durableSequence() + 1);
         write(generation, new Random(arguments.seed() + generation));
     }
 
@@ -86,12 +86,12 @@ public final class CutWriter implements JournalListener
             {
                 final int length = append(generation, random);
                 cycleOffset += RiggedDisk.bytesInCycle(length);
-                witness.cycleOffset(cycleOffset);
+                sharedProgress.cycleOffset(cycleOffset);
             }
 
-            witness.syncing();
+            sharedProgress.syncing();
             journal.sync();
-            witness.acked(journal.durableSequence());
+            sharedProgress.acked(journal.durableSequence());
         }
     }
 
@@ -117,10 +117,10 @@ public final class CutWriter implements JournalListener
     public void onRoll(final int cycle, final long durationNs, final boolean wasReady)
     {
         cycleOffset = 0;
-        witness.rolled(journal.appendedSequence() + 1);
-        if (Witness.NO_STEP == stepsLeft)
+        sharedProgress.rolled(journal.appendedSequence() + 1);
+        if (SharedProgress.NO_STEP == stepsLeft)
         {
-            stepsLeft = witness.holdStep();
+            stepsLeft = sharedProgress.holdStep();
         }
 
         step();
@@ -132,10 +132,10 @@ public final class CutWriter implements JournalListener
         {
             step();
         }
-        else if (Witness.NO_STEP != stepsLeft)
+        else if (SharedProgress.NO_STEP != stepsLeft)
         {
             // The housekeeping thread waits too: on ext4 what it forces puts the names of others on the disk as well.
-            Witness.awaitEnd();
+            SharedProgress.awaitEnd();
         }
     }
 
@@ -143,9 +143,9 @@ public final class CutWriter implements JournalListener
     {
         if (0 == stepsLeft)
         {
-            witness.hold();
+            sharedProgress.hold();
         }
 
-        stepsLeft = Math.max(Witness.NO_STEP, stepsLeft - 1);
+        stepsLeft = Math.max(SharedProgress.NO_STEP, stepsLeft - 1);
     }
 }

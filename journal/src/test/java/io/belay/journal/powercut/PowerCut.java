@@ -56,7 +56,7 @@ final class PowerCut
 
     CutResult run() throws IOException, InterruptedException
     {
-        final Witness.Saying saying = Variant.IN_CREATION == variant ? Witness.Saying.NOTHING : cutWriter();
+        final SharedProgress.Saying saying = Variant.IN_CREATION == variant ? SharedProgress.Saying.NOTHING : cutWriter();
         int recoveryCuts = 0;
         for (int i = variant.isInRecovery() ? 1 + random.nextInt(3) : 0; i > 0; i--)
         {
@@ -67,19 +67,19 @@ final class PowerCut
             variant, fileSystem, arguments.omission(), saying, recoveryCuts, recover(saying.acked()));
     }
 
-    private Witness.Saying cutWriter() throws IOException
+    private SharedProgress.Saying cutWriter() throws IOException
     {
         final Variant.Moment moment = moment();
         final boolean isHeld = Variant.Moment.HELD_AT_ROLL == moment;
-        final Witness.Saying saying;
-        try (Witness witness = Witness.create(work);
-            JavaProcess writer = start(CutWriter.class, arguments.with(witness.path(), isHeld, 0)))
+        final SharedProgress.Saying saying;
+        try (SharedProgress sharedProgress = SharedProgress.create(work);
+            JavaProcess writer = start(CutWriter.class, arguments.with(sharedProgress.path(), isHeld, 0)))
         {
-            await(writer, () -> Witness.OPEN == witness.phase());
-            try (PowerSwitch power = PowerSwitch.open(witness, storage.power()))
+            await(writer, () -> SharedProgress.OPEN == sharedProgress.phase());
+            try (PowerSwitch power = PowerSwitch.open(sharedProgress, storage.power()))
             {
-                await(moment, witness, writer);
-                saying = power.cut(writeBacks.plan(witness.cycleOffset()));
+                await(moment, sharedProgress, writer);
+                saying = power.cut(writeBacks.plan(sharedProgress.cycleOffset()));
             }
         }
 
@@ -104,22 +104,23 @@ final class PowerCut
         return JavaProcess.start(main, work.resolve(main.getSimpleName() + ".txt"), with.toArray());
     }
 
-    private void await(final Variant.Moment moment, final Witness witness, final JavaProcess writer) throws IOException
+    private void await(final Variant.Moment moment, final SharedProgress sharedProgress,
+        final JavaProcess writer) throws IOException
     {
         pause(random.nextInt((int)runMs));
-        final long rolls = witness.rolls();
+        final long rolls = sharedProgress.rolls();
         switch (moment)
         {
             case ANY_TIME ->
             {
             }
-            case IN_SYNC -> await(writer, witness::isSyncing);
-            case AT_ROLL -> await(writer, () -> rolls != witness.rolls());
+            case IN_SYNC -> await(writer, sharedProgress::isSyncing);
+            case AT_ROLL -> await(writer, () -> rolls != sharedProgress.rolls());
             case HELD_AT_ROLL ->
             {
-                witness.holdStep(
+                sharedProgress.holdStep(
                     Omission.NOTHING == arguments.omission() ? random.nextInt(ROLL_STEPS) : ROLL_STEPS - 1);
-                await(writer, witness::isHeld);
+                await(writer, sharedProgress::isHeld);
             }
         }
     }
@@ -155,19 +156,19 @@ final class PowerCut
         // A copy that was not forced is missed once the original has surely lost its name: when all is done.
         final boolean isControl = Omission.NOTHING != arguments.omission();
         final boolean isHeld = isControl || 0 != random.nextInt(3);
-        final Witness.Saying saying;
-        try (Witness witness = Witness.create(work))
+        final SharedProgress.Saying saying;
+        try (SharedProgress sharedProgress = SharedProgress.create(work))
         {
-            witness.holdStep(
-                isHeld && !isControl ? random.nextInt(OPENING_STEPS) : Witness.NO_STEP);
-            try (PowerSwitch power = PowerSwitch.open(witness, storage.power());
-                JavaProcess recovery = start(CutRecovery.class, arguments.with(witness.path(), isHeld, acked)))
+            sharedProgress.holdStep(
+                isHeld && !isControl ? random.nextInt(OPENING_STEPS) : SharedProgress.NO_STEP);
+            try (PowerSwitch power = PowerSwitch.open(sharedProgress, storage.power());
+                JavaProcess recovery = start(CutRecovery.class, arguments.with(sharedProgress.path(), isHeld, acked)))
             {
-                await(recovery, () -> 0 != witness.phase());
+                await(recovery, () -> 0 != sharedProgress.phase());
                 pause(isHeld ? 0 : random.nextInt(OPENING_MS));
                 // It may also refuse to open, which the last recovery will say.
                 await(recovery, () ->
-                    !isHeld || witness.isHeld() || Witness.OPEN == witness.phase() || !recovery.isAlive());
+                    !isHeld || sharedProgress.isHeld() || SharedProgress.OPEN == sharedProgress.phase() || !recovery.isAlive());
 
                 saying = power.cut(writeBacks.plan(0));
             }
@@ -175,13 +176,13 @@ final class PowerCut
 
         storage.restart();
 
-        return Witness.OPENING == saying.phase();
+        return SharedProgress.OPENING == saying.phase();
     }
 
     private Verdict recover(final long acked) throws IOException, InterruptedException
     {
-        try (Witness witness = Witness.create(work);
-            JavaProcess recovery = start(CutRecovery.class, arguments.with(witness.path(), false, acked)))
+        try (SharedProgress sharedProgress = SharedProgress.create(work);
+            JavaProcess recovery = start(CutRecovery.class, arguments.with(sharedProgress.path(), false, acked)))
         {
             if (!recovery.await(TIMEOUT_S))
             {

@@ -40,10 +40,10 @@ final class PowerSwitch implements AutoCloseable
         };
     }
 
-    static PowerSwitch open(final Witness witness, final List<Path> power) throws IOException
+    static PowerSwitch open(final SharedProgress sharedProgress, final List<Path> power) throws IOException
     {
         final List<String> command = new ArrayList<>(List.of(
-            "perl", "-e", script(), String.valueOf(syncFileRange()), witness.path().toString()));
+            "perl", "-e", script(), String.valueOf(syncFileRange()), sharedProgress.path().toString()));
         power.forEach(path -> command.add(path.toString()));
         final PowerSwitch opened = new PowerSwitch(new ProcessBuilder(command).redirectErrorStream(true).start());
         opened.expect("ready");
@@ -72,7 +72,7 @@ final class PowerSwitch implements AutoCloseable
      * Has some ranges written back, in this order, then cuts. What the witness had said before the first file system
      * stopped is all that counts.
      */
-    Witness.Saying cut(final List<WriteBack> writeBacks) throws IOException
+    SharedProgress.Saying cut(final List<WriteBack> writeBacks) throws IOException
     {
         for (final WriteBack writeBack : writeBacks)
         {
@@ -87,7 +87,7 @@ final class PowerSwitch implements AutoCloseable
             throw new IOException("the power switch failed: " + said);
         }
 
-        return Witness.Saying.of(HexFormat.of().parseHex(said));
+        return SharedProgress.Saying.of(HexFormat.of().parseHex(said));
     }
 
     @Override

@@ -48,9 +48,9 @@ final class Prerequisites
     {
         Files.createDirectories(directory);
         try (Storage storage = Storage.create(fileSystem, false, directory);
-            Witness witness = Witness.create(directory))
+            SharedProgress sharedProgress = SharedProgress.create(directory))
         {
-            try (PowerSwitch power = PowerSwitch.open(witness, storage.power()))
+            try (PowerSwitch power = PowerSwitch.open(sharedProgress, storage.power()))
             {
                 power.cut(List.of());
             }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What needs a clock in hand, or more datagrams than sockets carry quickly. {@code SealedSocketTest} has the rest. */
+/** What needs a clock in hand, or more datagrams than sockets carry quickly. {@code EncryptedSocketTest} has the rest. */
 class DatagramDecryptorTest
 {
     private static final Secret OLD = new Secret("old".getBytes(US_ASCII), "");

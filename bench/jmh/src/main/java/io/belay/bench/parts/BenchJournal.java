@@ -27,10 +27,10 @@ final class BenchJournal implements AutoCloseable
     private static final long MARKET_ID = MarketId.of("BTC-USD");
     private static final int CYCLE_BYTES = 64 << 20;
     private static final long RETENTION_BYTES = 256 << 20;
-    private static final int ROOM = 1 << 16;
+    private static final int BUFFER_BYTES = 1 << 16;
 
-    private final UnsafeBuffer event = new UnsafeBuffer(new byte[ROOM]);
-    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[ROOM]);
+    private final UnsafeBuffer event = new UnsafeBuffer(new byte[BUFFER_BYTES]);
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[BUFFER_BYTES]);
     private final Frames frames = new Frames();
     private final AtomicReference<Throwable> housekeepingFailure = new AtomicReference<>();
     private final int eventBytes;

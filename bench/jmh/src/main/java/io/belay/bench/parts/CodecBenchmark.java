@@ -28,16 +28,16 @@ public class CodecBenchmark extends PartBenchmark
     private static final int APPEND_BYTES_OFFSET =
         MessageHeaderEncoder.ENCODED_LENGTH + AppendEncoder.BLOCK_LENGTH + AppendEncoder.bytesHeaderLength();
     private static final int OUTCOME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + OutcomeEncoder.BLOCK_LENGTH;
-    private static final int ROOM = 4096;
+    private static final int BUFFER_BYTES = 4096;
 
     /** Payload size in bytes. */
     @Param({"64", "256", "1024"})
     public int bytes;
 
-    private final UnsafeBuffer event = new UnsafeBuffer(new byte[ROOM]);
-    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[ROOM]);
-    private final UnsafeBuffer append = new UnsafeBuffer(new byte[ROOM]);
-    private final UnsafeBuffer outcome = new UnsafeBuffer(new byte[ROOM]);
+    private final UnsafeBuffer event = new UnsafeBuffer(new byte[BUFFER_BYTES]);
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[BUFFER_BYTES]);
+    private final UnsafeBuffer append = new UnsafeBuffer(new byte[BUFFER_BYTES]);
+    private final UnsafeBuffer outcome = new UnsafeBuffer(new byte[BUFFER_BYTES]);
     private final Frames frames = new Frames();
     private final Crc32c crc = new Crc32c();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();

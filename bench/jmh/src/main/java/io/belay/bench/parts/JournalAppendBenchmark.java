@@ -46,7 +46,7 @@ public class JournalAppendBenchmark extends PartBenchmark
 
     /** Fsyncs the journal. Retention deletes only durable data, so the disk would otherwise fill up. */
     @TearDown(Level.Invocation)
-    public void force()
+    public void fsync()
     {
         journal.sync();
     }

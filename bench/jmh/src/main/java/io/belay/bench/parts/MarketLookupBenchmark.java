@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Setup;
  */
 public class MarketLookupBenchmark extends PartBenchmark
 {
-    private static final int ASKED = 1 << 16;
+    private static final int LOOKUPS = 1 << 16;
     private static final long SEED = 42;
 
     /** Number of markets. */
@@ -22,7 +22,7 @@ public class MarketLookupBenchmark extends PartBenchmark
     public int markets;
 
     private final Markets known = new Markets();
-    private final long[] asked = new long[ASKED];
+    private final long[] lookupIds = new long[LOOKUPS];
     private int next;
 
     /** Creates the markets and the random sequence of ids to look up. */
@@ -37,9 +37,9 @@ public class MarketLookupBenchmark extends PartBenchmark
         }
 
         final SplittableRandom random = new SplittableRandom(SEED);
-        for (int i = 0; i < ASKED; i++)
+        for (int i = 0; i < LOOKUPS; i++)
         {
-            asked[i] = ids[random.nextInt(markets)];
+            lookupIds[i] = ids[random.nextInt(markets)];
         }
     }
 
@@ -49,7 +49,7 @@ public class MarketLookupBenchmark extends PartBenchmark
     @Benchmark
     public long find()
     {
-        final MarketHistory history = known.get(asked[next++ & (ASKED - 1)]);
+        final MarketHistory history = known.get(lookupIds[next++ & (LOOKUPS - 1)]);
 
         return history.lastPosition();
     }

@@ -17,8 +17,8 @@ import io.aeron.cluster.client.EgressListener;
 import io.aeron.cluster.codecs.EventCode;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
@@ -42,8 +42,8 @@ public final class AeronClusterPeer implements Target, EgressListener
     private final List<ClusterMember> members = new ArrayList<>();
     private final BufferClaim claim = new BufferClaim();
     private final int messageBytes;
-    private final AnswerListener listener;
-    private final ClusterSite site;
+    private final CompletionListener listener;
+    private final ClusterResources site;
     private AeronCluster client;
     private String lost;
     private long keepAliveNs;
@@ -51,12 +51,12 @@ public final class AeronClusterPeer implements Target, EgressListener
     private boolean isRefused;
 
     /** Starts the members with a file sync level from 0 to 2, and connects the client. */
-    AeronClusterPeer(final int syncLevel, final ChildSpec spec, final AnswerListener listener)
+    AeronClusterPeer(final int syncLevel, final ChildSpec spec, final CompletionListener listener)
     {
         this.listener = listener;
         messageBytes = spec.bytesUpTo(ClusterLayout.MTU_BYTES / 2);
         settings = settings(syncLevel, messageBytes);
-        site = new ClusterSite(spec, syncLevel);
+        site = new ClusterResources(spec, syncLevel);
         try
         {
             start();
@@ -93,7 +93,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     {
         for (int i = 0; i < ClusterLayout.MEMBERS; i++)
         {
-            members.add(new ClusterMember(site.layout(), ClusterManner.RATE, i, "member-" + i, this::onError));
+            members.add(new ClusterMember(site.layout(), ClusterTuning.RATE, i, "member-" + i, this::onError));
         }
 
         client = site.connect(() -> new AeronCluster.Context()
@@ -161,7 +161,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
         if (Publication.CLOSED == result || Publication.MAX_POSITION_EXCEEDED == result)
         {
-            throw broken(Publication.errorString(result));
+            throw failure(Publication.errorString(result));
         }
         if (Publication.NOT_CONNECTED == result)
         {
@@ -182,7 +182,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
         else if (nowNs - refusedSinceNs > NO_LEADER_TIMEOUT_NS)
         {
-            throw broken("no leader for " + TimeUnit.NANOSECONDS.toSeconds(NO_LEADER_TIMEOUT_NS) + " s");
+            throw failure("no leader for " + TimeUnit.NANOSECONDS.toSeconds(NO_LEADER_TIMEOUT_NS) + " s");
         }
     }
 
@@ -202,7 +202,7 @@ public final class AeronClusterPeer implements Target, EgressListener
             client.sendKeepAlive();
             if (null != lost || null != error.get() || client.isClosed())
             {
-                throw broken(null == lost ? "the client was closed or a component failed" : lost);
+                throw failure(null == lost ? "the client was closed or a component failed" : lost);
             }
         }
 
@@ -218,7 +218,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         final int length,
         final Header header)
     {
-        listener.onAnswered(buffer.getLong(offset));
+        listener.onCompleted(buffer.getLong(offset));
     }
 
     @Override
@@ -236,7 +236,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
     }
 
-    private LoadException broken(final String reason)
+    private LoadException failure(final String reason)
     {
         final Throwable first = error.get();
 

@@ -3,8 +3,8 @@ package io.belay.bench.peers;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.netty.buffer.ByteBuf;
@@ -34,19 +34,19 @@ public final class BookKeeperPeer
 
     private final Map<String, String> settings;
     private final int entryBytes;
-    private final AnswerListener listener;
+    private final CompletionListener listener;
     private LocalBookies bookies;
     private BookKeeper client;
     private LedgerHandle ledger;
-    private long told;
+    private long reported;
 
     private String failure;
     private long failedFrom = Long.MAX_VALUE;
     /** Number of completed entries. Written last and read first, so it publishes the failure fields above. */
-    private volatile long ended;
+    private volatile long completed;
 
     /** Starts the bookies, connects the client, and creates the ledger. */
-    BookKeeperPeer(final ChildSpec spec, final AnswerListener listener)
+    BookKeeperPeer(final ChildSpec spec, final CompletionListener listener)
     {
         this.listener = listener;
         entryBytes = spec.bytesUpTo(ENTRY_BYTES_MAX);
@@ -117,34 +117,34 @@ public final class BookKeeperPeer
     @Override
     public void addComplete(final int code, final LedgerHandle handle, final long entryId, final Object context)
     {
-        final long due = ended;
-        if (Long.MAX_VALUE == failedFrom && (BKException.Code.OK != code || entryId != due))
+        final long expected = completed;
+        if (Long.MAX_VALUE == failedFrom && (BKException.Code.OK != code || entryId != expected))
         {
             failure = BKException.Code.OK != code ? BKException.getMessage(code) :
-                "entry " + entryId + " completed out of order; expected entry " + due;
-            failedFrom = due;
+                "entry " + entryId + " completed out of order; expected entry " + expected;
+            failedFrom = expected;
         }
 
-        ended = due + 1;
+        completed = expected + 1;
     }
 
     @Override
     public int poll()
     {
-        final long until = ended;
-        final int count = (int)(until - told);
-        while (told < until)
+        final long until = completed;
+        final int count = (int)(until - reported);
+        while (reported < until)
         {
-            if (told < failedFrom)
+            if (reported < failedFrom)
             {
-                listener.onAnswered(told);
+                listener.onCompleted(reported);
             }
             else
             {
-                listener.onFailed(told, "BookKeeper: " + failure);
+                listener.onFailed(reported, "BookKeeper: " + failure);
             }
 
-            told++;
+            reported++;
         }
 
         return count;

@@ -15,8 +15,8 @@ import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.ChildSpec;
-import io.belay.bench.load.Idles;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadIdleStrategies;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.support.child.ChildProcess;
@@ -38,9 +38,9 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private static final double NS_PER_MS = 1e6;
 
     private final BufferClaim claim = new BufferClaim();
-    private final IdleStrategy idle = Idles.of("adaptive");
+    private final IdleStrategy idle = LoadIdleStrategies.of("adaptive");
     private final ChildProcess[] members = new ChildProcess[ClusterLayout.MEMBERS];
-    private final ClusterSite site;
+    private final ClusterResources site;
     private final long intervalNs;
     private AeronCluster client;
     private int starts;
@@ -54,7 +54,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private ClusterFailover(final ChildSpec spec, final long rate)
     {
         intervalNs = TimeUnit.SECONDS.toNanos(1) / rate;
-        site = new ClusterSite(spec, SYNC_LEVEL);
+        site = new ClusterResources(spec, SYNC_LEVEL);
     }
 
     /** Runs the benchmark. The spec has the options {@code failovers} and {@code rate} (requests per second). */
@@ -92,10 +92,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         settings.put("members", ClusterLayout.MEMBERS + ", a JVM each with its media driver and archive, both SHARED");
         settings.put("file sync level", SYNC_LEVEL + " for archive, catalogue and consensus module");
         settings.put("idle strategy", "threads park at once, for 50 us to 1 ms");
-        settings.put("leader heartbeat", "timeout " + ClusterManner.HEARTBEAT_TIMEOUT_MS + " ms, interval " +
-            ClusterManner.HEARTBEAT_INTERVAL_MS + " ms");
-        settings.put("election", "timeout " + ClusterManner.ELECTION_TIMEOUT_MS + " ms, status interval " +
-            ClusterManner.ELECTION_INTERVAL_MS + " ms");
+        settings.put("leader heartbeat", "timeout " + ClusterTuning.HEARTBEAT_TIMEOUT_MS + " ms, interval " +
+            ClusterTuning.HEARTBEAT_INTERVAL_MS + " ms");
+        settings.put("election", "timeout " + ClusterTuning.ELECTION_TIMEOUT_MS + " ms, status interval " +
+            ClusterTuning.ELECTION_INTERVAL_MS + " ms");
         settings.put("requests", rate + " a second, of " + MESSAGE_BYTES + " bytes");
 
         return settings;
@@ -108,10 +108,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
             startMember(i);
         }
 
-        site.startDriver(ClusterManner.FAILOVER, (problem) -> {});
+        site.startDriver(ClusterTuning.FAILOVER, (problem) -> {});
         connect();
         dueNs = System.nanoTime();
-        tradeUntil(this::areAllIn, "not all members have joined");
+        sendUntil(this::haveAllJoined, "not all members have joined");
     }
 
     private void startMember(final int id)
@@ -129,9 +129,9 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         }
     }
 
-    private boolean areAllIn()
+    private boolean haveAllJoined()
     {
-        boolean areAllIn = true;
+        boolean haveAllJoined = true;
         for (final ChildProcess member : members)
         {
             if (!member.isAlive())
@@ -139,10 +139,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
                 throw new LoadException(member.name() + " of Aeron Cluster exited: " + member.lastOutput());
             }
 
-            areAllIn &= member.isReady();
+            haveAllJoined &= member.isReady();
         }
 
-        return areAllIn;
+        return haveAllJoined;
     }
 
     private void connect()
@@ -162,19 +162,19 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private long failOver() throws InterruptedException
     {
         final long startNs = System.nanoTime();
-        tradeUntil(() -> System.nanoTime() - startNs > SETTLE_NS, "");
+        sendUntil(() -> System.nanoTime() - startNs > SETTLE_NS, "");
         final int leader = client.leaderMemberId();
         final long oldTerm = answeredTerm;
         members[leader].kill();
-        tradeUntil(() -> answeredTerm != oldTerm, "no response since the leader was killed");
+        sendUntil(() -> answeredTerm != oldTerm, "no response since the leader was killed");
         final long gapNs = betweenLeadersNs;
         startMember(leader);
-        tradeUntil(this::areAllIn, "member " + leader + " has not rejoined");
+        sendUntil(this::haveAllJoined, "member " + leader + " has not rejoined");
 
         return gapNs;
     }
 
-    private void tradeUntil(final BooleanSupplier isDone, final String trouble)
+    private void sendUntil(final BooleanSupplier isDone, final String timeoutMessage)
     {
         final long startNs = System.nanoTime();
         while (!isDone.getAsBoolean())
@@ -188,7 +188,8 @@ final class ClusterFailover implements EgressListener, AutoCloseable
             if (System.nanoTime() - startNs > TIMEOUT_NS)
             {
                 throw new LoadException(
-                    "Aeron Cluster: " + trouble + "; timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s");
+                    "Aeron Cluster: " + timeoutMessage + "; timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) +
+                    " s");
             }
         }
     }

@@ -68,13 +68,13 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
         return data.resolve("member-" + member);
     }
 
-    String aeronDirectoryOf(final String who)
+    String aeronDirectoryOf(final String instanceName)
     {
-        return memory.resolve("aeron-" + who).toString();
+        return memory.resolve("aeron-" + instanceName).toString();
     }
 
-    private String endpoint(final int member, final int which)
+    private String endpoint(final int member, final int portOffset)
     {
-        return "127.0.0.1:" + (firstPort + member * PORTS_PER_MEMBER + which);
+        return "127.0.0.1:" + (firstPort + member * PORTS_PER_MEMBER + portOffset);
     }
 }

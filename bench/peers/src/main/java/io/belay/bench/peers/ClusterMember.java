@@ -21,40 +21,41 @@ import org.agrona.ErrorHandler;
 final class ClusterMember implements AutoCloseable
 {
     private final ClusterLayout layout;
-    private final ClusterManner manner;
+    private final ClusterTuning tuning;
     private final int id;
-    private final String who;
+    private final String instanceName;
     private final ErrorHandler errors;
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
 
     /** Starts a member. Its name must be unique across all members and all restarts. */
     ClusterMember(
-        final ClusterLayout layout, final ClusterManner manner, final int id, final String who, final ErrorHandler errors)
+        final ClusterLayout layout, final ClusterTuning tuning, final int id, final String instanceName,
+        final ErrorHandler errors)
     {
         this.layout = layout;
-        this.manner = manner;
+        this.tuning = tuning;
         this.id = id;
-        this.who = who;
+        this.instanceName = instanceName;
         this.errors = errors;
-        driver = ClusteredMediaDriver.launch(mediaDriver(layout, manner, who, errors), archive(), consensusModule());
+        driver = ClusteredMediaDriver.launch(mediaDriver(layout, tuning, instanceName, errors), archive(), consensusModule());
         container = service();
     }
 
     /** Returns the context of a single-threaded media driver, as used by the members and the client. */
     static MediaDriver.Context mediaDriver(
-        final ClusterLayout layout, final ClusterManner manner, final String who, final ErrorHandler errors)
+        final ClusterLayout layout, final ClusterTuning tuning, final String instanceName, final ErrorHandler errors)
     {
         return new MediaDriver.Context()
-            .aeronDirectoryName(layout.aeronDirectoryOf(who))
+            .aeronDirectoryName(layout.aeronDirectoryOf(instanceName))
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
             .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(manner.idle())
+            .sharedIdleStrategy(tuning.idle())
             .termBufferSparseFile(true)
             .publicationTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
             .ipcTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
-            .mtuLength(ClusterManner.RATE == manner ? ClusterLayout.LOOPBACK_MTU_BYTES : ClusterLayout.MTU_BYTES)
+            .mtuLength(ClusterTuning.RATE == tuning ? ClusterLayout.LOOPBACK_MTU_BYTES : ClusterLayout.MTU_BYTES)
             .ipcMtuLength(ClusterLayout.MTU_BYTES)
             .socketSndbufLength(ClusterLayout.WINDOW_BYTES)
             .socketRcvbufLength(ClusterLayout.WINDOW_BYTES)
@@ -76,18 +77,18 @@ final class ClusterMember implements AutoCloseable
         return new Archive.Context()
             .aeronDirectoryName(aeronDirectory())
             .archiveDir(layout.dataOf(id).resolve("archive").toFile())
-            .markFileDir(manner.markDirectory(layout, who))
+            .markFileDir(tuning.markDirectory(layout, instanceName))
             .controlChannel(layout.archiveChannel(id))
             .localControlChannel(ClusterLayout.CONTROL_CHANNEL)
             .replicationChannel(ClusterLayout.ANY_PORT_CHANNEL)
             .recordingEventsEnabled(false)
             .threadingMode(ArchiveThreadingMode.SHARED)
-            .idleStrategySupplier(manner::idle)
+            .idleStrategySupplier(tuning::idle)
             .segmentFileLength(ClusterLayout.SEGMENT_BYTES)
             .fileSyncLevel(layout.syncLevel())
             .catalogFileSyncLevel(layout.syncLevel())
             // Without checksums, a torn last entry that spans two pages can prevent a killed member from restarting.
-            .recordChecksum(ClusterManner.FAILOVER == manner ? Checksums.crc32c() : null)
+            .recordChecksum(ClusterTuning.FAILOVER == tuning ? Checksums.crc32c() : null)
             .errorHandler(errors);
     }
 
@@ -105,20 +106,20 @@ final class ClusterMember implements AutoCloseable
         final ConsensusModule.Context context = new ConsensusModule.Context()
             .aeronDirectoryName(aeronDirectory())
             .clusterDir(layout.dataOf(id).resolve("cluster").toFile())
-            .markFileDir(manner.markDirectory(layout, who))
+            .markFileDir(tuning.markDirectory(layout, instanceName))
             .clusterMemberId(id)
             .clusterMembers(layout.members())
             .ingressChannel("aeron:udp")
-            .isIpcIngressAllowed(ClusterManner.RATE == manner)
+            .isIpcIngressAllowed(ClusterTuning.RATE == tuning)
             .ingressFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
             .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
             .logChannel("aeron:udp?term-length=" + ClusterLayout.LOG_TERM_BYTES)
             .replicationChannel(ClusterLayout.ANY_PORT_CHANNEL)
             .archiveContext(archiveClient())
             .fileSyncLevel(layout.syncLevel())
-            .idleStrategySupplier(manner::idle)
+            .idleStrategySupplier(tuning::idle)
             .errorHandler(errors);
-        manner.elect(context);
+        tuning.configureElection(context);
 
         return context;
     }
@@ -130,11 +131,11 @@ final class ClusterMember implements AutoCloseable
             return ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .aeronDirectoryName(aeronDirectory())
                 .clusterDir(layout.dataOf(id).resolve("cluster").toFile())
-                .markFileDir(manner.markDirectory(layout, who))
+                .markFileDir(tuning.markDirectory(layout, instanceName))
                 .archiveContext(archiveClient())
                 .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
                 .clusteredService(new EchoService())
-                .idleStrategySupplier(manner::idle)
+                .idleStrategySupplier(tuning::idle)
                 .errorHandler(errors));
         }
         catch (final RuntimeException ex)
@@ -146,11 +147,11 @@ final class ClusterMember implements AutoCloseable
 
     private String aeronDirectory()
     {
-        return layout.aeronDirectoryOf(who);
+        return layout.aeronDirectoryOf(instanceName);
     }
 
     /** Returns whether the member has caught up and is leader or follower, with no election in progress. */
-    boolean isIn()
+    boolean hasJoined()
     {
         return ElectionState.CLOSED == ElectionState.get(driver.consensusModule().context().electionStateCounter());
     }

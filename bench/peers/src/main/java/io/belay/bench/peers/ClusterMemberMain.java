@@ -15,7 +15,7 @@ final class ClusterMemberMain
     /** The line printed once the member has joined the cluster. */
     static final String READY = "READY member";
 
-    private static final long LOOK_MS = 10;
+    private static final long POLL_INTERVAL_MS = 10;
 
     private ClusterMemberMain()
     {
@@ -41,9 +41,9 @@ final class ClusterMemberMain
             new ClusterLayout(Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
         final int id = Integer.parseInt(args[4]);
         try (ClusterMember member = new ClusterMember(
-            layout, ClusterManner.FAILOVER, id, "member-" + id + "-" + args[5], ClusterMemberMain::onError))
+            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], ClusterMemberMain::onError))
         {
-            Until.holds(LOOK_MS, member::isIn);
+            Until.holds(POLL_INTERVAL_MS, member::hasJoined);
             System.out.println(READY);
             new CountDownLatch(1).await();
         }

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class EchoService implements ClusteredService
 {
-    private final UnsafeBuffer answer = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer response = new UnsafeBuffer(new byte[Long.BYTES]);
     private IdleStrategy idle;
 
     @Override
@@ -35,13 +35,13 @@ final class EchoService implements ClusteredService
         final int length,
         final Header header)
     {
-        answer.putLong(0, buffer.getLong(offset));
+        response.putLong(0, buffer.getLong(offset));
         idle.reset();
-        long result = session.offer(answer, 0, Long.BYTES);
+        long result = session.offer(response, 0, Long.BYTES);
         while (Publication.BACK_PRESSURED == result || Publication.ADMIN_ACTION == result)
         {
             idle.idle();
-            result = session.offer(answer, 0, Long.BYTES);
+            result = session.offer(response, 0, Long.BYTES);
         }
     }
 

@@ -23,14 +23,14 @@ final class EtcdMembers
 {
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
 
-    private final Path folder;
+    private final Path directory;
     private final List<String> endpoints = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
     private boolean isKilled;
 
-    EtcdMembers(final String program, final Path folder, final int count) throws IOException
+    EtcdMembers(final String program, final Path directory, final int count) throws IOException
     {
-        this.folder = Files.createDirectories(folder);
+        this.directory = Files.createDirectories(directory);
         Runtime.getRuntime().addShutdownHook(new Thread(this::kill, "end-of-etcd"));
         final List<String> peers = Stream.generate(EtcdMembers::freeUrl).limit(count).toList();
         final String cluster = IntStream.range(0, count).mapToObj((i) -> i + "=" + peers.get(i)).collect(Collectors.joining(","));
@@ -38,7 +38,7 @@ final class EtcdMembers
         {
             final String endpoint = freeUrl();
             final ProcessBuilder member = new ProcessBuilder(program, "--name", Integer.toString(i),
-                "--data-dir", folder.resolve("member-" + i).toString(), "--initial-cluster", cluster,
+                "--data-dir", directory.resolve("member-" + i).toString(), "--initial-cluster", cluster,
                 "--listen-peer-urls", peers.get(i), "--initial-advertise-peer-urls", peers.get(i),
                 "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint);
             // These variables would configure a different etcd.
@@ -59,7 +59,7 @@ final class EtcdMembers
     /** Returns a URL with a port from this process's reserved block, which is outside the ephemeral range. */
     private static String freeUrl()
     {
-        IOException refusal = null;
+        IOException lastFailure = null;
         for (int i = 0; i < 100; i++)
         {
             try (ServerSocket socket = new ServerSocket(UdpPorts.free(), 1, InetAddress.getLoopbackAddress()))
@@ -68,16 +68,16 @@ final class EtcdMembers
             }
             catch (final IOException ex)
             {
-                refusal = ex;
+                lastFailure = ex;
             }
         }
 
-        throw new LoadException("no TCP port is free for etcd: " + refusal.getMessage(), refusal);
+        throw new LoadException("no TCP port is free for etcd: " + lastFailure.getMessage(), lastFailure);
     }
 
     private Path log(final int member)
     {
-        return folder.resolve("member-" + member + ".log");
+        return directory.resolve("member-" + member + ".log");
     }
 
     List<String> endpoints()

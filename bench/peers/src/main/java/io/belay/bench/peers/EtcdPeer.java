@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 import io.belay.bench.kv.Workload;
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.Until;
@@ -36,11 +36,11 @@ final class EtcdPeer implements Target
     private static final long START_NS = TimeUnit.MINUTES.toNanos(2);
     private static final long STATUS_S = 15;
 
-    private final AnswerListener listener;
+    private final CompletionListener listener;
     private final Workload workload;
     private final ByteSequence value;
     private final boolean isTransactions;
-    private final BlockingQueue<End> ends = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Completion> completions = new LinkedBlockingQueue<>();
     private final EtcdMembers members;
     private final Client client;
     private final KV kv;
@@ -48,12 +48,12 @@ final class EtcdPeer implements Target
     private String version;
 
     /** A completed request; {@code failure} is null on success. */
-    private record End(long id, String failure)
+    private record Completion(long id, String failure)
     {
     }
 
     /** Starts the members and writes each key once. */
-    EtcdPeer(final ChildSpec spec, final AnswerListener listener) throws InterruptedException
+    EtcdPeer(final ChildSpec spec, final CompletionListener listener) throws InterruptedException
     {
         this.listener = listener;
         workload = new Workload((int)spec.number(Workload.OPTION_KEYS, 2));
@@ -83,9 +83,9 @@ final class EtcdPeer implements Target
         members.requireAlive();
         for (final String endpoint : members.endpoints())
         {
-            try (Client asker = Client.builder().endpoints(endpoint).build())
+            try (Client statusClient = Client.builder().endpoints(endpoint).build())
             {
-                final StatusResponse status = asker.getMaintenanceClient().statusMember(endpoint)
+                final StatusResponse status = statusClient.getMaintenanceClient().statusMember(endpoint)
                     .orTimeout(STATUS_S, TimeUnit.SECONDS).exceptionally((notYet) -> null).join();
                 if (null != status && status.getLeader() == status.getHeader().getMemberId())
                 {
@@ -125,8 +125,9 @@ final class EtcdPeer implements Target
         final CompletableFuture<Boolean> isDone = !isTransactions ? kv.put(key(number), value).thenApply((response) -> true) :
             kv.txn().If(new Cmp(key(number), Cmp.Op.GREATER, CmpTarget.modRevision(0)))
                 .Then(put(number), put(workload.drawOther(number))).commit().thenApply(TxnResponse::isSucceeded);
-        final CompletableFuture<Boolean> unused = isDone.handle((hasHeld, failure) ->
-            ends.add(new End(id, null != failure ? failure.toString() : hasHeld ? null : "a key that was written earlier is " +
+        final CompletableFuture<Boolean> unused = isDone.handle((hasSucceeded, failure) ->
+            completions.add(
+            new Completion(id, null != failure ? failure.toString() : hasSucceeded ? null : "a key that was written earlier is " +
             "missing")));
 
         return true;
@@ -136,7 +137,7 @@ final class EtcdPeer implements Target
     public int poll()
     {
         int count = 0;
-        while (tell(ends.poll()))
+        while (report(completions.poll()))
         {
             count++;
         }
@@ -150,7 +151,7 @@ final class EtcdPeer implements Target
     {
         try
         {
-            tell(ends.poll(timeoutNs, TimeUnit.NANOSECONDS));
+            report(completions.poll(timeoutNs, TimeUnit.NANOSECONDS));
         }
         catch (final InterruptedException ex)
         {
@@ -159,11 +160,11 @@ final class EtcdPeer implements Target
         }
     }
 
-    private boolean tell(final End end)
+    private boolean report(final Completion end)
     {
         if (null != end && null == end.failure())
         {
-            listener.onAnswered(end.id());
+            listener.onCompleted(end.id());
         }
         else if (null != end)
         {

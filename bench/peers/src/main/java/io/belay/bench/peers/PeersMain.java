@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.belay.bench.kv.Workload;
-import io.belay.bench.load.AnswerListener;
 import io.belay.bench.load.ChildSpec;
+import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.ChildMain;
@@ -42,7 +42,7 @@ public final class PeersMain
         }
     }
 
-    private static Target connect(final ChildSpec spec, final AnswerListener answers) throws InterruptedException
+    private static Target connect(final ChildSpec spec, final CompletionListener answers) throws InterruptedException
     {
         return switch (spec.system())
         {

@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.belay.cli.Belay;
-import io.belay.files.cold.ColdFolder;
+import io.belay.files.cold.ColdDirectory;
+import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.files.cold.Rehearsal;
-import io.belay.files.cold.Story;
 import io.belay.journal.HlcText;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketHistory;
@@ -47,18 +47,18 @@ class RebuildCommandTest
     private static final String ETH = "ETH-USD";
     private static final long HOUR_MS = 3_600_000;
 
-    private final Story btc = Story.of(BTC, 60);
-    private final Story eth = Story.of(ETH, 20);
+    private final MarketHistoryFixture btc = MarketHistoryFixture.of(BTC, 60);
+    private final MarketHistoryFixture eth = MarketHistoryFixture.of(ETH, 20);
 
     @TempDir
     private Path directory;
-    private ColdFolder cold;
+    private ColdDirectory cold;
     private Path target;
 
     @BeforeEach
     void prepare() throws IOException
     {
-        cold = new ColdFolder(directory.resolve("cold"));
+        cold = new ColdDirectory(directory.resolve("cold"));
         target = directory.resolve("new");
         cold.origin(BTC);
     }
@@ -101,7 +101,7 @@ class RebuildCommandTest
         cold.segment(btc, 1, 16);
         cold.segment(btc, 17, 32);
         final Path last = cold.segment(btc, 33, 60);
-        final byte[] good = ColdFolder.corrupt(last);
+        final byte[] good = ColdDirectory.corrupt(last);
         expect(3, "run it again to resume", rebuild(options));
         Files.write(last, good);
     }
@@ -214,7 +214,7 @@ class RebuildCommandTest
         cold.segment(btc, 1, 16);
         final Path middle = cold.segment(btc, 17, 32);
         final Path last = cold.segment(btc, 33, 60);
-        final byte[] good = ColdFolder.corrupt(middle);
+        final byte[] good = ColdDirectory.corrupt(middle);
         expect(3, middle.getFileName().toString(), rebuild("--after-gap"));
 
         Files.write(middle, good);
@@ -228,7 +228,7 @@ class RebuildCommandTest
     {
         Files.write(cold.rest(btc, 1, 16), new byte[0]); // Of two twins the rest is read first.
         cold.segment(btc, 1, 16);
-        ColdFolder.corrupt(cold.segment(btc, 17, 60));
+        ColdDirectory.corrupt(cold.segment(btc, 17, 60));
         cold.rest(btc, 17, 40);
         cold.rest(btc, 30, 60);
 
@@ -243,7 +243,7 @@ class RebuildCommandTest
     void shouldBridgeACorruptSegmentWithALaterSnapshot() throws IOException
     {
         cold.segment(btc, 1, 16);
-        ColdFolder.corrupt(cold.segment(btc, 17, 32));
+        ColdDirectory.corrupt(cold.segment(btc, 17, 32));
         cold.segment(btc, 33, 60);
         cold.snapshot(btc, 40);
 
@@ -257,11 +257,11 @@ class RebuildCommandTest
     void shouldFailForACorruptSnapshotOnlyIfNoOtherServes() throws IOException
     {
         cold.segment(btc, 17, 60);
-        ColdFolder.corrupt(cold.snapshot(btc, 20));
+        ColdDirectory.corrupt(cold.snapshot(btc, 20));
         expect(3, ".snapshot", rebuild());
 
         cold.snapshot(btc, 30);
-        ColdFolder.corrupt(cold.snapshot(btc, 40));
+        ColdDirectory.corrupt(cold.snapshot(btc, 40));
         expectAll(0, rebuild(), "firstTxid=19 ", "snapshotTxid=28", "is rebuilt without a corrupt object");
         assertFrames(19, 58);
         assertEquals("state 30", restored());
@@ -273,7 +273,7 @@ class RebuildCommandTest
         cold.segment(btc, 1, 60);
         cold.snapshot(btc, 20);
         cold.snapshot(btc, 30);
-        ColdFolder.corrupt(cold.snapshot(btc, 40));
+        ColdDirectory.corrupt(cold.snapshot(btc, 40));
         cold.snapshot(btc, 50);
 
         expect(0, "firstTxid=49 ", rebuild("--newest-snapshot", "--dry-run"));
@@ -286,7 +286,7 @@ class RebuildCommandTest
     void shouldResumeWithoutReadingAgainWhatItHas() throws IOException
     {
         interrupt();
-        ColdFolder.corrupt(cold.segment(btc, 1, 16));
+        ColdDirectory.corrupt(cold.segment(btc, 1, 16));
 
         expectAll(0, rebuild("--accept-loss"), "after 32 entries", "lastTxid=58 ");
         assertFrames(1, 58);
@@ -319,9 +319,9 @@ class RebuildCommandTest
     void shouldStartOverForAnotherClusterWithTheSameEpochs() throws IOException
     {
         interrupt();
-        cold = new ColdFolder(directory.resolve("other"));
+        cold = new ColdDirectory(directory.resolve("other"));
         cold.origin(BTC);
-        cold.segment(Story.of(BTC, 2).pause(1).to(50), 1, 50);
+        cold.segment(MarketHistoryFixture.of(BTC, 2).pause(1).to(50), 1, 50);
 
         expect(0, "starting over", rebuild());
         assertFrames(1, 48);
@@ -364,7 +364,7 @@ class RebuildCommandTest
     @Test
     void shouldRequireAChoiceAndEndTheConflictWithIt() throws IOException
     {
-        final Story drill = btc.upTo(20).force().to(30);
+        final MarketHistoryFixture drill = btc.upTo(20).force().to(30);
         cold.segment(drill, 1, 30);
         cold.segment(btc, 21, 60);
         cold.origin(ETH);

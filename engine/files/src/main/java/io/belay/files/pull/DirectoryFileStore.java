@@ -194,13 +194,13 @@ public final class DirectoryFileStore implements LocalFileStore
      */
     public Announcement stage(final Path source, final String name, final String origin) throws IOException
     {
-        try (PartDirectory.Copy copy = parts.copy(source, name, origin, (count) -> { }))
+        try (PartDirectory.StagedFile stagedFile = parts.copy(source, name, origin, (count) -> { }))
         {
-            copy.fsync();
-            copy.renameToPart();
+            stagedFile.fsync();
+            stagedFile.renameToPart();
             parts.fsync();
 
-            return copy.file();
+            return stagedFile.file();
         }
     }
 

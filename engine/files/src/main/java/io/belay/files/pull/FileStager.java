@@ -86,7 +86,7 @@ public final class FileStager implements AutoCloseable
     /** Stages a batch, and returns the announcements to append in the same order. All copies are durable on return. */
     public List<Announcement> stage(final List<Source> batch, final Listener listener) throws IOException
     {
-        final List<PartDirectory.Copy> copies = new ArrayList<>();
+        final List<PartDirectory.StagedFile> copies = new ArrayList<>();
         try
         {
             for (final Source source : batch)
@@ -100,9 +100,9 @@ public final class FileStager implements AutoCloseable
             }
 
             fsyncAll(copies);
-            for (final PartDirectory.Copy copy : copies)
+            for (final PartDirectory.StagedFile stagedFile : copies)
             {
-                copy.renameToPart();
+                stagedFile.renameToPart();
             }
         }
         catch (final IOException | RuntimeException ex)
@@ -113,14 +113,14 @@ public final class FileStager implements AutoCloseable
 
         parts.fsync();
 
-        return copies.stream().map(PartDirectory.Copy::file).toList();
+        return copies.stream().map(PartDirectory.StagedFile::file).toList();
     }
 
-    private void fsyncAll(final List<PartDirectory.Copy> copies) throws IOException
+    private void fsyncAll(final List<PartDirectory.StagedFile> copies) throws IOException
     {
-        final List<Callable<Void>> fsyncs = copies.stream().<Callable<Void>>map((copy) -> () ->
+        final List<Callable<Void>> fsyncs = copies.stream().<Callable<Void>>map((stagedFile) -> () ->
         {
-            copy.fsync();
+            stagedFile.fsync();
 
             return null;
         }).toList();

@@ -49,7 +49,7 @@ final class PartDirectory
     }
 
     /** A complete copy of a file under a temporary name, before it is renamed to the part file. */
-    record Copy(Announcement file, Path temporary, Path part) implements AutoCloseable
+    record StagedFile(Announcement file, Path temporary, Path part) implements AutoCloseable
     {
         void fsync() throws IOException
         {
@@ -141,7 +141,7 @@ final class PartDirectory
      * @param progress receives the length of each chunk.
      * @throws IOException if the copy fails, or the source changes while it is being copied.
      */
-    Copy copy(final Path source, final String name, final String origin, final IntConsumer progress) throws IOException
+    StagedFile copy(final Path source, final String name, final String origin, final IntConsumer progress) throws IOException
     {
         final SourceFile state = new SourceFile(source);
         Directories.create(path);
@@ -162,7 +162,7 @@ final class PartDirectory
 
             final Announcement file = new Announcement(name, out.size(), sha256, origin, false, 0, state.mode());
 
-            return new Copy(file, copy, partOf(name, sha256));
+            return new StagedFile(file, copy, partOf(name, sha256));
         }
         catch (final IOException | RuntimeException ex)
         {

@@ -13,16 +13,16 @@ import org.junit.jupiter.api.Test;
 
 class ColdArchiveTest extends ColdRig
 {
-    private final Story node = Story.of(40);
+    private final MarketHistoryFixture node = MarketHistoryFixture.of(40);
 
     private List<DirectBuffer> read(final ReadPosition from) throws IOException
     {
         final List<DirectBuffer> read = new ArrayList<>();
-        try (Archive.Entries entries = new ColdArchive(store).open(Story.MARKET, from))
+        try (Archive.Entries entries = new ColdArchive(store).open(MarketHistoryFixture.MARKET, from))
         {
             for (DirectBuffer entry = entries.next(); null != entry; entry = entries.next())
             {
-                read.add(Story.copyOf(entry, 0, entry.capacity()));
+                read.add(MarketHistoryFixture.copyOf(entry, 0, entry.capacity()));
             }
         }
 
@@ -69,7 +69,7 @@ class ColdArchiveTest extends ColdRig
     @Test
     void shouldGiveTheLiveHistoryAlone() throws IOException
     {
-        final Story live = node.upTo(20).force().to(30);
+        final MarketHistoryFixture live = node.upTo(20).force().to(30);
         write(node);
         write(live);
 

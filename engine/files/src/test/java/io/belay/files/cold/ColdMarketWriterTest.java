@@ -25,9 +25,9 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldWriteNothingIntoTheBucketOfAnotherCluster() throws IOException
     {
-        final String origin = new ObjectName(ObjectName.Kind.ORIGIN, Story.MARKET_ID, 0, 0, 4711).toString();
+        final String origin = new ObjectName(ObjectName.Kind.ORIGIN, MarketHistoryFixture.MARKET_ID, 0, 0, 4711).toString();
         store.objects.put(origin, new byte[0]);
-        final Story node = Story.of(20);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20);
 
         assertTrue(assertThrows(ForeignStoreException.class, () -> resume(node)).getMessage().contains("another cluster"));
         final ColdMarketWriter begunEmpty = writer(node);
@@ -39,10 +39,10 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldRefuseASegmentOfTheSameNameWithOtherEntries() throws IOException
     {
-        final Story node = Story.of(16);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(16);
         final ColdMarketWriter writer = resume(node);
         store.listLate(true);
-        Story.of(15).frame(new byte[3]).put(store, 1, 16);
+        MarketHistoryFixture.of(15).frame(new byte[3]).put(store, 1, 16);
 
         assertThrows(CorruptObjectException.class, () -> flush(writer, node));
         assertEquals(0, writer.storedPosition());
@@ -51,7 +51,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldRefuseAHoleAndPassOverWhatItHasHad() throws IOException
     {
-        final Story node = Story.of(7);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(7);
         final ColdMarketWriter writer = feed(feed(resume(node), node.entries(1, 5)), node.entries(4, 5));
 
         assertThrows(IllegalStateException.class, () -> writer.onEntry(node.entry(7), nowNs));
@@ -62,7 +62,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldNotBeginInTheMiddleOfAMarketWhoseOriginItDoesNotKnow() throws IOException
     {
-        final Story node = Story.of(7);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(7);
         final ColdMarketWriter writer = writer(node);
         writer.resume(null, false, nowNs);
 
@@ -72,7 +72,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldCutAtMultiplesAtOnceAndWriteTheRestWithinItsInterval() throws IOException
     {
-        final Story node = Story.of(20).handOver(2).to(35);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20).handOver(2).to(35);
         final ColdMarketWriter writer = feed(resume(node), node);
 
         pass(50, writer);
@@ -91,7 +91,8 @@ class ColdMarketWriterTest extends ColdRig
     void shouldCutByBytesAndCountAnewAtEachMultiple() throws IOException
     {
         config = new ColdConfig(16, 2_000, REST_NS, 2, 0);
-        final Story node = Story.of(5).frame(new byte[2_000]).to(14).frame(new byte[2_000]).to(18).frame(new byte[1_900]);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(5).frame(new byte[2_000]).to(14).frame(new byte[2_000]).to(18)
+            .frame(new byte[1_900]);
         write(node);
 
         assertEquals("1-6.segment 7-15.segment 16-16.segment 17-19.segment", stored());
@@ -101,7 +102,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldMakeTheSameSegmentFromAStartInTheMiddle() throws IOException
     {
-        final Story node = Story.of(16).handOver(2).to(32);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(16).handOver(2).to(32);
         write(node);
         final Map.Entry<String, byte[]> whole = store.objects.lastEntry();
         store.objects.clear();
@@ -116,7 +117,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldMergeRestsThatAreNoLongerAndDeleteThemForTheirSegment() throws IOException
     {
-        final Story node = Story.of(4);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         final ColdMarketWriter writer = flush(resume(node), node);
 
         flush(writer, node.to(6));
@@ -133,7 +134,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldLeaveAllToTheOwnerAndStepInAfterTwiceTheInterval() throws IOException
     {
-        final Story node = Story.of(20);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         final ColdMarketWriter owner = feed(resume(node), node);
         final ColdMarketWriter standby = feed(resume(node), node);
         pass(300, owner, standby);
@@ -154,7 +155,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldHoldNoMoreThanSixteenSegmentsBesideAStandby() throws IOException
     {
-        final Story node = Story.of(17 * 16);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(17 * 16);
         pass(1, null, feed(resume(node), node));
 
         assertEquals("1-16.segment", stored());
@@ -163,7 +164,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldTakeItsOwnObjectForSuccessWhenTheAnswerWasLostAndTheListingIsLate() throws IOException
     {
-        final Story node = Story.of(16);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(16);
         final ColdMarketWriter writer = resume(node);
         store.listLate(true);
         store.failWhen(() -> !stored().isEmpty());
@@ -179,7 +180,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldDeleteARestThatALateListingHasHiddenAtTheNextStart() throws IOException
     {
-        final Story node = Story.of(10);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         final ColdMarketWriter writer = resume(node);
         store.listLate(true);
         flush(writer, node);
@@ -195,7 +196,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldForgetWhatAResumeThatFailedHadRead() throws IOException
     {
-        final Story node = Story.of(4);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         final ColdMarketWriter other = flush(flush(resume(node), node), node.to(6));
         final ColdMarketWriter writer = writer(node);
         store.failWhen(() -> 4 == writer.position().position());
@@ -220,7 +221,7 @@ class ColdMarketWriterTest extends ColdRig
             store.objects.clear();
             final int failing = store.callCount() + 2 + step;
             store.failWhen(() -> failing == store.callCount());
-            final Story node = Story.of(3);
+            final MarketHistoryFixture node = MarketHistoryFixture.of(3);
             ColdMarketWriter writer = resume(node);
             hasFailed = false;
             for (final int position : new int[]{4, 6, 8, 20, 24, 36, 52})
@@ -249,7 +250,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldFillAHoleWhileTheNodeHasItsEntries() throws IOException
     {
-        final Story node = Story.of(52);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(52);
         write(node);
         store.objects.keySet().removeIf((name) -> 17 == ObjectName.parse(name).first());
         write(node);
@@ -260,10 +261,10 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldGoOnBehindWhatANodeHasThatLagsBehindTheStore() throws IOException
     {
-        final Story owner = Story.of(40);
+        final MarketHistoryFixture owner = MarketHistoryFixture.of(40);
         write(owner);
         store.written.clear();
-        final Story standby = owner.upTo(20);
+        final MarketHistoryFixture standby = owner.upTo(20);
         final ColdMarketWriter writer = resume(standby);
 
         assertEquals(16, writer.position().position());
@@ -274,9 +275,9 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldPassAGivenUpHistoryByAndLeaveItThere() throws IOException
     {
-        final Story lost = Story.of(20).handOver(1).to(40);
+        final MarketHistoryFixture lost = MarketHistoryFixture.of(20).handOver(1).to(40);
         write(lost);
-        final Story live = lost.upTo(19).force().to(24);
+        final MarketHistoryFixture live = lost.upTo(19).force().to(24);
         write(live);
         assertEquals("1-16.segment 17-24.rest 17-32.segment 33-40.rest", stored());
         assertRebuilt(live, 1);
@@ -290,7 +291,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldKeepTheNewestSnapshotsWithAllBehindThem() throws IOException
     {
-        final Story node = Story.of(20).snapshot();
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20).snapshot();
         final ColdMarketWriter writer = feed(resume(node), node);
         pass(1, writer);
         assertEquals("1-16.segment 17-21.rest 20-20.snapshot", stored(), "a snapshot does not stand behind a gap");
@@ -310,7 +311,7 @@ class ColdMarketWriterTest extends ColdRig
     void shouldDeleteNothingWhenAllSnapshotsAreToStay() throws IOException
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
-        final Story node = Story.of(20);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         write(node.snapshot());
         write(node.to(25).snapshot());
         write(node.to(31).snapshot());
@@ -321,7 +322,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldLeaveTheStoreAloneWhileTheFileOfASnapshotIsNotHere() throws IOException
     {
-        final Story node = Story.of(4);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         write(node.snapshot());
         final ColdMarketWriter promoted = flush(resume(node), node);
         pass(1, feed(promoted, node.to(7).mark()));
@@ -337,7 +338,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldNotCountStoredEntriesAsPendingAfterARestart() throws IOException
     {
-        final Story node = Story.of(10);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         write(node);
         final UploadProgress progress = feed(resume(node), node.pause(TimeUnit.HOURS.toMillis(1)).to(11)).progress();
 
@@ -348,7 +349,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldNotCountIdleTimeAsPendingWhenTheFirstEntryIsNoFrame() throws IOException
     {
-        final Story node = Story.of(10);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         write(node);
         final ColdMarketWriter writer = resume(node);
         node.handOver(2).pause(TimeUnit.HOURS.toMillis(1)).to(13);
@@ -359,7 +360,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldKeepTheAgeOfAPendingControlEntryAcrossRestarts() throws IOException
     {
-        final Story node = Story.of(10);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         write(node);
         node.pause(TimeUnit.MINUTES.toMillis(1)).handOver(2);
 
@@ -369,7 +370,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldDateControlEntriesOfAnIdleMarketByTheNextCeiling() throws IOException
     {
-        final Story node = Story.of(10);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         write(node);
         final long madeMs = Hlc.millis(Entry.hlc(node.entry(10), 0)) + TimeUnit.HOURS.toMillis(1);
         node.mark().raiseCeiling(madeMs);
@@ -380,8 +381,8 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldLetNoNodeOfALostSiteDeleteWhatTheRebuiltOneStandsOn() throws IOException
     {
-        final Story lost = Story.of(20);
-        final Story live = lost.upTo(20).force().to(24);
+        final MarketHistoryFixture lost = MarketHistoryFixture.of(20);
+        final MarketHistoryFixture live = lost.upTo(20).force().to(24);
         write(live);
         write(lost.to(36).snapshot());
         write(lost.to(52).snapshot());
@@ -392,8 +393,8 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldWriteAgainWhatAGivenUpHistoryHasDeleted() throws IOException
     {
-        final Story lost = Story.of(20);
-        final Story live = lost.upTo(20);
+        final MarketHistoryFixture lost = MarketHistoryFixture.of(20);
+        final MarketHistoryFixture live = lost.upTo(20);
         final ColdMarketWriter running = flush(resume(live), live);
         write(lost.to(36).snapshot());
         write(lost.to(40).snapshot());

@@ -34,7 +34,7 @@ class ColdRetentionTest extends ColdRig
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
         store.refuseDeletes();
-        final Story node = Story.of(4);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         for (final int position : new int[]{4, 8, 20, 40})
         {
             write(node.to(position).snapshot());
@@ -48,7 +48,7 @@ class ColdRetentionTest extends ColdRig
     void shouldKeepUploadingWhenDeletesAreRefused() throws IOException
     {
         store.refuseDeletes();
-        final Story node = Story.of(4);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         final ColdMarketWriter writer = resume(node);
         for (final int position : new int[]{4, 8, 20, 40, 60})
         {
@@ -64,7 +64,7 @@ class ColdRetentionTest extends ColdRig
     void shouldKeepAWindowOfTimeHoweverManySnapshotsItHolds() throws IOException
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 2, 30_000);
-        final Story node = Story.of(10);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         final ColdMarketWriter writer = resume(node);
         for (int position = 10; position <= 100; position += 5)
         {
@@ -81,7 +81,7 @@ class ColdRetentionTest extends ColdRig
     @Test
     void shouldPruneNothingBeforeATruncatedSnapshot() throws IOException
     {
-        final Story node = Story.of(20);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         write(node.snapshot());
         store.objects.compute(object("20-20.snapshot"), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1));
 
@@ -92,8 +92,8 @@ class ColdRetentionTest extends ColdRig
     @Test
     void shouldLetNeitherOfTwoClustersPrune() throws IOException
     {
-        final Story production = Story.of(20);
-        final Story other = production.upTo(20).force().to(24);
+        final MarketHistoryFixture production = MarketHistoryFixture.of(20);
+        final MarketHistoryFixture other = production.upTo(20).force().to(24);
         write(other);
         for (final int position : new int[]{36, 52, 70})
         {
@@ -108,7 +108,7 @@ class ColdRetentionTest extends ColdRig
     @Test
     void shouldReplaceACorruptSegment() throws IOException
     {
-        final Story node = corruptSecondSegment();
+        final MarketHistoryFixture node = corruptSecondSegment();
         write(node);
 
         assertEquals(Set.of(), corrupt);
@@ -119,7 +119,7 @@ class ColdRetentionTest extends ColdRig
     @Test
     void shouldWriteASecondObjectBesideACorruptOneThatIsLocked() throws IOException
     {
-        final Story node = corruptSecondSegment();
+        final MarketHistoryFixture node = corruptSecondSegment();
         store.refuseDeletes();
         write(node);
         assertEquals("1-16.segment 17-32.rest 17-32.segment 33-40.rest", stored());
@@ -128,9 +128,9 @@ class ColdRetentionTest extends ColdRig
         assertRebuilt(node, 1);
     }
 
-    private Story corruptSecondSegment() throws IOException
+    private MarketHistoryFixture corruptSecondSegment() throws IOException
     {
-        final Story node = Story.of(40);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(40);
         write(node);
         store.objects.put(object("17-32.segment"), new byte[0]);
         corrupt.add(object("17-32.segment"));

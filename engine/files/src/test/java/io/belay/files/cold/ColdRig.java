@@ -40,13 +40,14 @@ abstract class ColdRig
             .orElseThrow();
     }
 
-    ColdMarketWriter writer(final Story node)
+    ColdMarketWriter writer(final MarketHistoryFixture node)
     {
         return new ColdMarketWriter(
-            new ColdTarget(config, writersStore(), MemorySpool::new, node.snapshots, RateLimiter.NONE), Story.MARKET);
+            new ColdTarget(config, writersStore(), MemorySpool::new, node.snapshots, RateLimiter.NONE),
+            MarketHistoryFixture.MARKET);
     }
 
-    ColdMarketWriter resume(final Story node) throws IOException
+    ColdMarketWriter resume(final MarketHistoryFixture node) throws IOException
     {
         final ColdMarketWriter writer = writer(node);
         writer.resume(node.history, false, nowNs);
@@ -55,7 +56,7 @@ abstract class ColdRig
     }
 
     /** Gives it what it has not had. */
-    ColdMarketWriter feed(final ColdMarketWriter writer, final Story node) throws IOException
+    ColdMarketWriter feed(final ColdMarketWriter writer, final MarketHistoryFixture node) throws IOException
     {
         return feed(writer, node.entries(writer.position().position() + 1, node.last()));
     }
@@ -70,7 +71,7 @@ abstract class ColdRig
         return writer;
     }
 
-    ColdMarketWriter flush(final ColdMarketWriter writer, final Story node) throws IOException
+    ColdMarketWriter flush(final ColdMarketWriter writer, final MarketHistoryFixture node) throws IOException
     {
         feed(writer, node).flush(nowNs);
 
@@ -78,7 +79,7 @@ abstract class ColdRig
     }
 
     /** A process begins, writes all, and ends. */
-    void write(final Story node) throws IOException
+    void write(final MarketHistoryFixture node) throws IOException
     {
         flush(resume(node), node).close();
     }
@@ -117,7 +118,7 @@ abstract class ColdRig
     {
         final MemoryStore now = store.copy();
 
-        return new MarketPlan(now, Story.MARKET_ID, ObjectName.list(now, Story.MARKET_ID, 0), goal);
+        return new MarketPlan(now, MarketHistoryFixture.MARKET_ID, ObjectName.list(now, MarketHistoryFixture.MARKET_ID, 0), goal);
     }
 
     /** The entries of a rebuilt journal, without its base. */
@@ -131,13 +132,14 @@ abstract class ColdRig
         final List<DirectBuffer> entries = new ArrayList<>();
         try (JournalReader reader = journal.newReader(plan.beginsWithSnapshot() ? 2 : 1))
         {
-            reader.poll((sequence, buffer, offset, length) -> entries.add(Story.copyOf(buffer, offset, length)), 1_000);
+            reader.poll((sequence, buffer, offset, length) -> entries.add(MarketHistoryFixture.copyOf(buffer, offset, length)),
+                1_000);
         }
 
         return entries;
     }
 
-    void assertRebuilt(final Story node, final long first) throws IOException
+    void assertRebuilt(final MarketHistoryFixture node, final long first) throws IOException
     {
         assertEquals(node.entries(first, node.last()), rebuilt(ALL), this::stored);
     }

@@ -13,11 +13,11 @@ class HistoryBranchTest
     private static final long HOUR_MS = 3_600_000;
 
     private final MemoryStore store = new MemoryStore();
-    private final Story production = Story.of(10).handOver(2).to(40);
+    private final MarketHistoryFixture production = MarketHistoryFixture.of(10).handOver(2).to(40);
 
     private List<HistoryBranch> all() throws IOException
     {
-        return HistoryBranch.all(store, ObjectName.list(store, Story.MARKET_ID, 0));
+        return HistoryBranch.all(store, ObjectName.list(store, MarketHistoryFixture.MARKET_ID, 0));
     }
 
     private List<String> ends() throws IOException
@@ -50,7 +50,7 @@ class HistoryBranchTest
     void shouldEndAConflictByAnotherForcedEpochOnTheHighestHistory() throws IOException
     {
         production.put(store, 1, 40);
-        final Story recovered = production.upTo(20).force().to(30);
+        final MarketHistoryFixture recovered = production.upTo(20).force().to(30);
         recovered.put(store, 21, 30);
         assertEquals(List.of("30", "40"), ends());
 

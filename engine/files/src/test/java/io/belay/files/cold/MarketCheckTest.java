@@ -21,7 +21,8 @@ class MarketCheckTest extends ColdRig
 {
     private MarketCheck check(final MarketCheck.ObjectVerifier objectVerifier) throws IOException
     {
-        return MarketCheck.of(store, Story.MARKET_ID, MarketListing.of(store, Story.MARKET_ID), objectVerifier);
+        return MarketCheck.of(store, MarketHistoryFixture.MARKET_ID, MarketListing.of(store, MarketHistoryFixture.MARKET_ID),
+            objectVerifier);
     }
 
     private MarketCheck check() throws IOException
@@ -48,7 +49,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldCallAMarketBrokenThatLacksItsBeginningUntilASnapshotCoversIt() throws IOException
     {
-        final Story node = Story.of(40);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(40);
         final ColdMarketWriter late = writer(node);
         late.resume(node.history, true, nowNs);
         feed(late, node.entries(20, 40)).flush(nowNs);
@@ -63,7 +64,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldNoticeTheLossOfAnyOneObject() throws IOException
     {
-        final Story node = Story.of(40);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(40);
         final ColdMarketWriter writer = flush(resume(node), node);
         final Map<String, byte[]> whole = Map.copyOf(store.objects);
         assertEquals(4, whole.size());
@@ -84,7 +85,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldFindAFlippedBitInAnyObjectOnlyByReadingIt() throws IOException
     {
-        write(Story.of(20).snapshot().to(40));
+        write(MarketHistoryFixture.of(20).snapshot().to(40));
         for (final Map.Entry<String, byte[]> object : store.objects.entrySet())
         {
             object.getValue()[object.getValue().length - 3] ^= 4;
@@ -100,7 +101,7 @@ class MarketCheckTest extends ColdRig
     void shouldNotTrustATruncatedSnapshot() throws IOException
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 1, 0);
-        write(Story.of(40).snapshot());
+        write(MarketHistoryFixture.of(40).snapshot());
         store.objects.compute(object("40-40.snapshot"), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1));
 
         assertState(RecoveryPoint.State.BROKEN, "no snapshot", check().recoveryPoint());
@@ -111,7 +112,7 @@ class MarketCheckTest extends ColdRig
     void shouldReportAGapBeforeTheSnapshotAndStillReachTheEnd() throws IOException
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 1, 0);
-        final Story node = Story.of(40).snapshot();
+        final MarketHistoryFixture node = MarketHistoryFixture.of(40).snapshot();
         write(node);
         node.put(store, 1, 16);
 
@@ -123,30 +124,32 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldNotBeMisledByAListingFromBeforeAMerge() throws IOException
     {
-        final Story node = Story.of(20);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         final ColdMarketWriter writer = flush(resume(node), node);
-        final MarketListing stale = MarketListing.of(store, Story.MARKET_ID);
+        final MarketListing stale = MarketListing.of(store, MarketHistoryFixture.MARKET_ID);
         flush(writer, node.to(40));
 
-        assertEquals(38, MarketCheck.of(store, Story.MARKET_ID, stale, MarketCheck.ObjectVerifier.NONE).recoveryPoint().txid());
+        assertEquals(38, MarketCheck.of(store, MarketHistoryFixture.MARKET_ID, stale, MarketCheck.ObjectVerifier.NONE)
+            .recoveryPoint().txid());
     }
 
     @Test
     void shouldReportAFailingStoreAsAnErrorAndNotAsAnEmptyOne() throws IOException
     {
-        write(Story.of(20));
-        final MarketListing listing = MarketListing.of(store, Story.MARKET_ID);
+        write(MarketHistoryFixture.of(20));
+        final MarketListing listing = MarketListing.of(store, MarketHistoryFixture.MARKET_ID);
         store.failWhen(() -> true);
 
-        assertThrows(IOException.class, () -> MarketCheck.of(store, Story.MARKET_ID, listing, MarketCheck.ObjectVerifier.NONE));
+        assertThrows(IOException.class,
+            () -> MarketCheck.of(store, MarketHistoryFixture.MARKET_ID, listing, MarketCheck.ObjectVerifier.NONE));
     }
 
     @Test
     void shouldTellAQuietWriterThatItIsOutrankedAndBothOnceItWritesAgain() throws IOException
     {
-        final Story production = Story.of(20);
+        final MarketHistoryFixture production = MarketHistoryFixture.of(20);
         final ColdMarketWriter writer = flush(resume(production), production);
-        final Story other = production.upTo(20).force().to(24);
+        final MarketHistoryFixture other = production.upTo(20).force().to(24);
         final ColdMarketWriter otherWriter = flush(resume(other), other);
         assertState(RecoveryPoint.State.CONFLICT, "outranks", checkOf(writer).point());
         assertState(RecoveryPoint.State.OK, "", checkOf(otherWriter).point());
@@ -158,7 +161,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldNotCallAHandOverThatAStandbyHasNotSeenAConflict() throws IOException
     {
-        final Story standby = Story.of(20);
+        final MarketHistoryFixture standby = MarketHistoryFixture.of(20);
         final ColdMarketWriter writer = flush(resume(standby), standby);
         write(standby.upTo(20).handOver(2).to(40));
 
@@ -168,7 +171,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldAdvanceTheRecoveryPointOnlyWithWhatIsStored() throws IOException
     {
-        final Story node = Story.of(20);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         final ColdMarketWriter writer = flush(resume(node), node);
         final CheckResult checked = checkOf(writer);
         feed(writer, node.to(25));

@@ -75,7 +75,8 @@ class MarketListingTest
         {
             final long first = 1 + (random.nextLong() >>> (6 + random.nextInt(58)));
             final ObjectName name = new ObjectName(
-                kinds.get(i % kinds.size()), Story.MARKET_ID, first, first + random.nextInt(3), random.nextLong() >> i);
+                kinds.get(i % kinds.size()), MarketHistoryFixture.MARKET_ID, first, first + random.nextInt(3),
+                random.nextLong() >> i);
             lengths.put(name, random.nextLong() >>> (20 + random.nextInt(44)));
         }
 
@@ -84,10 +85,10 @@ class MarketListingTest
         final SegmentStore store = (SegmentStore)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[]{SegmentStore.class}, (proxy, method, arguments) ->
             method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, arguments) : objects);
-        final MarketListing listing = MarketListing.of(store, Story.MARKET_ID);
+        final MarketListing listing = MarketListing.of(store, MarketHistoryFixture.MARKET_ID);
 
         assertEquals(lengths.keySet().stream().sorted(ObjectName.ORDER).toList(), listing.names());
         lengths.forEach((name, length) -> assertEquals(length, listing.length(name)));
-        assertEquals(-1, listing.length(new ObjectName(ObjectName.Kind.REST, Story.MARKET_ID, 5, 500, 1)));
+        assertEquals(-1, listing.length(new ObjectName(ObjectName.Kind.REST, MarketHistoryFixture.MARKET_ID, 5, 500, 1)));
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MarketPlanTest extends ColdRig
 {
-    private final Story node = Story.of(20).handOver(2).to(60);
+    private final MarketHistoryFixture node = MarketHistoryFixture.of(20).handOver(2).to(60);
 
     private static RebuildGoal toTxid(final long txid)
     {
@@ -88,7 +88,7 @@ class MarketPlanTest extends ColdRig
     void shouldRefuseASegmentOfAnotherClusterThatOnlyFitsByItsName() throws IOException
     {
         node.put(store, 1, 16);
-        Story.of(5).mark().to(20).put(store, 17, 20);
+        MarketHistoryFixture.of(5).mark().to(20).put(store, 17, 20);
 
         assertTrue(assertThrows(CorruptObjectException.class, () -> rebuilt(ALL)).getMessage().contains("another cluster"));
     }
@@ -122,7 +122,7 @@ class MarketPlanTest extends ColdRig
     @Test
     void shouldTakeOfAGivenUpObjectWhatBothHistoriesShare() throws IOException
     {
-        final Story live = node.upTo(18).force().to(30);
+        final MarketHistoryFixture live = node.upTo(18).force().to(30);
         node.put(store, 1, 32);
         live.put(store, 19, 30);
 
@@ -155,7 +155,7 @@ class MarketPlanTest extends ColdRig
 
         final MemoryJournal journal = new MemoryJournal(7);
         plan(ALL).appendTo(journal, () -> { });
-        final MarketHistory history = journal.markets().get(Story.MARKET_ID);
+        final MarketHistory history = journal.markets().get(MarketHistoryFixture.MARKET_ID);
         assertEquals(60, history.lastPosition());
         assertEquals(node.history.chain().ownerJournalId(0), history.chain().ownerJournalId(0), "it is the same market");
     }
@@ -178,7 +178,7 @@ class MarketPlanTest extends ColdRig
             }
         }
 
-        assertEquals(List.of(), target.list(Story.MARKET_ID));
+        assertEquals(List.of(), target.list(MarketHistoryFixture.MARKET_ID));
     }
 
     @Test

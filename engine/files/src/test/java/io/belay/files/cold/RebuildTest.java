@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A rebuild beside a writer that still runs. The command's other cases are in the node's {@code RebuildCommandTest}. */
 class RebuildTest extends ColdRig
 {
-    private final Story node = Story.of(60);
+    private final MarketHistoryFixture node = MarketHistoryFixture.of(60);
     private final List<String> log = new ArrayList<>();
 
     @TempDir
@@ -27,12 +27,13 @@ class RebuildTest extends ColdRig
     private RebuildPlan planAll() throws IOException
     {
         return new RebuildPlan(store, new RebuildPlan.Request(
-            List.of(), List.of(), List.of(Story.MARKET), (market) -> ALL, (market) -> HistoryChoice.NONE), false);
+            List.of(), List.of(), List.of(MarketHistoryFixture.MARKET), (market) -> ALL, (market) -> HistoryChoice.NONE), false);
     }
 
     private Rebuild.Rebuilt run(final RebuildPlan plan) throws IOException
     {
-        return new Rebuild(plan, new RebuildDirectory(directory), null, log::add, (count) -> { }).run().get(Story.MARKET);
+        return new Rebuild(plan, new RebuildDirectory(directory), null, log::add, (count) -> { }).run()
+            .get(MarketHistoryFixture.MARKET);
     }
 
     @Test
@@ -72,7 +73,7 @@ class RebuildTest extends ColdRig
         write(node.store(50));
 
         assertEquals(new Rebuild.Rebuilt(58, node.history.lastHlc(), 48, true), run(plan));
-        assertEquals(38, plan.markets().get(Story.MARKET).plan().txidBefore());
+        assertEquals(38, plan.markets().get(MarketHistoryFixture.MARKET).plan().txidBefore());
     }
 
     @Test

@@ -33,7 +33,7 @@ class TwoWritersTest extends ColdRig
     {
         final Random dice = new Random(seed);
         config = new ColdConfig(16, 1_000, REST_NS, 1 + dice.nextInt(2), 0);
-        final Story node = Story.of(3);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(3);
         store.failWhen(() -> 0 == dice.nextInt(15));
         for (int i = 0; i < 200; i++)
         {
@@ -56,7 +56,7 @@ class TwoWritersTest extends ColdRig
         assertKept(node);
     }
 
-    private void work(final int which, final Story node, final Random dice) throws IOException
+    private void work(final int which, final MarketHistoryFixture node, final Random dice) throws IOException
     {
         nowNs += dice.nextLong(REST_NS / 2);
         try
@@ -78,7 +78,7 @@ class TwoWritersTest extends ColdRig
         }
     }
 
-    private void assertKept(final Story node) throws IOException
+    private void assertKept(final MarketHistoryFixture node) throws IOException
     {
         final List<DirectBuffer> rebuilt = rebuilt(ALL);
         final long last = plan(ALL).end().lastPosition();

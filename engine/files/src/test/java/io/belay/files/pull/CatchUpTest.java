@@ -21,7 +21,7 @@ class CatchUpTest
     private static final int QUEUE_LENGTH = DownloadConfig.DEFAULT.queueLength();
     private static final byte[] BYTES = Noise.bytes(10);
 
-    private final FakeShelf fileStore = new FakeShelf();
+    private final FakeFileStore fileStore = new FakeFileStore();
     private final PullRig rig = new PullRig(fileStore);
     private final FileDownloader downloader = rig.downloader;
 

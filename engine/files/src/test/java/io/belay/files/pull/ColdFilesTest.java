@@ -296,7 +296,7 @@ class ColdFilesTest
     void shouldPullOtherFilesDuringADownloadAndCancelItOnRemoval()
     {
         final CompletableFuture<Void> stalled = new CompletableFuture<>();
-        final PullRig rig = new PullRig(new FakeShelf(), DownloadConfig.DEFAULT, (file) -> stalled).following();
+        final PullRig rig = new PullRig(new FakeFileStore(), DownloadConfig.DEFAULT, (file) -> stalled).following();
         rig.announce("a", BYTES);
         rig.until(() -> 0 == rig.step());
         rig.announce("b", BYTES, rig.beta);

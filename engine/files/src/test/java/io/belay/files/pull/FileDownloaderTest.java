@@ -22,7 +22,7 @@ class FileDownloaderTest
 {
     private static final byte[] BYTES = Noise.bytes(30_000);
 
-    private final FakeShelf fileStore = new FakeShelf();
+    private final FakeFileStore fileStore = new FakeFileStore();
     private final PullRig rig = new PullRig(fileStore).following();
     private final FileDownloader downloader = rig.downloader;
 

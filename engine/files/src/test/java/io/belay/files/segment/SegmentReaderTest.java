@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
+import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.files.cold.MemoryStore;
-import io.belay.files.cold.Story;
 import io.belay.files.store.RateLimiter;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
@@ -27,7 +27,7 @@ class SegmentReaderTest
 
     private final Random dice = new Random(SEED);
     private final MemoryStore store = new MemoryStore();
-    private final Story story = Story.of(20);
+    private final MarketHistoryFixture marketHistoryFixture = MarketHistoryFixture.of(20);
     private final List<DirectBuffer> handed = new ArrayList<>();
 
     private void read(final ObjectName name) throws IOException
@@ -37,7 +37,7 @@ class SegmentReaderTest
         {
             for (DirectBuffer entry = reader.next(); null != entry; entry = reader.next())
             {
-                handed.add(Story.copyOf(entry, 0, entry.capacity()));
+                handed.add(MarketHistoryFixture.copyOf(entry, 0, entry.capacity()));
             }
         }
     }
@@ -58,7 +58,7 @@ class SegmentReaderTest
     @Test
     void shouldRefuseASegmentThatIsCutAnywhereOrLonger() throws IOException
     {
-        final ObjectName name = story.put(store, 1, 20);
+        final ObjectName name = marketHistoryFixture.put(store, 1, 20);
         final byte[] whole = bytesOf(name);
 
         for (int length = 0; length < whole.length; length++)
@@ -73,7 +73,7 @@ class SegmentReaderTest
     @Test
     void shouldRefuseASegmentUnderAnotherName() throws IOException
     {
-        final ObjectName name = story.put(store, 5, 9);
+        final ObjectName name = marketHistoryFixture.put(store, 5, 9);
         final long id = name.marketId();
 
         for (final ObjectName other : List.of(
@@ -87,8 +87,8 @@ class SegmentReaderTest
     @Test
     void shouldRefuseGoodEntriesBehindTheHeadOfOtherOnes() throws IOException
     {
-        final SegmentHead head = story.upTo(19).frame(new byte[]{1}).pack(1, 20).head();
-        final ObjectName name = story.upTo(19).frame(new byte[]{2}).put(store, 1, 20);
+        final SegmentHead head = marketHistoryFixture.upTo(19).frame(new byte[]{1}).pack(1, 20).head();
+        final ObjectName name = marketHistoryFixture.upTo(19).frame(new byte[]{2}).put(store, 1, 20);
 
         assertDamaged(name, ByteBuffer.wrap(bytesOf(name)).put(head.encode()).array(), "SHA-256");
         assertEquals(List.of(), handed);
@@ -97,8 +97,8 @@ class SegmentReaderTest
     @Test
     void shouldRefuseAnEntryThatWasWrongBeforeItWasPacked() throws IOException
     {
-        final List<DirectBuffer> good = story.entries(3, 6);
-        final DirectBuffer flipped = Story.copyOf(good.get(1), 0, good.get(1).capacity());
+        final List<DirectBuffer> good = marketHistoryFixture.entries(3, 6);
+        final DirectBuffer flipped = MarketHistoryFixture.copyOf(good.get(1), 0, good.get(1).capacity());
         flipped.byteArray()[Entry.FRAME_BYTES_OFFSET] ^= 1;
 
         for (final DirectBuffer wrong : List.of(flipped, good.get(0), good.get(3), new UnsafeBuffer(new byte[100])))
@@ -114,7 +114,7 @@ class SegmentReaderTest
     @Test
     void shouldHandOverNothingButWhatWasWrittenHoweverItIsAltered() throws IOException
     {
-        final ObjectName name = story.put(store, 1, 20);
+        final ObjectName name = marketHistoryFixture.put(store, 1, 20);
         final byte[] whole = bytesOf(name);
         int refused = 0;
 
@@ -130,7 +130,7 @@ class SegmentReaderTest
             try
             {
                 read(name);
-                assertEquals(story.entries(1, 20), handed, "seed " + SEED);
+                assertEquals(marketHistoryFixture.entries(1, 20), handed, "seed " + SEED);
             }
             catch (final IOException ex)
             {
@@ -149,24 +149,24 @@ class SegmentReaderTest
         {
             final byte[] bytes = new byte[length];
             dice.nextBytes(bytes);
-            story.frame(bytes);
+            marketHistoryFixture.frame(bytes);
         }
 
-        final ObjectName name = story.put(store, 2, story.last());
+        final ObjectName name = marketHistoryFixture.put(store, 2, marketHistoryFixture.last());
         read(name);
-        assertEquals(story.entries(2, story.last()), handed, "seed " + SEED);
+        assertEquals(marketHistoryFixture.entries(2, marketHistoryFixture.last()), handed, "seed " + SEED);
         assertArrayEquals(Arrays.copyOfRange(bytesOf(name), 400_000, bytesOf(name).length),
-            story.pack(2, story.last()).open(400_000).readAllBytes());
+            marketHistoryFixture.pack(2, marketHistoryFixture.last()).open(400_000).readAllBytes());
     }
 
     @Test
     void shouldSayInItsHeadWhatStandsBeforeIt() throws IOException
     {
-        final long before = SegmentHead.of(store, story.put(store, 1, 20)).lastEpoch();
-        final SegmentHead head = SegmentHead.of(store, story.handOver(2).to(25).put(store, 21, 25));
+        final long before = SegmentHead.of(store, marketHistoryFixture.put(store, 1, 20)).lastEpoch();
+        final SegmentHead head = SegmentHead.of(store, marketHistoryFixture.handOver(2).to(25).put(store, 21, 25));
 
         assertEquals(List.of(before, 18L, 21L), List.of(head.previousEpoch(), head.txidBefore(), head.lastTxid()));
-        assertEquals(head.lastEpoch(), story.pack(22, 25).head().previousEpoch());
+        assertEquals(head.lastEpoch(), marketHistoryFixture.pack(22, 25).head().previousEpoch());
     }
 
     @Test

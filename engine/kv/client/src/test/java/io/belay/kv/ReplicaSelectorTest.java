@@ -36,16 +36,16 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     private static final String ADDRESS = "127.0.0.1:40200";
 
     private final MemoryStreams streams = new MemoryStreams();
-    private final Map<String, FakeCopy> places = new TreeMap<>();
+    private final Map<String, FakeReplica> places = new TreeMap<>();
     private final List<String> heard = new ArrayList<>();
-    private final FakeCopy alpha = new FakeCopy("alpha", "alpha");
-    private final FakeCopy beta = new FakeCopy("beta", "beta");
+    private final FakeReplica alpha = new FakeReplica("alpha", "alpha");
+    private final FakeReplica beta = new FakeReplica("beta", "beta");
     private ReplicaSelector replicaSelector = new ReplicaSelector("stock", null, List.of(), this, 7);
     private String nodes = "";
     private long nowNs;
 
     /** Answers each hello with its status. */
-    private final class FakeCopy
+    private final class FakeReplica
     {
         private final String node;
         private final InboundStream requests;
@@ -59,7 +59,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         private long clock = 100;
         private int helloCount;
 
-        FakeCopy(final String node, final String place)
+        FakeReplica(final String node, final String place)
         {
             this.node = node;
             requests = streams.inbound(place, 1, SourceListener.NONE);
@@ -250,7 +250,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     @Test
     void shouldLearnOfOtherMachinesAndPreferItsOwnAmongEquals()
     {
-        final FakeCopy gamma = new FakeCopy("gamma", ADDRESS);
+        final FakeReplica gamma = new FakeReplica("gamma", ADDRESS);
         nodes = NodeAddresses.text(
             List.of(new NodeAddresses("alpha", "", "127.0.0.1:40201"), new NodeAddresses("gamma", "", ADDRESS))) + "\nno sense";
         gamma.isOwner = true;

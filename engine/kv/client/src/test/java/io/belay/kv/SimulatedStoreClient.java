@@ -23,24 +23,24 @@ public final class SimulatedStoreClient
     }
 
     /** The copies of a world, by the names of their nodes; {@code pinned} is the only one to use, or null. */
-    public record Places(List<String> nodes, String pinned, Function<String, Line> lines)
+    public record Endpoints(List<String> nodes, String pinned, Function<String, Line> lines)
     {
     }
 
     public SimulatedStoreClient(
-        final long session, final long timeoutNs, final Places places, final ShardLog log, final Consumer<Answer> answers)
+        final long session, final long timeoutNs, final Endpoints endpoints, final ShardLog log, final Consumer<Answer> answers)
     {
         final ReplicaSelector replicaSelector =
-            new ReplicaSelector("store", places.pinned, List.of(), new LocalDialer(places), session);
+            new ReplicaSelector("store", endpoints.pinned, List.of(), new LocalDialer(endpoints), session);
         cycle = new ClientCycle(replicaSelector, log, timeoutNs, answers);
     }
 
-    private record LocalDialer(Places places) implements ReplicaSelector.Dialer
+    private record LocalDialer(Endpoints endpoints) implements ReplicaSelector.Dialer
     {
         @Override
         public List<String> localNodes()
         {
-            return places.nodes;
+            return endpoints.nodes;
         }
 
         @Override
@@ -52,7 +52,7 @@ public final class SimulatedStoreClient
         @Override
         public StoreReplicaConnection dial(final String place, final boolean isLocal)
         {
-            final Line line = places.lines.apply(place);
+            final Line line = endpoints.lines.apply(place);
 
             return new StoreReplicaConnection(place, line.requests, line.answers, line.streamId, "");
         }

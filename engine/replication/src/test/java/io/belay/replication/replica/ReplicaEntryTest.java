@@ -135,28 +135,28 @@ class ReplicaEntryTest
     void shouldNotSendAnAckOfTheSessionBeforeInTheNext()
     {
         replica.openLiveWithFrames(0);
-        replica.said.acks.clear();
-        replica.said.isBlocked = true;
+        replica.recordedOutput.acks.clear();
+        replica.recordedOutput.isBlocked = true;
         replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
         replica.endPoll();
         replica.openAgain(SECOND_EPOCH);
-        replica.said.isBlocked = false;
+        replica.recordedOutput.isBlocked = false;
         replica.core.flush();
 
-        assertEquals(List.of(), replica.said.acks, "a stated position is no ack");
+        assertEquals(List.of(), replica.recordedOutput.acks, "a stated position is no ack");
     }
 
     @Test
     void shouldAcknowledgeNothingBeforeTheForce()
     {
         replica.openLiveWithFrames(0);
-        replica.said.acks.clear();
+        replica.recordedOutput.acks.clear();
         replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
         replica.core.flush();
-        assertEquals(List.of(), replica.said.acks);
+        assertEquals(List.of(), replica.recordedOutput.acks);
 
         replica.endPoll();
-        assertEquals(List.of("ack OK 3"), replica.said.acks);
+        assertEquals(List.of("ack OK 3"), replica.recordedOutput.acks);
         assertEquals(replica.journal.appendedSequence(), replica.journal.durableSequence());
     }
 }

@@ -32,7 +32,7 @@ class ReplicaFenceTest
         replica.open(SOURCE, SESSION, SECOND_EPOCH, OWNER_INSTANCE);
         replica.open(OTHER_SOURCE, OTHER_SESSION, FIRST_EPOCH, OTHER_OWNER_INSTANCE);
 
-        assertEquals(List.of("refuse NOT_STANDBY FENCED " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse NOT_STANDBY FENCED " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertEquals(SESSION, replica.market.session);
     }
 
@@ -46,7 +46,7 @@ class ReplicaFenceTest
             OTHER_SOURCE, OTHER_SESSION, MARKET, Epoch.next(FIRST_EPOCH, 3), OTHER_OWNER_INSTANCE, 3, Claim.OWNS, 0, 0,
             chain));
 
-        assertEquals(List.of("refuse NOT_STANDBY OWNED " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse NOT_STANDBY OWNED " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertEquals(ReplicaState.MATCHED, replica.market.state());
     }
 
@@ -62,7 +62,7 @@ class ReplicaFenceTest
         replica.core.onMarketOpen(new MarketOpenRequest(
             OTHER_SOURCE, OTHER_SESSION, MARKET, epoch, OTHER_OWNER_INSTANCE, 3, Claim.OWNS, 0, 0, chain));
 
-        assertEquals(List.of(), replica.said.refusals);
+        assertEquals(List.of(), replica.recordedOutput.refusals);
         assertEquals(3, replica.market.ownerNodeId);
     }
 
@@ -72,7 +72,7 @@ class ReplicaFenceTest
         replica.open(SOURCE, SESSION, FIRST_EPOCH, OWNER_INSTANCE);
         replica.open(OTHER_SOURCE, OTHER_SESSION, FIRST_EPOCH, OTHER_OWNER_INSTANCE);
 
-        assertEquals(List.of("refuse NOT_STANDBY FENCED " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse NOT_STANDBY FENCED " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertEquals(SESSION, replica.market.session);
     }
 
@@ -85,7 +85,7 @@ class ReplicaFenceTest
         replica.start(replica.journal);
         replica.open(SOURCE, OTHER_SESSION, FIRST_EPOCH, OTHER_OWNER_INSTANCE);
 
-        assertEquals(List.of("refuse NOT_STANDBY FENCED " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse NOT_STANDBY FENCED " + OTHER_SESSION), replica.recordedOutput.refusals);
     }
 
     @Test
@@ -100,7 +100,7 @@ class ReplicaFenceTest
         replica.core.onMarketOpen(new MarketOpenRequest(
             SOURCE, OTHER_SESSION, MARKET, THIRD_EPOCH, OTHER_OWNER_INSTANCE, TestCluster.ALPHA, Claim.OWNS, 0, 0, other));
 
-        assertEquals(List.of("refuse NOT_STANDBY DIVERGED " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse NOT_STANDBY DIVERGED " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertEquals(2, replica.market.history.lastPosition());
     }
 
@@ -116,7 +116,7 @@ class ReplicaFenceTest
             OTHER_SOURCE, OTHER_SESSION, MARKET, THIRD_EPOCH, OTHER_OWNER_INSTANCE, TestCluster.ALPHA, Claim.FORCED, 0,
             303, chain));
 
-        assertEquals(List.of("refuse NOT_STANDBY FOREIGN " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse NOT_STANDBY FOREIGN " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertEquals(ReplicaState.MATCHED, replica.market.state());
         assertEquals(Epoch.NONE, replica.market.sharedState.successor());
     }
@@ -219,10 +219,10 @@ class ReplicaFenceTest
         replica.journal.refuseSync();
         replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
         replica.endPoll();
-        assertEquals("ack SERVER_INTERNAL 2", replica.said.acks.get(replica.said.acks.size() - 1));
+        assertEquals("ack SERVER_INTERNAL 2", replica.recordedOutput.acks.get(replica.recordedOutput.acks.size() - 1));
 
         replica.open(SOURCE, OTHER_SESSION, SECOND_EPOCH, OWNER_INSTANCE);
-        assertEquals(List.of("refuse SERVER_INTERNAL ANSWER " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse SERVER_INTERNAL ANSWER " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertFalse(replica.errors.isEmpty());
     }
 
@@ -236,11 +236,11 @@ class ReplicaFenceTest
         replica.journal.refuseSync();
         replica.endPoll();
         assertEquals(ReplicaState.BROKEN, replica.market.state());
-        assertEquals("ack SERVER_INTERNAL 3", replica.said.acks.get(replica.said.acks.size() - 1));
+        assertEquals("ack SERVER_INTERNAL 3", replica.recordedOutput.acks.get(replica.recordedOutput.acks.size() - 1));
 
         replica.core.onTailRequest(SOURCE, OTHER_SESSION, MARKET, 4);
         replica.endPoll();
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
         assertEquals(1, replica.errors.size(), replica.errors::toString);
     }
 }

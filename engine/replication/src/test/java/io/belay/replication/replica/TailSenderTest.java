@@ -34,7 +34,7 @@ class TailSenderTest
         replica.openAgain(SECOND_EPOCH);
         ask(SOURCE, OTHER_SESSION, 1);
 
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
         assertEquals(ReplicaState.BROKEN, replica.market.state(), "it may itself lack what was acknowledged");
     }
 
@@ -53,10 +53,10 @@ class TailSenderTest
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
         ask(SOURCE, SESSION, 1);
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
 
         ask(SOURCE, OTHER_SESSION, 1);
-        assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.said.tail);
+        assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.recordedOutput.tail);
     }
 
     @Test
@@ -66,7 +66,7 @@ class TailSenderTest
         replica.openAgain(SECOND_EPOCH);
         ask(OTHER_SOURCE, OTHER_SESSION, 1);
 
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
     }
 
     @Test
@@ -76,7 +76,7 @@ class TailSenderTest
         replica.openLiveWithFrames(1);
         ask(SOURCE, SESSION, 1);
 
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
         assertEquals(ReplicaState.MATCHED, replica.market.state(), "nor is it refused");
     }
 
@@ -89,7 +89,7 @@ class TailSenderTest
         replica.core.onMatch(SOURCE, OTHER_SESSION, MARKET, 3, 1);
         replica.core.flush();
 
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
     }
 
     @Test
@@ -101,7 +101,7 @@ class TailSenderTest
         replica.open(SOURCE, THIRD_SESSION, THIRD_EPOCH, OWNER_INSTANCE);
         replica.core.flush();
 
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
     }
 
     @Test
@@ -112,7 +112,7 @@ class TailSenderTest
         askWithoutRoom(2);
         replica.core.flush();
 
-        assertEquals(List.of("1.1@2", "1.1@3"), replica.said.tail);
+        assertEquals(List.of("1.1@2", "1.1@3"), replica.recordedOutput.tail);
     }
 
     @Test
@@ -123,7 +123,7 @@ class TailSenderTest
         askWithoutRoom(1);
         ask(SOURCE, OTHER_SESSION, 2);
 
-        assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.said.tail);
+        assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.recordedOutput.tail);
     }
 
     @Test
@@ -134,7 +134,7 @@ class TailSenderTest
         askWithoutRoom(2);
         ask(SOURCE, OTHER_SESSION, 1);
 
-        assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.said.tail);
+        assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.recordedOutput.tail);
     }
 
     @Test
@@ -149,7 +149,7 @@ class TailSenderTest
         replica.open(SOURCE, THIRD_SESSION, THIRD_EPOCH, OWNER_INSTANCE);
         ask(SOURCE, THIRD_SESSION, 2);
 
-        assertEquals(List.of("1.1@2", "1.1@3", "2.1@4", "2.1@5"), replica.said.tail, "1.1@4 was superseded");
+        assertEquals(List.of("1.1@2", "1.1@3", "2.1@4", "2.1@5"), replica.recordedOutput.tail, "1.1@4 was superseded");
     }
 
     @Test
@@ -160,7 +160,7 @@ class TailSenderTest
         replica.journal.retireBefore(3);
         ask(SOURCE, OTHER_SESSION, 1);
 
-        assertEquals(List.of(), replica.said.tail);
+        assertEquals(List.of(), replica.recordedOutput.tail);
         assertEquals(ReplicaState.BROKEN, replica.market.state());
         assertInstanceOf(ReplicationException.class, replica.errors.get(0));
         assertTrue(replica.errors.get(0).getMessage().contains("retention has deleted it"), replica.errors::toString);
@@ -174,12 +174,12 @@ class TailSenderTest
         replica.openAgain(SECOND_EPOCH);
         replica.journal.retireBefore(3);
         ask(SOURCE, OTHER_SESSION, 1);
-        final List<String> first = List.copyOf(replica.said.acks);
+        final List<String> first = List.copyOf(replica.recordedOutput.acks);
         assertTrue(first.get(first.size() - 1).startsWith("ack SERVER_INTERNAL"), first::toString);
-        replica.said.acks.clear();
+        replica.recordedOutput.acks.clear();
         ask(SOURCE, OTHER_SESSION, 1);
 
-        assertEquals(first.subList(first.size() - 1, first.size()), replica.said.acks);
+        assertEquals(first.subList(first.size() - 1, first.size()), replica.recordedOutput.acks);
     }
 
     private void ask(final long source, final long session, final long fromPosition)
@@ -191,8 +191,8 @@ class TailSenderTest
     /** The owner has asked, and nothing could be sent yet. */
     private void askWithoutRoom(final long fromPosition)
     {
-        replica.said.isBlocked = true;
+        replica.recordedOutput.isBlocked = true;
         ask(SOURCE, OTHER_SESSION, fromPosition);
-        replica.said.isBlocked = false;
+        replica.recordedOutput.isBlocked = false;
     }
 }

@@ -41,7 +41,7 @@ public final class TestReplica
 
     public final TestEntries entries = new TestEntries(MARKET);
     public final List<Throwable> errors = new ArrayList<>();
-    public final Said said = new Said();
+    public final RecordedOutput recordedOutput = new RecordedOutput();
     public MemoryJournal journal;
     public ThrowingSink sink;
     public ReplicaCore core;
@@ -57,7 +57,7 @@ public final class TestReplica
     {
         journal = opened;
         sink = new ThrowingSink(new JournalFrameSink(opened));
-        core = new ReplicaCore(TestCluster.BETA, sink, new SharedMarketStates(), said, errors::add);
+        core = new ReplicaCore(TestCluster.BETA, sink, new SharedMarketStates(), recordedOutput, errors::add);
         market = core.add(MARKET, "BTC-USD", TestCluster.ALPHA);
     }
 
@@ -110,7 +110,7 @@ public final class TestReplica
     }
 
     /** What the replica has sent. */
-    public static final class Said implements ReplicaOutput
+    public static final class RecordedOutput implements ReplicaOutput
     {
         final List<String> acks = new ArrayList<>();
         final List<String> refusals = new ArrayList<>();

@@ -36,7 +36,7 @@ class WalAdapterTest
         replica.sink.throwAt("isFailed", 1);
         final int length = marketOpen();
         adapter.onMessage(SOURCE, buffer, 0, length);
-        assertEquals(List.of("refuse SERVER_INTERNAL ANSWER " + OTHER_SESSION), replica.said.refusals);
+        assertEquals(List.of("refuse SERVER_INTERNAL ANSWER " + OTHER_SESSION), replica.recordedOutput.refusals);
         assertEquals(1, replica.errors.size(), replica.errors::toString);
 
         adapter.onMessage(SOURCE, buffer, 0, length);
@@ -70,16 +70,16 @@ class WalAdapterTest
     {
         replica.core.onSourceLost(SOURCE);
         replica.openAgain(SECOND_EPOCH);
-        replica.said.acks.clear();
+        replica.recordedOutput.acks.clear();
         adapter.onMessage(SOURCE, buffer, 0, length + 1);
         replica.endPoll();
 
-        assertEquals(List.of("ack BAD_FRAME 3"), replica.said.acks);
+        assertEquals(List.of("ack BAD_FRAME 3"), replica.recordedOutput.acks);
     }
 
     private String lastAck()
     {
-        return replica.said.acks.get(replica.said.acks.size() - 1);
+        return replica.recordedOutput.acks.get(replica.recordedOutput.acks.size() - 1);
     }
 
     private int marketOpen()

@@ -91,10 +91,10 @@ class GracefulShutdownTest
     {
         live(0, AFTER_NS);
         beta.kill();
-        final Pipe.Ear ear = alpha.peerStreamTo(TestNodes.BETA).listen(null);
+        final Pipe.Receiver receiver = alpha.peerStreamTo(TestNodes.BETA).listen(null);
         alpha.leave();
         nodes.step();
-        final byte[] word = ear.takeAll().stream()
+        final byte[] word = receiver.takeAll().stream()
             .filter((message) -> PassDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0)).findFirst()
             .orElseThrow();
         assertTrue(!alpha.hasLeft());

@@ -34,14 +34,14 @@ class MissingOwnerDetectorTest
     private final TestEntries entries = new TestEntries(MARKET);
     private final SharedMarketStates.SharedState.JournalAgentWriter notes;
     private final Pipe toBeta = new Pipe();
-    private final Pipe.Ear beta = toBeta.listen(null);
-    private final LonelyNode alpha;
+    private final Pipe.Receiver beta = toBeta.listen(null);
+    private final OwnerFixture alpha;
     private OwnerMarket market;
     private long nowNs = 1;
 
     MissingOwnerDetectorTest()
     {
-        alpha = new LonelyNode(BEAT_NS, BEATS_OF_TIMEOUT * BEAT_NS, () -> nowNs);
+        alpha = new OwnerFixture(BEAT_NS, BEATS_OF_TIMEOUT * BEAT_NS, () -> nowNs);
         notes = alpha.sharedStates.get(MARKET).new JournalAgentWriter();
         alpha.nodes.connect(TestCluster.BETA, toBeta);
         final Pipe wal = new Pipe();
@@ -151,9 +151,9 @@ class MissingOwnerDetectorTest
     {
         followBeta();
         final Pipe fromGamma = new Pipe();
-        final Pipe.Ear ear = fromGamma.listen(null);
+        final Pipe.Receiver receiver = fromGamma.listen(null);
         new PeerPublisher(TestNodes.GAMMA, TestCluster.ALPHA, fromGamma).hello(MARKET, OWN, 0);
-        ear.poll(new PeerAdapter(alpha.node, alpha.nodes, alpha.markets, new MalformedMessages((error) -> { })), 1);
+        receiver.poll(new PeerAdapter(alpha.node, alpha.nodes, alpha.markets, new MalformedMessages((error) -> { })), 1);
 
         assertEquals(OwnerState.FOLLOWING, market.state());
     }

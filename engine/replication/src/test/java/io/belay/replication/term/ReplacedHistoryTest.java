@@ -22,7 +22,7 @@ class ReplacedHistoryTest
     private static final long OTHERS = Epoch.next(FIRST, TestCluster.BETA);
 
     private final TestEntries entries = new TestEntries(MARKET);
-    private final LonelyNode alpha = new LonelyNode(1, 1, () -> 1);
+    private final OwnerFixture alpha = new OwnerFixture(1, 1, () -> 1);
     private OwnerMarket market;
     private PendingAppends pending;
 

@@ -106,10 +106,10 @@ class StoreReplicaDirectoryTest
         assertSetAside("exited while verifying the data file");
     }
 
-    private TestShard.Told apply(final byte[] frame) throws IOException
+    private TestShard.Response apply(final byte[] frame) throws IOException
     {
         final Deque<byte[]> log = new ArrayDeque<>(List.of(frame));
-        TestShard.Told told = null;
+        TestShard.Response response = null;
         while (!log.isEmpty())
         {
             try
@@ -121,7 +121,7 @@ class StoreReplicaDirectoryTest
                     commitCount++;
                 }
 
-                told = shard.apply(log.peek());
+                response = shard.apply(log.peek());
                 uncommitted.add(log.remove());
             }
             catch (final StoreFullException ex)
@@ -137,7 +137,7 @@ class StoreReplicaDirectoryTest
             }
         }
 
-        return told;
+        return response;
     }
 
     private KvCode apply(final TestCommand command) throws IOException

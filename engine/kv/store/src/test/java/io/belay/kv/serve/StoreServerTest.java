@@ -32,7 +32,7 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 import io.belay.wire.Defect;
 import io.belay.wire.FuzzRun;
-import io.belay.wire.MessageDamage;
+import io.belay.wire.MessageCorruptor;
 import io.belay.wire.MessageGuard;
 import io.belay.wire.SampleMessages;
 import org.agrona.DirectBuffer;
@@ -324,7 +324,7 @@ class StoreServerTest implements StoreServer.StatusSource
         hello();
         FuzzRun.of("requests to a store", 5_000, (random) ->
         {
-            final MessageDamage damage = new MessageDamage(random);
+            final MessageCorruptor damage = new MessageCorruptor(random);
             final List<String> ends = List.of("", "a", "a\0", "k".repeat(501), "\0".repeat(501));
             final KvReadEncoder read =
                 TestPage.read(ReadKind.get((short)random.nextInt(4)), ends.get(random.nextInt(5)), ends.get(random.nextInt(5)))

@@ -41,7 +41,7 @@ class ApplierModelTest
     private Path directory;
     private final Set<KvCode> codes = new HashSet<>();
 
-    private record Logged(DirectBuffer frame, long hlc, TestShard.Told told)
+    private record Logged(DirectBuffer frame, long hlc, TestShard.Response response)
     {
     }
 
@@ -124,24 +124,24 @@ class ApplierModelTest
             Stream.of(Table.values()).forEach((table) -> assertFalse(Table.STATE != table && file.cursor(table).first()));
         }
 
-        private TestShard.Told apply(final byte[] frame)
+        private TestShard.Response apply(final byte[] frame)
         {
-            final TestShard.Told told = onHeap.apply(frame, hlc);
-            assertEquals(told, inFile.apply(frame, hlc));
+            final TestShard.Response response = onHeap.apply(frame, hlc);
+            assertEquals(response, inFile.apply(frame, hlc));
             assertEquals(onHeap.summary(), inFile.summary());
-            log.add(new Logged(new UnsafeBuffer(frame), hlc, told));
-            clock = null == told ? clock : Math.max(hlc, clock + 1);
+            log.add(new Logged(new UnsafeBuffer(frame), hlc, response));
+            clock = null == response ? clock : Math.max(hlc, clock + 1);
             assertEquals(clock, onHeap.state.clock);
 
-            return told;
+            return response;
         }
 
         private void compact(final long wanted)
         {
-            final TestShard.Told told = apply(TestCommand.upkeep(UpkeepKind.COMPACT, wanted));
+            final TestShard.Response response = apply(TestCommand.upkeep(UpkeepKind.COMPACT, wanted));
             limit = Math.max(limit, Math.min(wanted, clock));
-            assertEquals(limit, told.timestamp());
-            if (Applier.SWEEP_MAX == told.count())
+            assertEquals(limit, response.timestamp());
+            if (Applier.SWEEP_MAX == response.count())
             {
                 read(limit);
                 compact(wanted);
@@ -157,12 +157,12 @@ class ApplierModelTest
                 addOp(command, start);
             }
 
-            final TestShard.Told told = apply(command.frame(log.size(), start));
+            final TestShard.Response response = apply(command.frame(log.size(), start));
             final String conflict = model.conflict(command, start, clock);
             final KvCode code = start < limit ? KvCode.COMPACTED : null != conflict ? KvCode.CONFLICT :
-                isTight && KvCode.FULL == told.code() ? KvCode.FULL : KvCode.DONE;
+                isTight && KvCode.FULL == response.code() ? KvCode.FULL : KvCode.DONE;
             final int count = KvCode.DONE == code ? model.write(command, clock) : 0;
-            assertEquals(new TestShard.Told(code, clock, count, KvCode.CONFLICT == code ? conflict : ""), told);
+            assertEquals(new TestShard.Response(code, clock, count, KvCode.CONFLICT == code ? conflict : ""), response);
             codes.add(code);
             commands.add(log.get(log.size() - 1));
             starts.add(start);
@@ -175,7 +175,7 @@ class ApplierModelTest
         private void addOp(final TestCommand command, final long start)
         {
             final String key = KEYS.get(random.nextInt(KEYS.size()));
-            final TestModel.Kept seen = model.get(key, start);
+            final TestModel.StoredValue seen = model.get(key, start);
             final long lifeMs = random.nextBoolean() ? 0 : 1 + random.nextInt(30);
             switch (random.nextInt(16))
             {
@@ -210,9 +210,10 @@ class ApplierModelTest
 
         private long anyTimestamp()
         {
-            final TestShard.Told told = log.get(random.nextInt(log.size())).told;
+            final TestShard.Response response = log.get(random.nextInt(log.size())).response;
 
-            return null == told || told.timestamp() <= limit ? recentTimestamp() : told.timestamp() - random.nextInt(2);
+            return null == response ||
+                response.timestamp() <= limit ? recentTimestamp() : response.timestamp() - random.nextInt(2);
         }
 
         private void repeat()
@@ -221,10 +222,10 @@ class ApplierModelTest
             {
                 final int index = Math.max(0, commands.size() - 1 - random.nextInt(30));
                 final long digest = onHeap.state.digest;
-                final TestShard.Told told = apply(commands.get(index).frame.byteArray());
-                if (starts.get(index) >= limit || KvCode.COMPACTED != told.code())
+                final TestShard.Response response = apply(commands.get(index).frame.byteArray());
+                if (starts.get(index) >= limit || KvCode.COMPACTED != response.code())
                 {
-                    assertEquals(commands.get(index).told, told);
+                    assertEquals(commands.get(index).response, response);
                 }
 
                 assertEquals(digest, onHeap.state.digest);
@@ -251,7 +252,7 @@ class ApplierModelTest
             StoreStream.verify(tables, TestShard.MARKET_ID);
             final TestShard shard = new TestShard(tables);
             log.subList((int)shard.state.txid, log.size())
-                .forEach((logged) -> assertEquals(logged.told, shard.decide(logged.frame.byteArray(), logged.hlc)));
+                .forEach((logged) -> assertEquals(logged.response, shard.decide(logged.frame.byteArray(), logged.hlc)));
             shard.store.flush();
 
             return shard;
@@ -259,17 +260,17 @@ class ApplierModelTest
 
         private void readAllThatIsKept()
         {
-            log.stream().map(Logged::told).filter((told) -> null != told && told.timestamp() >= limit)
-                .forEach((told) -> scan(inFile, "", "", told.timestamp(), false));
+            log.stream().map(Logged::response).filter((response) -> null != response && response.timestamp() >= limit)
+                .forEach((response) -> scan(inFile, "", "", response.timestamp(), false));
         }
 
         private void read(final long at)
         {
             final String key = KEYS.get(random.nextInt(KEYS.size()));
-            final TestModel.Kept kept = model.get(key, at);
+            final TestModel.StoredValue storedValue = model.get(key, at);
             for (final TestShard shard : List.of(onHeap, inFile))
             {
-                assertEquals(null == kept ? null : kept.value(), shard.get(key, at));
+                assertEquals(null == storedValue ? null : storedValue.value(), shard.get(key, at));
                 scan(shard, anyBound(), anyBound(), at, random.nextBoolean());
             }
         }
@@ -282,7 +283,7 @@ class ApplierModelTest
                 if (Version.isAlive(version, at))
                 {
                     found.add(isReverse ? 0 : found.size(), TestCommand.text(key));
-                    assertEquals(model.get(TestCommand.text(key), at), new TestModel.Kept(
+                    assertEquals(model.get(TestCommand.text(key), at), new TestModel.StoredValue(
                         Version.timestamp(version), Version.expiry(version),
                         TestCommand.text(version).substring(Version.HEAD_LENGTH)));
                 }

@@ -21,7 +21,7 @@ import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.FuzzRun;
-import io.belay.wire.MessageDamage;
+import io.belay.wire.MessageCorruptor;
 import io.belay.wire.SampleMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -126,9 +126,10 @@ class ApplierTest
         shard.put("b", "1");
         shard.put("c", "1");
 
-        final TestShard.Told told = shard.apply(TestCommand.putting("a", "2").expect("a", first).expect("c", 0).expect("b", 0));
+        final TestShard.Response response =
+            shard.apply(TestCommand.putting("a", "2").expect("a", first).expect("c", 0).expect("b", 0));
 
-        assertEquals(new TestShard.Told(KvCode.CONFLICT, shard.state.clock(), 0, "c"), told);
+        assertEquals(new TestShard.Response(KvCode.CONFLICT, shard.state.clock(), 0, "c"), response);
         assertEquals("1", shard.get("a"));
         assertEquals(1, shard.applier.conflictCount());
     }
@@ -178,7 +179,7 @@ class ApplierTest
         final long start = shard.put("a", "0");
         final byte[] done = TestCommand.putting("a", "1").frame(8, start);
         final byte[] refused = TestCommand.putting("b", "1").expect("a", 0).frame(9, start);
-        final List<TestShard.Told> first = List.of(shard.apply(done), shard.apply(refused));
+        final List<TestShard.Response> first = List.of(shard.apply(done), shard.apply(refused));
         shard.apply(new TestCommand().delete("a"));
         shard.upkeep(UpkeepKind.COMPACT, start);
 
@@ -225,9 +226,9 @@ class ApplierTest
         IntStream.range(0, 10).forEach((i) -> command.add(OpKind.READ_RANGE, "", "", 0));
         assertEquals(KvCode.DONE, shard.apply(command).code());
 
-        final TestShard.Told told = shard.apply(command.add(OpKind.DELETE_RANGE, "k1000005", "", 0));
+        final TestShard.Response response = shard.apply(command.add(OpKind.DELETE_RANGE, "k1000005", "", 0));
 
-        assertEquals(new TestShard.Told(KvCode.TOO_LARGE, shard.state.clock(), 0, "k1000005"), told);
+        assertEquals(new TestShard.Response(KvCode.TOO_LARGE, shard.state.clock(), 0, "k1000005"), response);
         assertEquals("v", shard.get("k1000005"));
     }
 
@@ -335,7 +336,7 @@ class ApplierTest
         {
             tables.crash();
             final TestShard fuzzed = new TestShard(tables);
-            final MessageDamage damage = new MessageDamage(random);
+            final MessageCorruptor damage = new MessageCorruptor(random);
             for (int i = 0; i < 30; i++)
             {
                 final TestCommand command = new TestCommand();

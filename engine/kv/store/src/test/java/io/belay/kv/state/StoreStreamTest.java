@@ -19,7 +19,7 @@ import io.belay.kv.lmdb.LmdbStore;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.FuzzRun;
-import io.belay.wire.MessageDamage;
+import io.belay.wire.MessageCorruptor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,7 +134,7 @@ class StoreStreamTest
             try (LmdbStore file = LmdbStore.open(directory, 1 << 20, Runnable::run))
             {
                 file.expectKeysInOrder();
-                final TestShard copy = loaded(new MessageDamage(random).of(stream), file);
+                final TestShard copy = loaded(new MessageCorruptor(random).of(stream), file);
                 assertEquals(shard.state.digest(), copy.state.digest());
                 StoreStream.verify(file, TestShard.MARKET_ID);
 
@@ -160,7 +160,7 @@ class StoreStreamTest
     {
         final String longest = "v".repeat(1_048_000);
         final byte[] frame = TestCommand.putting("k".repeat(500), longest).frame(9, first);
-        final TestShard.Told told = shard.apply(frame);
+        final TestShard.Response response = shard.apply(frame);
         stream = written();
 
         try (LmdbStore file = LmdbStore.open(directory, 8 << 20, Runnable::run))
@@ -173,7 +173,7 @@ class StoreStreamTest
             assertEquals(shard.summary(), copy.summary());
             assertEquals(List.of("old", "", "new", longest),
                 List.of(copy.get("a", first), copy.get("b", first), copy.get("a"), copy.get("k".repeat(500))));
-            assertEquals(told, copy.apply(frame));
+            assertEquals(response, copy.apply(frame));
         }
     }
 

@@ -12,17 +12,17 @@ import io.belay.sbe.kv.OpKind;
 /** What a store should do, in the simplest way: it keeps every version and every answer for ever. */
 final class TestModel
 {
-    private final NavigableMap<String, NavigableMap<Long, Kept>> keys = new TreeMap<>();
+    private final NavigableMap<String, NavigableMap<Long, StoredValue>> keys = new TreeMap<>();
 
     /** A delete has no value. */
-    record Kept(long timestamp, long expiry, String value)
+    record StoredValue(long timestamp, long expiry, String value)
     {
     }
 
     /** Null when it has no value. */
-    Kept get(final String key, final long at)
+    StoredValue get(final String key, final long at)
     {
-        final Map.Entry<Long, Kept> newest = keys.containsKey(key) ? keys.get(key).floorEntry(at) : null;
+        final Map.Entry<Long, StoredValue> newest = keys.containsKey(key) ? keys.get(key).floorEntry(at) : null;
 
         return null == newest || null == newest.getValue().value || newest.getValue().expiry <= at ? null : newest.getValue();
     }
@@ -42,8 +42,8 @@ final class TestModel
     {
         for (final TestCommand.Op op : command.ops)
         {
-            final Kept kept = get(op.key(), now);
-            if (OpKind.EXPECT == op.kind() && op.number() != (null == kept ? 0 : kept.timestamp))
+            final StoredValue storedValue = get(op.key(), now);
+            if (OpKind.EXPECT == op.kind() && op.number() != (null == storedValue ? 0 : storedValue.timestamp))
             {
                 return op.key();
             }
@@ -77,7 +77,7 @@ final class TestModel
             {
                 final String value =
                     OpKind.PUT == op.kind() ? op.value() : OpKind.EXPIRE == op.kind() ? get(key, now).value : null;
-                keys.computeIfAbsent(key, (same) -> new TreeMap<>()).put(now, new Kept(now, expiry, value));
+                keys.computeIfAbsent(key, (same) -> new TreeMap<>()).put(now, new StoredValue(now, expiry, value));
                 count++;
             }
         }

@@ -23,11 +23,11 @@ public final class TestShard
     public final ShardState state;
     public final Applier applier;
     private Consumer<CommandResult> listener = (result) -> { };
-    private Told told;
+    private Response response;
     private long hlc;
 
     /** A verdict that stays. */
-    public record Told(KvCode code, long timestamp, int count, String key)
+    public record Response(KvCode code, long timestamp, int count, String key)
     {
     }
 
@@ -41,7 +41,7 @@ public final class TestShard
 
     private void onVerdict(final CommandResult result)
     {
-        told = new Told(result.code(), result.timestamp(), result.count(), TestCommand.text(result.key()));
+        response = new Response(result.code(), result.timestamp(), result.count(), TestCommand.text(result.key()));
         listener.accept(result);
     }
 
@@ -62,42 +62,42 @@ public final class TestShard
     }
 
     /** Null when the frame is passed over. */
-    public Told apply(final byte[] frame, final long at)
+    public Response apply(final byte[] frame, final long at)
     {
-        final Told answer = decide(frame, at);
+        final Response answer = decide(frame, at);
         store.flush();
 
         return answer;
     }
 
     /** Its puts may still wait. */
-    Told decide(final byte[] frame, final long at)
+    Response decide(final byte[] frame, final long at)
     {
-        told = null;
+        response = null;
         applier.apply(1, state.txid + 2, state.txid + 1, at, new UnsafeBuffer(frame), 0, frame.length);
 
-        return told;
+        return response;
     }
 
-    public Told apply(final byte[] frame)
+    public Response apply(final byte[] frame)
     {
         return apply(frame, hlc);
     }
 
     /** As a new command that has started now. */
-    public Told apply(final TestCommand command)
+    public Response apply(final TestCommand command)
     {
         return apply(command.frame(state.txid + 1, state.clock));
     }
 
-    public Told upkeep(final UpkeepKind kind, final long number)
+    public Response upkeep(final UpkeepKind kind, final long number)
     {
         return apply(TestCommand.upkeep(kind, number));
     }
 
     public long put(final String key, final String value)
     {
-        final Told answer = apply(TestCommand.putting(key, value));
+        final Response answer = apply(TestCommand.putting(key, value));
         assertEquals(KvCode.DONE, answer.code());
 
         return answer.timestamp();

@@ -1,0 +1,256 @@
+package io.belay.simulator;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.fanout.NodeFollower;
+import io.belay.fanout.ReadPosition;
+import io.belay.kv.serve.ReplicaCycle;
+import io.belay.kv.serve.StoreConfig;
+import io.belay.kv.serve.StoreServer;
+import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.CorruptStoreException;
+import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.StoreStream;
+import io.belay.kv.state.VersionedStore;
+import io.belay.transport.OutboundStream;
+
+/** Hosts the production {@link ReplicaCycle} for one incarnation of a store process, and checks everything that it applies. */
+final class SimStoreReplica implements ReplicaCycle.Host
+{
+    final SimNode node;
+
+    private final SimWorld world;
+    private final SimShard shard;
+    private final long marketId;
+    private final MemoryStore tables;
+    private final VersionedStore store;
+    private final SimShardLog log;
+    private final ReplicaCycle cycle;
+    private final SimReceiver requests;
+    private final List<SimShard.Step> steps = new ArrayList<>();
+
+    private boolean isCommitDue;
+    private boolean isSnapshotDue;
+    private long pauseEndNs;
+
+    SimStoreReplica(
+        final SimWorld world, final SimShard shard, final SimNode node, final MemoryStore tables, final StoreConfig config)
+    {
+        this.world = world;
+        this.shard = shard;
+        this.node = node;
+        this.tables = tables;
+        marketId = shard.market.definition.marketId();
+        write();
+        store = new VersionedStore(tables, marketId);
+        shard.checkState(this, store.state());
+        log = new SimShardLog(world, shard.market);
+        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.name(), List.of(), -world.store().nextSession()),
+            store, log, this, world.nowNs());
+        requests = world.network().toStore(node.nodeId).listen(node.nodeId, null, SimReceiver.ALL_SOURCES);
+        world.trace(() -> this + " starts after txid " + txid());
+    }
+
+    /** Returns tables loaded from a snapshot, or empty tables if the snapshot is null. */
+    static MemoryStore restore(final byte[] snapshot, final long marketId)
+    {
+        final MemoryStore tables = new MemoryStore();
+        try
+        {
+            if (null != snapshot)
+            {
+                StoreStream.load(new ByteArrayInputStream(snapshot), marketId, tables);
+                tables.commit();
+            }
+
+            return tables;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    long txid()
+    {
+        return store.state().txid();
+    }
+
+    void step()
+    {
+        if (world.nowNs() < pauseEndNs)
+        {
+            return;
+        }
+
+        try
+        {
+            cycle.doWork(world.nowNs(), world.wallMs());
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+
+        shard.checkState(this, store.state());
+    }
+
+    /** Marks the open transaction as full, so that the replica commits before its next frame. */
+    void fillTransaction()
+    {
+        isCommitDue = true;
+    }
+
+    /** Requests a snapshot, which the replica stores once its node is the owner. */
+    void requestSnapshot()
+    {
+        isSnapshotDue = true;
+    }
+
+    /** Serialises the tables, which also verifies the entries against their digest, as every start does. */
+    private byte[] write()
+    {
+        final ByteArrayOutputStream stream = new ByteArrayOutputStream();
+        try
+        {
+            StoreStream.write(tables, marketId, stream);
+
+            return stream.toByteArray();
+        }
+        catch (final CorruptStoreException | IOException ex)
+        {
+            throw new Violation(Property.ALIKE, this + " is inconsistent: " + ex.getMessage(), ex);
+        }
+    }
+
+    void pause(final long durationNs)
+    {
+        pauseEndNs = world.nowNs() + durationNs;
+    }
+
+    /** Crashes the replica, and returns the tables that its next incarnation will find. */
+    MemoryStore die()
+    {
+        world.inject(Fault.PROCESS_DEATH, () -> this + " dies at txid " + txid());
+        world.network().toStore(node.nodeId).removeReceiver(requests);
+        cycle.close();
+        log.die();
+        tables.crash();
+
+        return tables;
+    }
+
+    @Override
+    public OutboundStream open(final String endpoint, final int streamId)
+    {
+        return world.network().fromStore(streamId).open(node.nodeId, (message) -> { });
+    }
+
+    @Override
+    public int pollRequests(final StoreServer server, final long nowNs)
+    {
+        return server.poll(requests, true, nowNs);
+    }
+
+    @Override
+    public NodeFollower openReader(final ReadPosition from)
+    {
+        return new SimNodeFollower(world, node, shard.market, from, (frame) ->
+        {
+            shard.onApplied(this, frame, steps, store);
+            steps.clear();
+        });
+    }
+
+    @Override
+    public String onUnreadable(final RuntimeException failure, final long txid)
+    {
+        throw failure; // This mix neither deletes frames nor accepts loss.
+    }
+
+    @Override
+    public void onReadable()
+    {
+        // Never called, since onUnreadable does not return.
+    }
+
+    @Override
+    public void onResult(final CommandResult commandResult)
+    {
+        steps.add(shard.stepOf(commandResult, store));
+    }
+
+    @Override
+    public void wakeClients()
+    {
+        // Simulated clients do not sleep.
+    }
+
+    @Override
+    public void letOthersRun()
+    {
+        // The simulation is single-threaded.
+    }
+
+    @Override
+    public boolean hasTransactionSpace()
+    {
+        final boolean hasTransactionSpace = !isCommitDue;
+        isCommitDue = false;
+        if (!hasTransactionSpace)
+        {
+            world.trace(() -> this + " must commit txid " + txid());
+        }
+
+        return hasTransactionSpace;
+    }
+
+    @Override
+    public boolean mayCommit()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean isSnapshotDue(final boolean isOwner, final long nowNs, final long nowMs)
+    {
+        return isOwner && isSnapshotDue;
+    }
+
+    @Override
+    public void storeSnapshot()
+    {
+        world.trace(() -> this + " stores a snapshot of txid " + txid());
+        isSnapshotDue = false;
+        world.store().onSnapshot(write());
+    }
+
+    @Override
+    public long snapshotTxid()
+    {
+        return 0;
+    }
+
+    @Override
+    public String snapshotProblem()
+    {
+        return "";
+    }
+
+    @Override
+    public void log(final String text)
+    {
+        world.trace(() -> this + " " + text);
+    }
+
+    @Override
+    public String toString()
+    {
+        return "the store replica at " + node;
+    }
+}

@@ -1,0 +1,130 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.DoubleStream;
+
+import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadPlan;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.Measurement;
+import io.belay.bench.result.PerRound;
+import io.belay.bench.run.PartRecorder;
+
+/**
+ * Measures the systems of a comparison alternately in short slices, so that variations in disk and CPU speed affect all equally.
+ *
+ * @param warmupNs     warm-up time of each system.
+ * @param durationNs   measurement time of each side in one round.
+ * @param commitWaitNs time to wait after loading the store, so that its commit does not run during another side's turn.
+ */
+record AlternatingRunner(long warmupNs, long durationNs, long commitWaitNs)
+{
+    static final int SLICES = 10;
+    static final int IN_FLIGHT = 64;
+
+    /** One short measurement. */
+    @FunctionalInterface
+    interface Slice
+    {
+        /** Returns the measured value, or NaN if no request completed. */
+        double measure() throws RunException, IOException, InterruptedException;
+    }
+
+    /** A system to which a load can be applied. */
+    @FunctionalInterface
+    interface Loaded
+    {
+        Measurement run(LoadPlan plan) throws RunException;
+    }
+
+    /** One side of a comparison, which yields one value per round. */
+    record Side(String name, String unit, String label, Slice slice)
+    {
+    }
+
+    long sliceNs()
+    {
+        return Math.max(1, durationNs / SLICES);
+    }
+
+    void warm(final Loaded system) throws RunException
+    {
+        system.run(LoadPlan.closed(IN_FLIGHT, Workload.VALUE_BYTES, warmupNs, 0));
+    }
+
+    /**
+     * Estimates how long it takes to warm up the given number of systems and to {@link #take} turns with the given number of
+     * sides.
+     */
+    double seconds(final int systems, final int sides, final int rounds)
+    {
+        return (systems * warmupNs + (rounds + 1L) * sides * durationNs) / 1e9;
+    }
+
+    String warmUp()
+    {
+        return warmupNs / 1_000_000 + " ms with " + IN_FLIGHT + " in flight";
+    }
+
+    /** Returns a side that measures the p50 of sequential requests. Each slice skips its start, while the system wakes up. */
+    Side latency(final String name, final String label, final Loaded system)
+    {
+        return new Side(name, "us", label + ", p50", () ->
+        {
+            final Measurement slice =
+                requireNoFailures(system.run(LoadPlan.closed(1, Workload.VALUE_BYTES, sliceNs() / 10, sliceNs())));
+
+            return 0 == slice.count() ? Double.NaN : slice.p50Ns() / 1e3;
+        });
+    }
+
+    static Measurement requireNoFailures(final Measurement measurement)
+    {
+        if (measurement.failed() > 0)
+        {
+            throw new LoadException(measurement.system() + ": " + measurement.invalidReason());
+        }
+
+        return measurement;
+    }
+
+    /** Runs one warm-up round and then the measured rounds. */
+    static void take(final PartRecorder notes, final int rounds, final List<Side> sides)
+        throws RunException, IOException, InterruptedException
+    {
+        for (int round = 0; round <= rounds; round++)
+        {
+            round(notes, round, SLICES, sides);
+        }
+    }
+
+    /** Runs one round and records the median of each side's slices. Round 0 is a warm-up and is not recorded. */
+    static void round(final PartRecorder notes, final int round, final int slices, final List<Side> sides)
+        throws RunException, IOException, InterruptedException
+    {
+        final double[][] values = new double[sides.size()][slices];
+        for (int slice = 0; slice < slices; slice++)
+        {
+            for (int turn = 0; turn < sides.size(); turn++)
+            {
+                final int side = 0 == (round + slice) % 2 ? turn : sides.size() - 1 - turn;
+                values[side][slice] = sides.get(side).slice().measure();
+            }
+        }
+
+        for (int side = 0; round > 0 && side < sides.size(); side++)
+        {
+            note(notes, round, sides.get(side), values[side]);
+        }
+    }
+
+    private static void note(final PartRecorder notes, final int round, final Side side, final double... slices)
+    {
+        final double median = PerRound.median(DoubleStream.of(slices).filter(Double::isFinite).toArray());
+        if (!Double.isNaN(median))
+        {
+            notes.figure(side.name(), round, median, side.unit(), side.label());
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.belay.bench.kv;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.bench.floor.DiskSpaceCheck;
+import io.belay.bench.process.IdleDiskWaiter;
+import io.belay.bench.process.LocalCluster;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
+import io.belay.bench.system.BelaySettings;
+import io.belay.bench.system.BelaySystem;
+import io.belay.support.child.ChildProcess;
+
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
+/**
+ * The fixture of one key-value part: a pair of nodes with store replicas, the etcd clusters, or a standalone replica. All
+ * processes stop when the cluster is closed.
+ */
+final class KvFixture
+{
+    static final String STORE = "bench";
+    static final String PLAIN_MARKET = BelaySystem.marketName(0);
+    static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+    /** Size of a replica's file per version. The data may use only a quarter of the file. */
+    static final long FILE_BYTES_PER_VERSION = 896;
+    static final long FILE_BYTES_MIN = 64 << 20;
+
+    private static final String KEYS = "belay.kv." + STORE;
+    private static final long PUTS_A_SECOND_MAX = 200_000;
+
+    private final LocalCluster cluster;
+    private final BelaySettings settings;
+
+    KvFixture(final LocalCluster cluster, final BelaySettings settings)
+    {
+        this.cluster = cluster;
+        this.settings = settings;
+    }
+
+    /** Starts the nodes and the store, sized for the given number of keys and load duration. Returns their settings. */
+    Map<String, String> start(final int keys, final long loadNs) throws RunException, IOException, InterruptedException
+    {
+        final long bytes = FILE_BYTES_MIN + FILE_BYTES_PER_VERSION * (keys + (long)(PUTS_A_SECOND_MAX * (loadNs / 1e9)));
+        final BelaySettings own = new BelaySettings(settings.profile(), settings.clientIdle(), settings.markets(),
+            List.of(KEYS + ".markets=" + BelaySystem.marketName(1), KEYS + ".size=" + (bytes >> 20) + "m"))
+            .with(settings.nodeLines());
+        DiskSpaceCheck.require(directory(), 5 * bytes / 2);
+        final BelaySystem unused = new BelaySystem(cluster, own);
+        for (final ChildProcess replica : List.of(cluster.launchStore(OWNER), cluster.launchStore(STANDBY)))
+        {
+            processes().awaitReady(replica);
+        }
+
+        return own.describe();
+    }
+
+    /** Starts an identical pair of nodes without a store in an empty cluster. */
+    KvFixture withoutStore(final LocalCluster empty) throws RunException, IOException, InterruptedException
+    {
+        final BelaySystem unused = new BelaySystem(empty, settings);
+
+        return new KvFixture(empty, settings);
+    }
+
+    /** Fails if a process has exited, because a store that has lost a replica is not the system to be measured. */
+    void requireServing() throws RunException, InterruptedException
+    {
+        cluster.requireAlive();
+    }
+
+    /** Waits until the replicas have applied and committed everything, so that this work does not slow another system. */
+    void awaitIdle(final StoreClient client, final long commitWaitNs) throws RunException, IOException, InterruptedException
+    {
+        cluster.await("the store's replicas have not caught up", 20, TIMEOUT_NS, client::areReplicasCaughtUp);
+        TimeUnit.NANOSECONDS.sleep(commitWaitNs); // Replicas do not report their commits.
+        awaitQuietDisk();
+    }
+
+    void awaitQuietDisk() throws IOException
+    {
+        new IdleDiskWaiter().await(directory());
+    }
+
+    /** Returns a directory on the measured disk, which is deleted with the cluster. */
+    Path directory() throws IOException
+    {
+        return Files.createDirectories(cluster.directories().data());
+    }
+
+    String driverDirectory()
+    {
+        return cluster.directories().aeron().toString();
+    }
+
+    RunProcesses processes()
+    {
+        return cluster.processes();
+    }
+}

@@ -1,0 +1,105 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+
+import io.belay.client.BelayClient;
+import io.belay.client.Market;
+import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverProfile;
+import io.belay.driver.ParkAtOnce;
+import io.belay.fanout.BelayReader;
+import io.belay.node.Machines;
+import io.belay.node.RunningNode;
+import io.belay.transport.Await;
+import io.belay.transport.UdpPorts;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Uses each stream that leaves a machine, as a process of its own: appends of a trading process elsewhere, a snapshot, a reader,
+ * and a failover that three coordinators decide.
+ */
+public final class AllStreamsWorkload
+{
+    /** In each frame, and in the snapshot. */
+    static final String MARK = "sell 4711 at 42;";
+
+    private static final String ELSEWHERE = "elsewhere";
+
+    private AllStreamsWorkload()
+    {
+    }
+
+    /** @param args directory; profile; whether nodes have their drivers inside; the secret, or nothing. */
+    public static void main(final String[] args)
+    {
+        int code = 1;
+        try (Machines machines = new Machines(Path.of(args[0]), drivers(DriverProfile.of(args[1]))))
+        {
+            Stream.of(args).skip(3).forEach((secret) ->
+                List.of(ALPHA, BETA, ELSEWHERE).forEach((machine) -> machines.writeSecrets(machine, secret)));
+            machines.cluster.withCoordinators(3).with("belay.driver.profile", args[1]).with("belay.driver.embedded", args[2])
+                .with("belay.market.standby.lost", "ARBITER").with("belay.market.failover.after", "2s")
+                .with("belay.replica.timeout", "5s").with("belay.node.alpha.clients", "127.0.0.1:" + UdpPorts.free())
+                .with("belay.node.beta.clients", "127.0.0.1:" + UdpPorts.free());
+            run(machines);
+            code = 0;
+        }
+        catch (final RuntimeException | AssertionError ex)
+        {
+            ex.printStackTrace(System.out);
+        }
+
+        System.exit(code);
+    }
+
+    /** The threads of each profile, but none that spins: six of them would leave the others no processor. */
+    private static DriverConfig drivers(final DriverProfile profile)
+    {
+        final DriverConfig config =
+            DriverConfig.of(profile).withForce(true).with("aeron.term.buffer.sparse.file", "true", "test");
+
+        return profile.isLenient() ? config : config
+            .with("aeron.sender.idle.strategy", ParkAtOnce.class.getName(), "test")
+            .with("aeron.receiver.idle.strategy", ParkAtOnce.class.getName(), "test");
+    }
+
+    private static void run(final Machines machines)
+    {
+        final RunningNode beta = machines.start(BETA, "belay.coordination.member", "c2");
+        final RunningNode alpha = machines.start(ALPHA, "belay.coordination.member", "c1");
+        machines.startCoordinator("c3", ELSEWHERE, new ConcurrentLinkedQueue<>());
+        ArbitratedPair.awaitPair(alpha, beta);
+        final UnsafeBuffer bytes = new UnsafeBuffer(MARK.repeat(1_000).getBytes(US_ASCII));
+        final Market market = machines.opened(BelayClient.connect(machines.clientOn(ELSEWHERE).resendBufferLength(1 << 20)
+            .remoteNode(ALPHA, machines.cluster.get("belay.node.alpha.clients"))
+            .remoteNode(BETA, machines.cluster.get("belay.node.beta.clients")))).market(Machines.BTC);
+        assertEquals(2, market.appendAndAwait(bytes, 0, bytes.capacity()).w());
+
+        try (BelayClient near = BelayClient.connect(machines.clientOn(ALPHA)))
+        {
+            assertTrue(near.snapshot(Machines.BTC, 1, bytes, 0, bytes.capacity(), Machines.TIMEOUT_NS).isStored());
+        }
+
+        Await.until("the standby has the snapshot", () -> 1 == beta.market(Machines.BTC).snapshotTxid());
+        machines.awaitGroup(ELSEWHERE, (findings) -> findings.state().isReportedByBoth(Machines.BTC));
+        alpha.crash();
+        beta.awaitOwner(Machines.BTC, 1);
+        assertEquals(2, market.appendAndAwait(bytes, 0, bytes.capacity()).txid());
+
+        final BelayReader reader = machines.opened(BelayReader.connect(
+            new BelayReader.Context().aeronDirectoryName(machines.driver(ELSEWHERE)).from(machines.serve(BETA))));
+        final List<Integer> lengths = new ArrayList<>();
+        Await.until("both are read", () -> reader.poll((frame) -> lengths.add(frame.length()), 2) > 0 && 2 == lengths.size());
+        assertEquals(List.of(bytes.capacity(), bytes.capacity()), lengths);
+    }
+}

@@ -1,0 +1,102 @@
+package io.belay.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+
+import io.belay.replication.log.OwnerState;
+import io.belay.sbe.wal.MatchDecoder;
+import org.junit.jupiter.api.Test;
+
+/** How a standby comes to count again while its market goes on without it. */
+class StandbyRejoinTest
+{
+    private static final long DEGRADE_NS = 200_000_000L;
+
+    private final TestCluster cluster = TestCluster.live(new TestCluster(2, DEGRADE_NS));
+    private int appended;
+
+    private void loseTheStandby()
+    {
+        cluster.killBeta();
+        cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
+        cluster.runUntilLive();
+        assertEquals(1, cluster.view.w());
+    }
+
+    /** Each round every thread gets one turn, and the client appends; answers how many rounds it took. */
+    private int runUntilItCounts(final long roundNs)
+    {
+        int rounds = 0;
+        while (2 != cluster.view.w() || OwnerState.LIVE != cluster.view.state())
+        {
+            if (++rounds > 500)
+            {
+                throw new AssertionError("the standby does not count: " + cluster.view.problem() + cluster.errors);
+            }
+
+            cluster.nowNs += roundNs;
+            cluster.append("frame " + appended++);
+            cluster.step();
+        }
+
+        return rounds;
+    }
+
+    @Test
+    void shouldCountAgainWhenItHasWhatItMissed()
+    {
+        loseTheStandby();
+        for (; appended < 100; appended++)
+        {
+            cluster.append("frame " + appended);
+            cluster.run(3);
+        }
+
+        cluster.startBeta();
+        runUntilItCounts(1_000_000);
+        cluster.run(10);
+
+        assertEquals(appended, cluster.durable.size());
+        assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
+    }
+
+    /** The last message before a silence, which no other one follows. */
+    @Test
+    void shouldCountAgainWhenTheMatchIsLost()
+    {
+        cluster.append("a");
+        cluster.run(10);
+        loseTheStandby();
+        cluster.startBeta();
+        while (0 == cluster.betaWal.waiting(MatchDecoder.TEMPLATE_ID))
+        {
+            cluster.nowNs += 1_000_000;
+            cluster.owner.doWork();
+            cluster.alpha.doWork();
+            if (0 == cluster.betaWal.waiting(MatchDecoder.TEMPLATE_ID))
+            {
+                cluster.beta.doWork();
+            }
+        }
+
+        cluster.betaWal.takeAll();
+        cluster.pass(TestCluster.REPLICA_TIMEOUT_NS);
+
+        assertEquals(2, cluster.view.w());
+        assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
+    }
+
+    /** Appends are held for the last entries, at first for 100 ms. */
+    @Test
+    void shouldCountAgainOnAMachineWhereAThreadWaitsLongerForItsTurnThanAppendsAreHeldAtFirst()
+    {
+        loseTheStandby();
+        cluster.startBeta();
+        runUntilItCounts(150_000_000);
+        cluster.run(10);
+
+        assertEquals(List.of(), cluster.outcomes.stream().filter((outcome) -> !outcome.endsWith("DURABLE")).toList());
+        assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
+    }
+}

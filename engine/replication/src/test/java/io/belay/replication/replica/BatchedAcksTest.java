@@ -1,0 +1,109 @@
+package io.belay.replication.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.journal.MarketHistory;
+import io.belay.replication.Pipe;
+import io.belay.replication.TestNode;
+import io.belay.replication.TestNodes;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.sbe.wal.WalFrameAckDecoder;
+import org.junit.jupiter.api.Test;
+
+/** A thousand markets whose entries one sync made durable need no thousand messages; but an owner has to read that. */
+class BatchedAcksTest
+{
+    private static final long OWNER = 7001;
+    private static final long NEXT_OWNER = 7002;
+
+    private final SharedMarketStates sharedStates = new SharedMarketStates();
+    private final Pipe stream = new Pipe();
+    private final Pipe.Receiver receiver = stream.listen(null);
+    private final List<ReplicaMarket> unsent = new ArrayList<>();
+    private final AckPublisher acks = new AckPublisher(TestNodes.BETA, 8001);
+
+    BatchedAcksTest()
+    {
+        acks.add(TestNodes.ALPHA, stream);
+    }
+
+    @Test
+    void shouldSendEachAloneToAnOwnerThatDoesNotSayThatItReadsMore()
+    {
+        assertTrue(ackAll(OWNER, 3));
+        assertEquals(List.of(1, 1, 1), heard());
+    }
+
+    @Test
+    void shouldSendEachAloneToAnEarlierVersionThatWasStartedInPlaceOfTheOwner()
+    {
+        acks.enableAckBatching(TestNodes.ALPHA, OWNER);
+        assertTrue(ackAll(NEXT_OWNER, 2));
+        assertEquals(List.of(1, 1), heard());
+    }
+
+    @Test
+    void shouldSendThoseOfOneSyncTogetherAndNoMoreThanAMessageTakes()
+    {
+        acks.enableAckBatching(TestNodes.ALPHA, OWNER);
+        assertTrue(ackAll(OWNER, 150));
+        assertEquals(List.of(64, 64, 22), heard());
+    }
+
+    @Test
+    void shouldOweThemStillWhenThereIsNoRoom()
+    {
+        acks.enableAckBatching(TestNodes.ALPHA, OWNER);
+        stream.block(true);
+        assertTrue(ackAll(OWNER, 64));
+        assertEquals(64, unsent.size());
+        assertFalse(ackAll(OWNER, 65));
+
+        stream.block(false);
+        unsent.clear();
+        assertTrue(ackAll(OWNER, 1));
+        assertEquals(List.of(1), heard(), "what was kept would be of an earlier session by now");
+        assertEquals(List.of(), unsent);
+    }
+
+    @Test
+    void shouldAcknowledgeTheMarketsOfAnOwnerTogetherOnceThatWasHeard()
+    {
+        final TestNodes nodes = TestNodes.live(2, "BTC-USD", "ETH-USD", "XRP-USD");
+        nodes.pass(TestNodes.SECOND_NS / 2);
+        final TestNode alpha = nodes.node(TestNodes.ALPHA);
+        final Pipe.Receiver standby = nodes.node(TestNodes.BETA).acksTo(TestNodes.ALPHA).listen(null);
+        final List<Long> sequences = new ArrayList<>();
+        nodes.markets.forEach((market) -> sequences.add(alpha.client.append(market.name(), "a")));
+        nodes.runUntil(() -> alpha.client.outcomes.keySet().containsAll(sequences));
+
+        assertEquals(1, standby.waiting(WalFrameAckDecoder.TEMPLATE_ID));
+    }
+
+    private boolean ackAll(final long ownerInstance, final int count)
+    {
+        boolean isTaken = true;
+        for (int i = 1; i <= count; i++)
+        {
+            final ReplicaMarket market =
+                new ReplicaMarket(i, "M" + i, new MarketHistory(i), sharedStates.get(i), TestNodes.ALPHA);
+            market.fenceInstance = ownerInstance;
+            isTaken &= acks.ack(market, 202);
+        }
+
+        acks.endOfAcks(unsent::add);
+
+        return isTaken;
+    }
+
+    /** How many acks were in each message. */
+    private List<Integer> heard()
+    {
+        return receiver.takeAll().stream().map((message) -> message.length / AckPublisher.ACK_LENGTH).toList();
+    }
+}
