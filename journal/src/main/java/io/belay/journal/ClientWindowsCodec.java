@@ -16,8 +16,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes and decodes a market's deduplication table. The protocol reference describes the layout. The encoding is deterministic,
- * and a frame whose sequence and txid follow those of the previous frame takes 6 bytes. Not thread-safe.
+ * Encodes and decodes a market's deduplication table. The manual's file-formats.md describes the layout. The encoding is
+ * deterministic, and a frame whose sequence and txid follow those of the previous frame takes 6 bytes. Not thread-safe.
  */
 public final class ClientWindowsCodec
 {

@@ -15,21 +15,21 @@
  * </ul>
  * <h2>Implementation notes</h2>
  * <p>
- * Begin reading at {@link io.belay.client.Appends}, which assigns each append its client sequence and sends it over the
+ * Begin reading at {@link io.belay.client.ClientCore}, which assigns each append its client sequence and sends it over the
  * {@link io.belay.client.Session} with the node that owns the market.
  * <p>
- * <b>Owner discovery.</b> {@link io.belay.client.Owners} queries every reachable node: those on the local machine through shared
- * memory, and those on other machines if {@code Context.remote} is set. Discovery starts when a node reports that it does not own
- * the market, disconnects, or is briefly unresponsive. The claim with the highest epoch wins. The client does not wait for the
- * old owner, which may not know its successor. Nor does it wait for the media driver, in which the streams of a killed process
- * appear connected for seconds.
+ * <b>Owner discovery.</b> {@link io.belay.client.OwnerLocator} queries every reachable node: those on the local machine through
+ * shared memory, and those on other machines if {@code Context.remote} is set. Discovery starts when a node reports that it does
+ * not own the market, disconnects, or is briefly unresponsive. The claim with the highest epoch wins. The client does not wait
+ * for the old owner, which may not know its successor. Nor does it wait for the media driver, in which the streams of a killed
+ * process appear connected for seconds.
  * <p>
  * <b>Automatic resending is off by default</b> ({@code resendBufferLength}), because it costs one more copy of each append, and
  * because an order that has been delayed for a minute may no longer be wanted. {@code appendAndAwait} always resends, since it
  * still has the caller's buffer.
  * <p>
  * <b>Resending preserves order.</b> After a refusal, the client resends the first append alone, and the others once that append
- * is durable ({@link io.belay.client.Backlog}). Appends that are already in transit cannot overtake them: each append carries the
- * number of refusals that its client has seen, and the node rejects it if that number is out of date.
+ * is durable ({@link io.belay.client.ResendGate}). Appends that are already in transit cannot overtake them: each append carries
+ * the number of refusals that its client has seen, and the node rejects it if that number is out of date.
  */
 package io.belay.client;

@@ -2,7 +2,7 @@
  * Transfers files between two processes, using the same protocol as snapshot transfer between nodes. The media driver provides
  * link encryption, so the protocol has no handshake.
  * <p>
- * Start reading at {@link io.belay.files.peer.Fetch}, which sends requests to a {@link io.belay.files.peer.Peer}, and at
+ * Start reading at {@link io.belay.files.peer.PeerDownload}, which sends requests to a {@link io.belay.files.peer.Peer}, and at
  * {@link io.belay.files.peer.FileServer}, which responds to them. Only {@link io.belay.files.peer.PeerStreams} depends on Aeron.
  */
 package io.belay.files.peer;

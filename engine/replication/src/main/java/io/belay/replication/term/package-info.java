@@ -1,7 +1,7 @@
 /**
  * Decides which node owns a market, and starts and ends that node's terms.
  * <p>
- * Begin reading at {@link io.belay.replication.term.Terms}, the state machine of one market.
+ * Begin reading at {@link io.belay.replication.term.TermStateMachine}, the state machine of one market.
  * {@link io.belay.replication.term.MarketOwnership} is the node's view of the market's placement and of its own term. The other
  * components read that view, and {@link io.belay.replication.term.OwnerMarket} wires them together.
  * {@link io.belay.replication.term.MarketReplicas} manages the replicas to which a term writes: the local journal and the
@@ -9,8 +9,8 @@
  * <p>
  * {@link io.belay.replication.term.OwnerRules} decides ownership: the owner is the node that created the newest established
  * epoch. {@link io.belay.replication.term.Promotion}, {@link io.belay.replication.term.Handover} and
- * {@link io.belay.replication.term.Assignment} are changes that an operator or another node requests. Each market runs one change
- * at a time.
+ * {@link io.belay.replication.term.StandbyAssignment} are changes that an operator or another node requests. Each market runs one
+ * change at a time.
  * <p>
  * A term starts in four steps. The local journal reports its log. The standby reports its log and is caught up. The owner writes
  * the EpochStart of a new epoch. Once that entry is durable on W replicas, the epoch is <em>established</em> and the owner
