@@ -2,7 +2,7 @@ package io.belay.wire;
 
 /**
  * The protocol features that peers announce as a bit set, in FeatureHeartbeat and SessionFeatures. A receiver ignores bits that
- * it does not know. See "Features" in PROTOCOL.md.
+ * it does not know. See "Features" in engine/docs/reference/wire-protocol.md.
  */
 public final class Features
 {

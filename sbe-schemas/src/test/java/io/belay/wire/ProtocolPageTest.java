@@ -14,12 +14,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
 import io.belay.sbe.client.SnapshotCode;
+import io.belay.sbe.files.PullKind;
+import io.belay.sbe.files.SegmentHeadDecoder;
+import io.belay.sbe.journal.ClientWindowsDecoder;
+import io.belay.sbe.journal.CycleHeaderDecoder;
+import io.belay.sbe.journal.CycleSummaryDecoder;
+import io.belay.sbe.journal.MarketClientsDecoder;
+import io.belay.sbe.journal.SnapshotHeadDecoder;
 import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.wal.Alone;
 import io.belay.sbe.wal.Claim;
@@ -30,23 +39,29 @@ import io.belay.sbe.wal.StateReason;
 import io.belay.sbe.wal.WalFrameDecoder;
 import org.junit.jupiter.api.Test;
 
-/** PROTOCOL.md is what others build against: its tables must say what the schemas say. */
+/** Others build against the manual's wire protocol and file formats, so the tables of these pages must match the schemas. */
 class ProtocolPageTest
 {
     private static final Pattern MESSAGE_ROW = Pattern.compile(
         "^\\| `(0xA0[0-9A-F]{2})` \\| (\\w+) \\| (\\d+) \\| (.*) \\|$", Pattern.MULTILINE);
-    /** What all entries begin with is told once. */
+    /** The fields that all entries share. The page lists them only for WalFrame. */
     private static final List<String> ENTRY_PREFIX = List.of(
         "8 marketId", "16 epoch", "24 position", "32 txid", "40 committedTxid", "48 hlc");
+    /** A fixed field in a table of the file formats: offset, type and name. */
+    private static final Pattern FIELD_ROW = Pattern.compile(
+        "^\\| (\\d+) \\| (?!data )[^|]+ \\| `(\\w+)` \\|", Pattern.MULTILINE);
     private static final Pattern CODE = Pattern.compile("^\\| (\\d+) `(\\w+)` \\|", Pattern.MULTILINE);
     private static final Pattern RESERVED = Pattern.compile("^\\| `0xA0[0-9A-F]{2}`(–`0xA0[0-9A-F]{2}`)? \\| [A-Za-z]",
         Pattern.MULTILINE);
 
-    private final String page;
+    private final String wireProtocol;
+    private final String fileFormats;
 
     ProtocolPageTest() throws IOException
     {
-        page = Files.readString(Path.of(System.getProperty("basedir", "."), "PROTOCOL.md"));
+        final Path reference = Path.of(System.getProperty("basedir", "."), "..", "engine", "docs", "reference");
+        wireProtocol = Files.readString(reference.resolve("wire-protocol.md"));
+        fileFormats = Files.readString(reference.resolve("file-formats.md"));
     }
 
     @Test
@@ -62,7 +77,7 @@ class ProtocolPageTest
         }
 
         final Map<String, String> listed = new TreeMap<>();
-        MESSAGE_ROW.matcher(page).results()
+        MESSAGE_ROW.matcher(wireProtocol).results()
             .forEach((row) -> listed.put(row.group(1) + " " + row.group(2), row.group(3) + " " + row.group(4)));
 
         assertEquals(expected, listed);
@@ -120,50 +135,70 @@ class ProtocolPageTest
     }
 
     @Test
-    void shouldExplainEachCodeByItsNumber()
+    void shouldListEachFieldOfAStoredMessageAtItsOffset()
     {
-        final List<String> expected = new ArrayList<>();
-        Arrays.stream(ResponseCode.values()).filter((code) -> ResponseCode.NULL_VAL != code)
-            .forEach((code) -> expected.add(code.value() + " " + code));
-        Arrays.stream(OutcomeKind.values()).filter((kind) -> OutcomeKind.NULL_VAL != kind)
-            .forEach((kind) -> expected.add(kind.value() + " " + kind));
-        Arrays.stream(RefusalCode.values()).filter((code) -> RefusalCode.NULL_VAL != code)
-            .forEach((code) -> expected.add(code.value() + " " + code));
-        Arrays.stream(SnapshotCode.values()).filter((code) -> SnapshotCode.NULL_VAL != code)
-            .forEach((code) -> expected.add(code.value() + " " + code));
-        Arrays.stream(ReadCode.values()).filter((code) -> ReadCode.NULL_VAL != code)
-            .forEach((code) -> expected.add(code.value() + " " + code));
+        final List<List<String>> tables = Stream.of(fileFormats.split("\n\n", -1))
+            .map((text) -> FIELD_ROW.matcher(text).results().map((row) -> row.group(1) + " " + row.group(2)).toList()).toList();
 
-        assertEquals(expected, CODE.matcher(page).results().map((row) -> row.group(1) + " " + row.group(2)).toList());
+        for (final Class<?> decoder : List.of(
+            WalFrameDecoder.class, CycleHeaderDecoder.class, CycleSummaryDecoder.class, ClientWindowsDecoder.class,
+            MarketClientsDecoder.class, SnapshotHeadDecoder.class, SegmentHeadDecoder.class))
+        {
+            final List<String> fields = fields(decoder, MessageHeaderDecoder.ENCODED_LENGTH);
+            assertTrue(tables.contains(fields), "no table of " + decoder + " with " + fields);
+        }
+
+        for (final Class<?> group : List.of(CycleSummaryDecoder.MarketsDecoder.class, CycleSummaryDecoder.ChainsDecoder.class))
+        {
+            assertTrue(tables.contains(fields(group, 0)), "no table of " + group + " with " + fields(group, 0));
+        }
     }
 
     @Test
-    void shouldExplainEachReasonDefectAndToken()
+    void shouldExplainEachCodeByItsNumber()
     {
-        final List<Enum<?>> names = new ArrayList<>();
-        names.addAll(List.of(Defect.values()));
-        names.addAll(List.of(StateReason.values()));
-        names.addAll(List.of(Alone.values()));
-        names.addAll(List.of(Claim.values()));
-        names.addAll(List.of(HandoverCode.values()));
-        names.remove(StateReason.NULL_VAL);
-        names.remove(Alone.NULL_VAL);
-        names.remove(Claim.NULL_VAL);
-        names.remove(HandoverCode.NULL_VAL);
+        final List<String> expected = new ArrayList<>();
+        expected.addAll(codes(Claim.values(), Claim::value));
+        expected.addAll(codes(StateReason.values(), StateReason::value));
+        expected.addAll(codes(ResponseCode.values(), ResponseCode::value));
+        expected.addAll(codes(HandoverCode.values(), HandoverCode::value));
+        expected.addAll(codes(OutcomeKind.values(), OutcomeKind::value));
+        expected.addAll(codes(RefusalCode.values(), RefusalCode::value));
+        expected.addAll(codes(SnapshotCode.values(), SnapshotCode::value));
+        expected.addAll(codes(ReadCode.values(), ReadCode::value));
+        expected.addAll(codes(PullKind.values(), PullKind::value));
 
-        for (final Enum<?> name : names)
+        assertEquals(expected, listedCodes(wireProtocol));
+        assertEquals(codes(Alone.values(), Alone::value), listedCodes(fileFormats));
+    }
+
+    private static <E extends Enum<E>> List<String> codes(final E[] constants, final ToIntFunction<E> value)
+    {
+        return Arrays.stream(constants).filter((code) -> !"NULL_VAL".equals(code.name()))
+            .map((code) -> value.applyAsInt(code) + " " + code).toList();
+    }
+
+    private static List<String> listedCodes(final String page)
+    {
+        return CODE.matcher(page).results().map((row) -> row.group(1) + " " + row.group(2)).toList();
+    }
+
+    @Test
+    void shouldExplainEachDefect()
+    {
+        for (final Defect defect : Defect.values())
         {
-            assertTrue(page.contains("`" + name + "`"), name + " is not explained");
+            assertTrue(wireProtocol.contains("`" + defect + "`"), defect + " is not explained");
         }
     }
 
     @Test
     void shouldReserveNoOpcodeThatIsInUse()
     {
-        final String reserved = page.substring(page.indexOf("| opcodes | reserved for |"));
+        final String reserved = wireProtocol.substring(wireProtocol.indexOf("| Opcodes | Reserved for |"));
         final List<String> rows = RESERVED.matcher(reserved).results().map(MatchResult::group).toList();
 
-        assertTrue(rows.size() >= 6, "rows found: " + rows);
+        assertTrue(rows.size() >= 9, "rows found: " + rows);
         for (final Class<?> encoder : GeneratedCodecs.messages("Encoder"))
         {
             final int templateId = GeneratedCodecs.constant(encoder, "TEMPLATE_ID");

@@ -9,7 +9,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Against published vectors, and a datagram that another library has made as PROTOCOL says. */
+/** Checks against published vectors, and against a datagram that another library built from the manual's wire-protocol.md. */
 class KnownAnswersTest
 {
     private static final HexFormat HEX = HexFormat.of();
