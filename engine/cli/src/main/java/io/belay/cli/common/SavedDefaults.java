@@ -30,6 +30,8 @@ import picocli.CommandLine.ParameterException;
 public final class SavedDefaults implements IDefaultValueProvider
 {
     public static final String DRIVER_OPTION = "--aeron-dir";
+    /** The key of the help section that lists the saved defaults of a command. */
+    public static final String SECTION = "savedDefaults";
 
     private static final Path INSTALLED = Path.of("/etc/belay/belay.properties");
     private static final String DRIVER_KEY = "aeron.dir";
@@ -38,7 +40,6 @@ public final class SavedDefaults implements IDefaultValueProvider
         LinkOptions.FILE_OPTION, LinkConfig.FILE_KEY, LinkOptions.CLUSTER_OPTION, LinkConfig.CLUSTER_KEY);
     /** The maximum combined length of a key and its environment variable that fits on one help line of 80 columns. */
     private static final int SHORT_NAMES_MAX = 32;
-    private static final String SECTION = "savedDefaults";
 
     private final Settings environment;
     private final List<Path> files;
@@ -87,9 +88,13 @@ public final class SavedDefaults implements IDefaultValueProvider
         final List<String> sections = new ArrayList<>(commandLine.getHelpSectionKeys());
         sections.add(sections.indexOf(UsageMessageSpec.SECTION_KEY_OPTION_LIST) + 1, SECTION);
         commandLine.setHelpSectionKeys(sections);
-        commandLine.getHelpSectionMap().put(SECTION, this::help);
-        commandLine.getSubcommands().values().forEach((command) ->
-            command.getHelpSectionMap().put(SECTION, this::help));
+        addHelpSection(commandLine);
+    }
+
+    private void addHelpSection(final CommandLine command)
+    {
+        command.getHelpSectionMap().put(SECTION, this::help);
+        command.getSubcommands().values().forEach(this::addHelpSection);
     }
 
     @Override

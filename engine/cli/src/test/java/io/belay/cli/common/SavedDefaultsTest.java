@@ -83,6 +83,18 @@ class SavedDefaultsTest
     }
 
     @Test
+    void shouldShowSavedDefaultsInTheHelpOfNestedCommands() throws IOException
+    {
+        Files.writeString(installed, "aeron.dir=" + folder + "/driver\n");
+
+        for (final String command : List.of("readers list", "readers move", "kv get", "drill failover"))
+        {
+            final String help = run(ExitCodes.OK, (command + " --help").split(" "));
+            assertTrue(help.contains("--aeron-dir    " + folder + "/driver") && help.contains("from " + installed), help);
+        }
+    }
+
+    @Test
     void shouldLetTheNearestWinForEveryCommand() throws IOException
     {
         final String[][] commands = {
