@@ -24,4 +24,10 @@ final class Repository
 
         return folder;
     }
+
+    /** Returns the directory of the manual, which the packages install as {@code manual}. */
+    static Path manual()
+    {
+        return root().resolve("engine/docs");
+    }
 }

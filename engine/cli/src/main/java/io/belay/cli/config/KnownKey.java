@@ -8,7 +8,7 @@ import io.belay.node.runtime.ConfiguredNode;
  *
  * @param key      the key, with {@code NAME} in place of a node or store name.
  * @param scope    whether machines must agree on the value.
- * @param meaning  the description in Markdown, with links relative to the manual page that lists the setting.
+ * @param meaning  the description in Markdown, with links relative to {@code engine/docs/reference/settings.md}.
  * @param form     the value's type, unit and range.
  * @param defaults the usual default, followed by defaults that depend on other settings; empty if there is none.
  */

@@ -200,15 +200,25 @@ class ConfigCommandTest
     @Test
     void shouldPrintTheTablesOfTheManual() throws IOException
     {
-        final String manual = settingsTableOf("OPERATIONS.md") + "\n" + settingsTableOf("STORE.md");
+        final String tables = Stream.of(Files.readString(Path.of("../docs/reference/settings.md")).strip().split("\n\n"))
+            .filter((paragraph) -> paragraph.contains("| default | range | meaning |"))
+            .collect(Collectors.joining("\n\n", "", "\n"));
 
-        assertEquals(manual, assertEnds(0, "config", "docs").out());
+        assertEquals(tables, assertEnds(0, "config", "docs").out());
     }
 
-    private static String settingsTableOf(final String page) throws IOException
+    @Test
+    void shouldDescribeEverySettingWithoutMarkdown() throws IOException
     {
-        return Stream.of(Files.readString(Path.of("..", page)).split("\n\n"))
-            .filter((paragraph) -> paragraph.contains("| default | range | meaning |"))
-            .collect(Collectors.joining("", "", "\n"));
+        final String file = file("any");
+        final List<String> keys = KnownKeys.meanings().lines().filter((line) -> line.startsWith("belay."))
+            .map((line) -> line.split(" ", 2)[0]).toList();
+        final KnownKeys known = new KnownKeys();
+
+        assertTrue(keys.size() > 50, keys::toString);
+        assertEquals(List.of(), keys.stream().map((key) -> known.find(key).orElseThrow().plainMeaning())
+            .filter((meaning) -> meaning.matches(".*([\\[\\]`]|\\.md).*")).toList());
+        assertHas("serves published files to other machines.",
+            assertEnds(0, "config", "explain", "belay.node.NAME.files", "--config", file).out());
     }
 }
