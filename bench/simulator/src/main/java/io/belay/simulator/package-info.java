@@ -32,6 +32,6 @@
  * production source that occurs exactly once, with its replacement. The edited source is compiled in memory and run in a separate
  * class loader, so production code needs no test switches. If a second safeguard would mask the fault, the edits remove both.
  * {@code PlantedFaultTest} fails if a fault is not detected within 1,000 seeds, or if its quoted source no longer matches.
- * {@code belay-sim --faults} lists the faults; the rule numbers are those of {@code engine/ARCHITECTURE.md}.
+ * {@code belay-sim --faults} lists the faults; the rule numbers are those of {@code engine/docs/design/invariants.md}.
  */
 package io.belay.simulator;

@@ -149,7 +149,8 @@ final class ControlPlane implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new IOException("cannot run " + command[0] + "; engine/HACKING.md says how to install it", ex);
+            throw new IOException(
+                "cannot run " + command[0] + "; engine/docs/design/contributing.md says how to install it", ex);
         }
     }
 

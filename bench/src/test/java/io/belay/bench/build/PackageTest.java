@@ -141,12 +141,14 @@ class PackageTest
     @Test
     void shouldHaveTheWholeManualWithItsLinks() throws IOException
     {
-        for (final Path pages : List.of(tarred, root.resolve("usr/share/doc/belay")))
+        final List<String> expected = new ArrayList<>(List.of("CHANGELOG.md", "README.md"));
+        PagesTest.pages(Repository.manual()).forEach((page) -> expected.add("manual/" + Repository.manual().relativize(page)));
+
+        for (final Path installed : List.of(tarred, root.resolve("usr/share/doc/belay")))
         {
-            try (Stream<Path> files = Files.list(pages))
-            {
-                assertEquals(List.of(), PagesTest.deadLinks(files.filter((file) -> file.toString().endsWith(".md")).toList()));
-            }
+            final List<Path> pages = PagesTest.pages(installed);
+            assertEquals(expected, pages.stream().map((page) -> installed.relativize(page).toString()).toList());
+            assertEquals(List.of(), PagesTest.deadLinks(pages));
         }
     }
 

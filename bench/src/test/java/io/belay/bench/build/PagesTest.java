@@ -3,8 +3,11 @@ package io.belay.bench.build;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,32 +15,45 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Whoever follows a link, or looks for a type that a page names, finds it. */
+/** Checks the links of all Markdown pages, the manual's table of contents, and the types that the design pages name. */
 class PagesTest
 {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ +(.+?) *$", Pattern.MULTILINE);
     private static final Pattern CODE = Pattern.compile("```.*?```", Pattern.DOTALL);
-    /** A type stands by itself, or with a method behind it: {@code QuorumTest.shouldCount}. */
+    /** Matches a type name, optionally followed by a member: {@code QuorumTest.shouldCount}. */
     private static final Pattern TYPE = Pattern.compile("(?:`|\\{@code )([A-Z][a-z]\\w*[A-Z]\\w*)(?:\\.(\\w+))?[`}]");
-    private static final int FOLDERS_DEEP = 4;
+    /** Options of systemd that the design pages mention, and that look like type names. */
+    private static final Set<String> NOT_TYPES =
+        Set.of("DynamicUser", "MemoryDenyWriteExecute", "PrivateDevices", "PrivateUsers", "RemoveIPC");
 
     @Test
     void shouldLeadSomewhereWithEachLink() throws IOException
     {
         final List<Path> pages = pages(Repository.root());
 
-        assertTrue(pages.size() >= 6, () -> "" + pages);
+        assertTrue(pages.contains(Repository.manual().resolve("reference/commands.md")), pages::toString);
         assertEquals(List.of(), deadLinks(pages));
+    }
+
+    @Test
+    void shouldListEachPageOfTheManualInItsContents() throws IOException
+    {
+        final Path contents = Repository.manual().resolve("README.md");
+        final List<Path> unlisted = new ArrayList<>(pages(Repository.manual()));
+        unlisted.remove(contents);
+        LINK.matcher(text(contents)).results()
+            .forEach((link) -> unlisted.remove(contents.resolveSibling(link.group(1).split("#", 2)[0]).normalize()));
+
+        assertEquals(List.of(), unlisted);
     }
 
     @Test
@@ -61,8 +77,9 @@ class PagesTest
     {
         final Path root = Repository.root();
         final Map<String, Path> sources = new HashMap<>();
-        final List<Path> texts = new ArrayList<>(List.of(root.resolve("engine/ARCHITECTURE.md")));
-        for (final Path source : sources(root))
+        final List<Path> texts = new ArrayList<>(pages(Repository.manual().resolve("design")));
+        assertFalse(texts.isEmpty());
+        for (final Path source : files(root, ".java"))
         {
             sources.put(source.getFileName().toString(), source);
             if (source.endsWith("package-info.java"))
@@ -71,14 +88,15 @@ class PagesTest
             }
         }
 
-        final String messages = Files.readString(root.resolve("sbe-schemas/PROTOCOL.md"));
+        final String messages = Files.readString(Repository.manual().resolve("reference/wire-protocol.md")) +
+            Files.readString(Repository.manual().resolve("reference/file-formats.md"));
         final List<String> absent = new ArrayList<>();
         for (final Path text : texts)
         {
             for (final Matcher type = TYPE.matcher(Files.readString(text)); type.find();)
             {
                 final Path source = sources.get(type.group(1) + ".java");
-                if (!messages.contains(" | " + type.group(1) + " | ") &&
+                if (!NOT_TYPES.contains(type.group(1)) && !messages.contains(" | " + type.group(1) + " | ") &&
                     (null == source || (null != type.group(2) && !Files.readString(source).contains(" " + type.group(2)))))
                 {
                     absent.add(root.relativize(text) + ": " + type.group(1));
@@ -89,38 +107,42 @@ class PagesTest
         assertEquals(List.of(), absent);
     }
 
-    private static List<Path> sources(final Path root) throws IOException
+    /** Returns the Markdown pages below a directory, sorted by path. */
+    static List<Path> pages(final Path top) throws IOException
     {
-        final List<Path> sources = new ArrayList<>();
-        for (final Path folder : found(root, (path) -> path.endsWith("src")))
+        return files(top, ".md");
+    }
+
+    /** Returns the files with a suffix at any depth. Skips hidden directories, and build output, which other tests change. */
+    private static List<Path> files(final Path top, final String suffix) throws IOException
+    {
+        final List<Path> found = new ArrayList<>();
+        Files.walkFileTree(top, new SimpleFileVisitor<>()
         {
-            try (Stream<Path> files = Files.walk(folder))
+            @Override
+            public FileVisitResult preVisitDirectory(final Path directory, final BasicFileAttributes attributes)
             {
-                files.filter((file) -> file.toString().endsWith(".java")).forEach(sources::add);
+                final boolean isSkipped = !directory.equals(top) && directory.getFileName().toString().matches("target|\\..*");
+
+                return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
-        }
 
-        return sources;
+            @Override
+            public FileVisitResult visitFile(final Path file, final BasicFileAttributes attributes)
+            {
+                if (file.toString().endsWith(suffix))
+                {
+                    found.add(file);
+                }
+
+                return FileVisitResult.CONTINUE;
+            }
+        });
+
+        return found.stream().sorted().toList();
     }
 
-    private static List<Path> pages(final Path root) throws IOException
-    {
-        return found(root, (path) -> path.toString().endsWith(".md"));
-    }
-
-    private static List<Path> found(final Path root, final Predicate<Path> isWanted) throws IOException
-    {
-        try (Stream<Path> paths = Files.walk(root, FOLDERS_DEEP))
-        {
-            return paths
-                .filter(isWanted)
-                .filter((path) -> !root.relativize(path).toString().contains("target"))
-                .sorted()
-                .toList();
-        }
-    }
-
-    /** Those of other sites are not followed: a test needs no network. */
+    /** Returns the links whose file or anchor does not exist. Links to other sites are not followed. */
     static List<String> deadLinks(final List<Path> pages) throws IOException
     {
         final List<String> dead = new ArrayList<>();
@@ -146,7 +168,7 @@ class PagesTest
         return CODE.matcher(Files.readString(page)).replaceAll("");
     }
 
-    /** As GitHub makes them of headings. */
+    /** Returns the anchors that GitHub derives from a page's headings. */
     private static Set<String> anchors(final Path page) throws IOException
     {
         return HEADING.matcher(text(page)).results()

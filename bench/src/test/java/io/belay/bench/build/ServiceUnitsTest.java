@@ -21,12 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The sandbox of the systemd units, and their JVM crash reports. */
+/** The sandbox of the systemd units, their links to the manual, and their JVM crash reports. */
 class ServiceUnitsTest
 {
     private static final Path UNITS = Repository.root().resolve("scripts/package");
     private static final Pattern EXPOSURE = Pattern.compile("Overall exposure level for \\S+: ([0-9.]+)");
+    private static final Pattern PAGE = Pattern.compile("[\\w/.-]+\\.md\\b");
     /** The manual says what each of these would break. */
     private static final Pattern FORBIDDEN = Pattern.compile(
         "^(ProtectSystem=strict|PrivateDevices|PrivateUsers|DynamicUser|RemoveIPC|ProcSubset|MemoryDenyWriteExecute|" +
@@ -66,6 +68,25 @@ class ServiceUnitsTest
 
         assertFalse(FORBIDDEN.matcher(unit).find(), unit);
         assertTrue(unit.endsWith(node.substring(node.indexOf("\nLogsDirectory=belay\n"))), unit);
+    }
+
+    @ParameterizedTest
+    @MethodSource("units")
+    void shouldNameItsDocumentation(final String name) throws IOException
+    {
+        assertTrue(Files.readString(UNITS.resolve(name)).contains("\nDocumentation=file:/usr/share/doc/belay/manual/"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("units")
+    @ValueSource(strings = {"debian/postinst", "belay.properties"})
+    void shouldNameOnlyManualPagesThatExist(final String name) throws IOException
+    {
+        final List<String> pages = PAGE.matcher(Files.readString(UNITS.resolve(name))).results()
+            .map((page) -> page.group().replaceFirst("^(/usr/share/doc/belay/)?manual/", "")).toList();
+
+        assertFalse(pages.isEmpty());
+        assertEquals(List.of(), pages.stream().filter((page) -> !Files.exists(Repository.manual().resolve(page))).toList());
     }
 
     @Test
