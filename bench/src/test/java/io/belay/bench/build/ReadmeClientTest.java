@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does with README's program what README says, against the product. Runs after that was put together, as {@link AssemblyTest}.
- * {@link PackageTest} appends with the program.
+ * Checks the class paths with which the README's client and the tutorial's reader are compiled and run. Needs the assembled
+ * product. {@link ManualExamplesTest} and {@link PackageTest} run the programs against nodes.
  */
 @Timeout(300)
 class ReadmeClientTest
@@ -53,13 +52,13 @@ class ReadmeClientTest
     @Test
     void shouldCompileTheReaderAgainstThePrintedClassPath() throws IOException
     {
-        final MatchResult program = PROGRAM.matcher(readme()).results().toList().get(1);
-        final MatchResult command = COMMAND.matcher(readme()).results().toList().get(1);
-        final Path source = Files.writeString(folder.resolve(command.group(3) + ".java"), program.group(1));
+        final Matcher program = PROGRAM.matcher(Files.readString(Repository.root().resolve("engine/docs/tutorial/read.md")));
+        assertTrue(program.find(), "the tutorial has a reader");
+        final Path source = Files.writeString(folder.resolve("FirstRead.java"), program.group(1));
 
         // Chronicle's jars name others that are not needed.
         final int code = ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-Xlint:all,-path", "-Werror",
-            "-cp", printedClassPath(command.group(2)), "-d", folder.toString(), source.toString());
+            "-cp", printedClassPath("reader"), "-d", folder.toString(), source.toString());
 
         assertEquals(0, code);
     }
