@@ -1,82 +1,136 @@
 package io.belay.bench.demo;
 
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import io.belay.bench.process.LocalCluster;
-import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.CoordinatorAdminClient;
+import io.belay.coordination.server.CoordinatorAdminClient.CoordinatorQueryResult;
 import io.belay.node.cli.ExitCodes;
-import io.belay.transport.TransportException;
+import io.belay.support.thread.Daemons;
 
 /**
  * Waits until the demo's coordinators are able to grant either node permission to run at W=1. Both nodes must have reported every
- * market, and all three coordinators must be up, because one of them is killed together with its node.
+ * market, and all three coordinators must have applied those reports, because one of them is killed together with its node.
  */
 final class CoordinatorReadiness
 {
-    /** Long, because each step of a request is slow on an overloaded machine, and a retry would start from the first step. */
-    private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
-    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long READY_TIMEOUT_S = 60;
+    private static final long LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_INTERVAL_MS = 100;
+    private static final long AWAIT_INTERVAL_MS = 10;
+    private static final long STALL_TIMEOUT_S = 60;
+    private static final long UNKNOWN_POSITION = -1;
 
     private final GroupMembers members;
     private final List<String> markets;
-    private final RunDirectories directories;
-    private final CountDownLatch ready = new CountDownLatch(1);
+    private final LocalCluster cluster;
+    /** A log position at which all markets had been reported. Used by the polling thread only, as is the next field. */
+    private long targetPosition = UNKNOWN_POSITION;
+    private long mostStepsDone;
+    private volatile long progressNs;
+    private volatile String lastResult = "no query has completed";
+    private volatile boolean isReady;
+    private volatile boolean isAbandoned;
 
-    CoordinatorReadiness(final GroupMembers members, final List<String> markets, final RunDirectories directories)
+    /** Configures the cluster's coordinators, and must therefore be called before a node starts. */
+    CoordinatorReadiness(final LocalCluster cluster, final List<String> markets)
     {
-        this.members = members;
+        this.cluster = cluster;
         this.markets = markets;
-        this.directories = directories;
+        members = cluster.useCoordinators();
     }
 
     /** Starts polling the coordinators on a separate thread. */
     void start()
     {
-        final Thread thread = new Thread(this::pollUntilReady, "demo-group");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.create("demo-group", this::pollUntilReady).start();
     }
 
-    private void pollUntilReady()
-    {
-        while (!isReady())
-        {
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
-        }
-
-        ready.countDown();
-    }
-
-    /** Blocks until the coordinators are ready. */
+    /** Blocks until the coordinators are ready. Fails if they stop making progress, or if a process of the cluster exits. */
     void await() throws RunException, InterruptedException
     {
-        if (!ready.await(READY_TIMEOUT_S, TimeUnit.SECONDS))
+        progressNs = System.nanoTime();
+        try
         {
-            throw new RunException(ExitCodes.NOT_DURABLE, "the coordinators did not become ready in time, so no node was " +
-                "killed; see " +
-                directories.log(LocalCluster.COORDINATOR));
+            while (!isReady)
+            {
+                cluster.requireAlive();
+                if (System.nanoTime() - progressNs > TimeUnit.SECONDS.toNanos(STALL_TIMEOUT_S))
+                {
+                    throw new RunException(ExitCodes.NOT_DURABLE, "the coordinators are not ready and have made no progress " +
+                        "for " + STALL_TIMEOUT_S + " s (" + lastResult + "), so no node was killed; see " +
+                        cluster.directories().logs());
+                }
+
+                TimeUnit.MILLISECONDS.sleep(AWAIT_INTERVAL_MS);
+            }
+        }
+        finally
+        {
+            isAbandoned = true;
         }
     }
 
-    private boolean isReady()
+    private void pollUntilReady() throws InterruptedException
     {
-        try (CoordinatorAdminClient client = new CoordinatorAdminClient(members, directories.aeron().toString()))
+        while (!isReady && !isAbandoned)
         {
-            final CoordinatorAdminClient.CoordinatorQueryResult findings = client.query(REQUEST_TIMEOUT_NS, REQUEST_TIMEOUT_NS);
+            // All queries share one client, because opening its streams is slow on an overloaded machine.
+            try (CoordinatorAdminClient client = new CoordinatorAdminClient(members, cluster.directories().aeron().toString()))
+            {
+                while (!isAbandoned && !evaluate(client.query(LEADER_TIMEOUT_NS)))
+                {
+                    TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+                }
 
-            return null != findings.leader() && markets.stream().allMatch(findings.state()::isReportedByBoth) &&
-                members.all().stream().allMatch(findings::isParticipating);
+                isReady = !isAbandoned;
+            }
+            catch (final RuntimeException ex) // Aeron reports an unresponsive media driver with various exceptions.
+            {
+                lastResult = "the last query failed with " + ex;
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+            }
         }
-        catch (final TransportException ex)
+    }
+
+    /** Records the progress that a query shows, and returns whether the coordinators are ready. */
+    private boolean evaluate(final CoordinatorQueryResult result)
+    {
+        final boolean hasLeader = null != result.leader();
+        final long reportedCount = hasLeader ? markets.stream().filter(result.state()::isReportedByBoth).count() : 0;
+        final long caughtUpCount = hasLeader && markets.size() == reportedCount ? countCaughtUp(result) : 0;
+        final long stepsDone = result.reached().size() + (hasLeader ? 1 : 0) + reportedCount + caughtUpCount;
+        if (stepsDone > mostStepsDone)
         {
-            return false; // The media driver did not respond in time. The caller retries.
+            mostStepsDone = stepsDone;
+            progressNs = System.nanoTime();
         }
+
+        lastResult = result.reached().size() + " of " + members.all().size() + " reachable, " + (hasLeader ?
+            reportedCount + " of " + markets.size() + " markets reported by both nodes, " + caughtUpCount + " caught up" :
+            "no leader");
+
+        return members.all().size() == caughtUpCount;
+    }
+
+    /**
+     * Counts the coordinators that have applied the nodes' reports. Their positions are compared with a fixed target, because
+     * the queries keep appending read barriers, and a slow coordinator may never have applied the latest one.
+     */
+    private long countCaughtUp(final CoordinatorQueryResult result)
+    {
+        final Map<Integer, Long> positions = result.state().appliedPositions();
+        if (UNKNOWN_POSITION == targetPosition)
+        {
+            targetPosition = Collections.max(positions.values()); // The leader responds only after a majority has reported.
+        }
+
+        return members.all().stream().filter((member) -> result.isParticipating(member) ||
+            (result.reached().contains(member.name()) && positions.getOrDefault(member.id(), UNKNOWN_POSITION) >= targetPosition))
+            .count();
     }
 }

@@ -58,8 +58,7 @@ final class DemoRun extends Demo
         links = config.sealed() ? new DemoLinks(config, screen, cluster) : null;
         // Coordinators are needed only for a fault, and would delay the start by several seconds.
         final CoordinatorReadiness coordinators =
-            Fault.NONE == config.fault() ? null :
-            new CoordinatorReadiness(cluster.useCoordinators(), config.markets(), directories);
+            Fault.NONE == config.fault() ? null : new CoordinatorReadiness(cluster, config.markets());
         startDrivers();
         cluster.launchNode(STANDBY);
         cluster.launchNode(OWNER);

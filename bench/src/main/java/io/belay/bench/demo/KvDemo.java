@@ -38,7 +38,7 @@ final class KvDemo extends Demo
     KvDemo(final DemoConfig config, final DemoConsole screen) throws RunException
     {
         super(config, screen);
-        coordinators = new CoordinatorReadiness(cluster.useCoordinators(), List.of(MARKET), directories);
+        coordinators = new CoordinatorReadiness(cluster, List.of(MARKET));
     }
 
     @Override
