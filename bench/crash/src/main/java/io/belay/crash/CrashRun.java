@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.ShutdownHook;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.ShutdownHook;
 
 /**
  * Runs all rounds, on one pair of machines after another. Not thread-safe. If the process is asked to terminate, its mounts are
@@ -66,6 +66,7 @@ final class CrashRun implements AutoCloseable
         }
 
         onExit = new ShutdownHook("crash-cleanup", this::closeOnExit);
+        onExit.register();
     }
 
     /** Interrupts the running thread and waits for it to remove the mounts and namespaces, which would outlive this process. */

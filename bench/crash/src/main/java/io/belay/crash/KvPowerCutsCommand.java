@@ -9,8 +9,8 @@ import java.util.concurrent.Callable;
 
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.ShutdownHook;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.ShutdownHook;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import picocli.CommandLine.Command;
@@ -124,6 +124,7 @@ final class KvPowerCutsCommand implements Callable<Integer>
         final KvPowerCuts store = new KvPowerCuts(workDirectory, random, this::print);
         // The mount would outlive this process.
         final ShutdownHook onExit = new ShutdownHook("crash-cleanup", () -> CloseHelper.quietClose(store));
+        onExit.register();
         boolean isSound = true;
         try (store)
         {

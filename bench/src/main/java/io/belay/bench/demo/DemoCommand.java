@@ -15,12 +15,12 @@ import java.util.stream.IntStream;
 import io.belay.bench.flow.LobsterFile;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.ShutdownHook;
 import io.belay.cli.common.HelpGroup;
 import io.belay.cli.common.SubCommand;
 import io.belay.cli.journal.output.Format;
 import io.belay.driver.DriverProfile;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.ShutdownHook;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -169,6 +169,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             DriverProfile.ofMachine()));
         final Demo run = demo(config, screen);
         final ShutdownHook onInterrupt = new ShutdownHook("demo-cleanup", run::interrupt);
+        onInterrupt.register();
         try
         {
             final int exitCode = run.run();

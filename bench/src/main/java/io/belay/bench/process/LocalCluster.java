@@ -27,6 +27,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.ClusterConfig;
 import io.belay.support.child.ChildProcess;
+import io.belay.support.process.ShutdownHook;
 import org.agrona.IoUtil;
 
 /**
@@ -91,6 +92,7 @@ public final class LocalCluster implements AutoCloseable
         directories = RunDirectories.create(directory);
         processes = new RunProcesses(java, directories);
         cleaner = new ShutdownHook("cluster-cleanup", this::clean);
+        cleaner.register();
     }
 
     /** Returns the settings that all nodes share. A node's file is written when the node first starts. */

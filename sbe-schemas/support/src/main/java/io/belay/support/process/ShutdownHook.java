@@ -32,16 +32,24 @@ public final class ShutdownHook implements AutoCloseable
         }
     }
 
-    @Override
-    public void close()
+    /** Cancels the task. Returns false if the process is already exiting, in which case a registered task runs. */
+    public boolean remove()
     {
         try
         {
             Runtime.getRuntime().removeShutdownHook(thread);
+
+            return true;
         }
-        catch (final IllegalStateException ignore)
+        catch (final IllegalStateException ex)
         {
-            // The process is already exiting, and runs the task.
+            return false;
         }
+    }
+
+    @Override
+    public void close()
+    {
+        remove();
     }
 }
