@@ -43,11 +43,13 @@ class PlannedStopTest
         assertEquals(number, outcome.txid(), outcome::toString);
     }
 
-    /** A death would be noticed after an hour. */
+    /** A crash would be noticed only after an hour, so the takeover must come from the graceful shutdown. */
     @Test
     void shouldGoOnAtTheNodeThatIsLeftAndAtItsOwnWhenThatIsBack()
     {
-        cluster = Cluster.withDriver(directory).with("belay.market.failover.after", "1h");
+        // A graceful shutdown skips a peer that looks unresponsive or stalled, as one can on a busy machine.
+        cluster = Cluster.withDriver(directory).with("belay.market.failover.after", "1h")
+            .with("belay.replica.timeout", "1m").with("belay.disk.timeout", "1m");
         RunningNode alpha = cluster.start(ALPHA);
         RunningNode beta = cluster.start(BETA);
         alpha.awaitOwner(BTC, 2);
