@@ -165,10 +165,11 @@ class PublishedFilesTest
         Files.setPosixFilePermissions(source.resolve("eur rates.csv"), PosixFilePermissions.fromString("rwx------"));
         Files.createDirectory(source.resolve("unused"));
         site.cluster.with("belay.journal.retention.bytes", "4m");
-        final Child early = addAtAlpha();
+        addAtAlpha().kill(); // A snapshot stored during the appends could be renewed, which would add a frame.
         final long txid = site.append(ALPHA, 16, 900_000);
         site.awaitRetired(site.alpha, 4);
         site.snapshot(txid);
+        final Child early = site.runFiles(ALPHA);
         Await.until("the files market has a snapshot", () -> 0 == Site.belay("restore", site.alpha.directory(), "--market",
             "files", "--out", directory.resolve("state")).code(), site::said);
         early.kill();

@@ -3,6 +3,7 @@ package io.belay.cli.files;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -18,9 +19,12 @@ import io.belay.files.FilesConfig;
 import io.belay.files.FilesDirectory;
 import io.belay.files.cold.Rebuild;
 import io.belay.files.pull.AnnouncementLog;
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
 import io.belay.support.thread.Daemons;
+import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -28,10 +32,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * The first snapshot is taken when retention has deleted the journal's first file: from then on a new node or cold tier cannot
  * get the market without one. Retention keeps all frames after a snapshot, so it is renewed when there are new announcements.
+ * Without new announcements it is renewed, after an empty frame, when it prevents the deletion of the journal's oldest file.
  * Renewals are rare, because the cold tier prunes its history by snapshots.
  */
 public final class AnnouncementSnapshots implements AutoCloseable
 {
+    /** The next step towards a new snapshot. */
+    enum Step
+    {
+        NONE, APPEND_EMPTY_FRAME, STORE_SNAPSHOT
+    }
+
     /** The minimum time between two snapshots, in units of {@code belay.files.cold.interval}. */
     private static final int RENEWAL_INTERVALS = 60;
     private static final long SNAPSHOT_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
@@ -75,9 +86,17 @@ public final class AnnouncementSnapshots implements AutoCloseable
             try
             {
                 TimeUnit.NANOSECONDS.sleep(config.cold().intervalNs());
-                if (System.nanoTime() - renewalNs >= 0 && isDue())
+                final Step step = System.nanoTime() - renewalNs >= 0 ? nextStep() : Step.NONE;
+                if (Step.STORE_SNAPSHOT == step)
                 {
                     store();
+                }
+                else if (Step.APPEND_EMPTY_FRAME == step)
+                {
+                    try (BelayClient client = connect())
+                    {
+                        appendEmptyFrame(client);
+                    }
                 }
             }
             catch (final InterruptedException ex)
@@ -95,18 +114,58 @@ public final class AnnouncementSnapshots implements AutoCloseable
         }
     }
 
-    private boolean isDue() throws IOException
+    private Step nextStep() throws IOException
     {
         if (!Objects.equals(1L, new FilesDirectory(config.directory()).state().get(FilesDirectory.CAUGHT_UP)))
         {
-            return false;
+            return Step.NONE;
         }
 
         final NodeStatus.Market market = NodeStatus.read(node.directory()).markets().stream()
             .filter((each) -> each.name().equals(config.market()) && each.isOwner()).findFirst().orElse(null);
 
-        return null != market &&
-            (market.snapshotTxid() > 0 ? market.committedTxid() > market.snapshotTxid() : isFirstFileDeleted());
+        if (null == market)
+        {
+            return Step.NONE;
+        }
+
+        if (market.snapshotTxid() > 0)
+        {
+            return renewalStep(node.directory().resolve(Rebuild.JOURNAL), settings.hasRetention(), MarketId.of(config.market()),
+                market.snapshotTxid(), market.committedTxid());
+        }
+
+        return isFirstFileDeleted() ? Step.STORE_SNAPSHOT : Step.NONE;
+    }
+
+    /** Returns the next step for a market that already has a snapshot. */
+    static Step renewalStep(
+        final Path journal, final boolean hasRetention, final long marketId, final long snapshotTxid, final long committedTxid)
+        throws IOException
+    {
+        if (committedTxid > snapshotTxid)
+        {
+            return Step.STORE_SNAPSHOT;
+        }
+
+        return hasRetention && retainsOldestFile(journal, marketId, snapshotTxid) ? Step.APPEND_EMPTY_FRAME : Step.NONE;
+    }
+
+    /**
+     * Returns whether a snapshot retains the file that retention would delete next. The limits need not be exceeded yet: the new
+     * snapshot refers to the newest file, so it is not renewed again until retention has deleted all files before that one.
+     */
+    private static boolean retainsOldestFile(final Path journal, final long marketId, final long snapshotTxid) throws IOException
+    {
+        final List<Cycle> cycles = JournalFiles.open(journal).cycles();
+        if (cycles.size() < 2 || null == cycles.get(0).summary() || null == cycles.get(1).summary())
+        {
+            return false; // Retention deletes a file only if it and the next file are sealed.
+        }
+
+        final CycleSummary.Market market = cycles.get(0).summary().market(marketId);
+
+        return null != market && market.lastTxid() >= snapshotTxid;
     }
 
     /**
@@ -122,10 +181,15 @@ public final class AnnouncementSnapshots implements AutoCloseable
         return isLost;
     }
 
+    private BelayClient connect()
+    {
+        return settings.connect(new BelayClient.Context().clientName("belay-files"));
+    }
+
     private void store() throws IOException
     {
         final Path copy = AnnouncementLog.fileIn(config.directory()).resolveSibling("snapshot");
-        try (BelayClient client = settings.connect(new BelayClient.Context().clientName("belay-files")))
+        try (BelayClient client = connect())
         {
             final long txid = AnnouncementLog.copy(config.directory(), copy);
             final SnapshotOutcome outcome =
@@ -151,7 +215,8 @@ public final class AnnouncementSnapshots implements AutoCloseable
     }
 
     /**
-     * Appends an empty frame, because a snapshot must refer to a frame that the node still has. The next attempt uses this frame.
+     * Appends an empty frame for the next attempt to use. A snapshot must refer to a frame that the node still has, and retention
+     * keeps the journal from that frame onward.
      */
     private void appendEmptyFrame(final BelayClient client) throws IOException
     {
