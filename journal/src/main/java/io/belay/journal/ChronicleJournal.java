@@ -351,7 +351,7 @@ public final class ChronicleJournal implements Journal
             if (!writer.roll(formatVersion, CycleName.next(writer.cycle(), nowMs), appendedSequence + 1, durableSequence, nowMs))
             {
                 isRolling = false;
-                throw new JournalFullException(diskWaitMessage(preparer.ioRetry()));
+                throw new JournalFullException(diskWaitMessage(preparer.failureReason()));
             }
 
             catalog.add(new Cycle(writer.path(), writer.cycle(), appendedSequence + 1, null));
@@ -578,7 +578,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public boolean hasRoom()
     {
-        return null == preparer.ioRetry() || durableBytes < halfCycleBytes;
+        return null == preparer.failureReason() || durableBytes < halfCycleBytes;
     }
 
     /**
@@ -601,7 +601,7 @@ public final class ChronicleJournal implements Journal
      */
     public String refusal()
     {
-        final String reason = preparer.ioRetry();
+        final String reason = preparer.failureReason();
         final String anyReason = null == reason ? housekeeping.blockedReason() : reason;
 
         return null == anyReason ? null : diskWaitMessage(anyReason);

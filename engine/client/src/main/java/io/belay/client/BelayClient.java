@@ -569,7 +569,7 @@ public final class BelayClient implements AutoCloseable
         final boolean isOutermost = guard.enter();
         try
         {
-            return clientCore.blocking().outcomeDispatcher(timeoutNs);
+            return clientCore.blocking().awaitOutcomes(timeoutNs);
         }
         finally
         {

@@ -175,7 +175,7 @@ final class BlockingCalls
     }
 
     /** Polls until an outcome has been delivered or the timeout expires. Returns the number delivered. */
-    int outcomeDispatcher(final long timeoutNs)
+    int awaitOutcomes(final long timeoutNs)
     {
         clientCore.requireNotInHandler("await");
         final long startNs = clock.nanoTime();

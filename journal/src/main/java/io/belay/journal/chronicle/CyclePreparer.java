@@ -128,7 +128,7 @@ public final class CyclePreparer implements AutoCloseable
     }
 
     /** Returns the reason why the next file cannot be created, or null if there is no such problem. */
-    public String ioRetry()
+    public String failureReason()
     {
         final String reason = ioRetry.errorMessage();
 

@@ -192,7 +192,7 @@ public final class JournalOpener
         if (!preparer.prepareNow(false))
         {
             throw new JournalFullException("journal " + paths.directory() + " cannot be opened: " +
-                preparer.ioRetry() + ". Free disk space, or reduce retention.");
+                preparer.failureReason() + ". Free disk space, or reduce retention.");
         }
 
         cache = preparer.directBytes() > 0 ? new WriteCache(Math.min(WriteCache.CAPACITY_MAX, config.cycleBytes())) : null;
@@ -206,7 +206,7 @@ public final class JournalOpener
         final int cycle = CycleName.next(scan.lastCycle(), nowMs);
         if (!writer.roll(CycleFile.FORMAT_VERSION, cycle, lastSequence() + 1, lastSequence(), nowMs))
         {
-            throw new JournalFullException(preparer.ioRetry());
+            throw new JournalFullException(preparer.failureReason());
         }
 
         writer.fsync();

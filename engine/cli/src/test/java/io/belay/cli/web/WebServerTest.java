@@ -38,7 +38,7 @@ class WebServerTest
     private int port;
 
     @AfterEach
-    void gracefulStop()
+    void stop()
     {
         slowPage.release(RequestThreads.REQUESTS_MAX);
         CloseHelper.closeAll(closeables);

@@ -153,7 +153,7 @@ abstract class FaultRig
     }
 
     /** Makes a link slow. */
-    static void rateLimiter(final long ms)
+    static void pace(final long ms)
     {
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
         Await.until("time has passed", () -> System.nanoTime() - endNs > 0);

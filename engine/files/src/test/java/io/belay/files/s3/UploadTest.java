@@ -224,7 +224,7 @@ class UploadTest extends FaultRig
             for (int i = 0; i < 15; i++)
             {
                 call.take(2 << 20);
-                rateLimiter(SHORT_STALL_MS / 10);
+                pace(SHORT_STALL_MS / 10);
             }
 
             answer(200, "", "").play(call);
