@@ -58,8 +58,8 @@
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>
-    <!-- -Dbelay.errorprone=-XepDisableAllChecks gives a faster local build. Committed code must pass the checks. -->
-    <belay.errorprone>-Xep:MissingSummary:OFF</belay.errorprone>
+    <!-- -Derrorprone.options=-XepDisableAllChecks gives a faster local build. Committed code must pass the checks. -->
+    <errorprone.options>-Xep:MissingSummary:OFF</errorprone.options>
     <belay.jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</belay.jvm.opens>
     <belay.jvm.extra/>
     <!-- Tests run in Turkish with Arabic digits, to verify that output does not depend on the locale. -->
@@ -437,7 +437,7 @@
             <arg>-Xep:DefaultLocale:ERROR</arg>
             <arg>-Xep:StringCaseLocaleUsage:ERROR</arg>
             <arg>-Xep:DefaultCharset:ERROR</arg>
-            <arg>${belay.errorprone}</arg>
+            <arg>${errorprone.options}</arg>
           </compilerArgs>
         </configuration>
       </plugin>
