@@ -44,6 +44,8 @@ import org.agrona.SystemUtil;
 public final class Settings
 {
     private static final String PREFIX = "belay.";
+    /** Properties that control Belay's own test suite, which runs commands in its JVM. They are not settings. */
+    private static final List<String> TEST_PREFIXES = List.of("belay.test.", "belay.fuzz.", "belay.golden.");
     private static final String AERON_PREFIX = "aeron.";
     /** The sorted letters of "belay" and "aeron", so that a key with transposed letters in its prefix is still recognised. */
     private static final Set<String> PREFIX_LETTERS = Set.of("abely", "aenor");
@@ -183,7 +185,7 @@ public final class Settings
     private void addRelevant(final Properties properties, final String origin)
     {
         properties.stringPropertyNames().stream()
-            .filter(Settings::hasRelevantPrefix)
+            .filter((key) -> hasRelevantPrefix(key) && TEST_PREFIXES.stream().noneMatch(key::startsWith))
             .forEach((key) -> add(key, properties.getProperty(key), origin));
     }
 

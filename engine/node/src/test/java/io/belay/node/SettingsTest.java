@@ -43,6 +43,18 @@ class SettingsTest
     }
 
     @Test
+    void shouldIgnoreThePropertiesOfTheTestSuite()
+    {
+        final Properties system = new Properties();
+        system.setProperty("belay.test.seed", "7");
+        system.setProperty("belay.fuzz.seconds", "600");
+        Settings.load(List.of(), Map.of(), system).refuseUnknown();
+
+        system.setProperty("belay.testing", "true");
+        assertThrows(ConfigException.class, () -> Settings.load(List.of(), Map.of(), system).refuseUnknown());
+    }
+
+    @Test
     void shouldNameTheFileWhenItIsNotThere()
     {
         final Path file = folder.resolve("missing.properties");
