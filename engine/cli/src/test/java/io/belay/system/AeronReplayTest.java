@@ -194,7 +194,8 @@ class AeronReplayTest
         {
             assertEquals(6, replay(SHORT_IPC));
             assertEquals(0, subscription.poll(handler, 1));
-            assertTrue(err.toString().contains(" has 9002 bytes, and " + SHORT_IPC + " takes 8192: "), err.toString());
+            assertTrue(err.toString().contains(" has 9002 bytes, and " + SHORT_IPC + " accepts at most 8192: "),
+                err.toString());
         }
     }
 

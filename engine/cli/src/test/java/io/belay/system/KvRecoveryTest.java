@@ -226,7 +226,7 @@ class KvRecoveryTest
 
         for (final String wrong : List.of("", "other" + content.substring(STORE.length()), content.substring(0, 60)))
         {
-            expect(2, "does not contain a command for", belayKv("resend", Files.writeString(directory.resolve("wrong"), wrong,
+            expect(2, "a valid store command", belayKv("resend", Files.writeString(directory.resolve("wrong"), wrong,
                 ISO_8859_1)));
         }
 

@@ -51,7 +51,7 @@ final class KvResend extends KvAction
         {
             if (!content.startsWith(storeName() + '\n'))
             {
-                throw new IllegalArgumentException(file + " does not contain a command for store '" + storeName() +
+                throw new IllegalArgumentException(file + " does not contain a valid store command for '" + storeName() +
                     "': use the file and the store that the failed write printed. Nothing was done");
             }
 
