@@ -12,8 +12,8 @@
   <name>Belay :: engine :: cli</name>
 
   <properties>
-    <!-- Most of these tests wait for other processes. With six forks, the nodes starve each other and the run is slower. -->
-    <belay.test.processes>4</belay.test.processes>
+    <!-- Most of these tests wait for other processes. With more forks, nodes stall for seconds on two slow cores. -->
+    <belay.test.processes>3</belay.test.processes>
   </properties>
 
   <dependencies>

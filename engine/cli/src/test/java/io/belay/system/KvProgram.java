@@ -14,10 +14,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** A user's program, in a process of its own: says how much its best round of puts and of reads has allocated. */
 public final class KvProgram
 {
-    private static final int ROUNDS = 150;
+    private static final int ROUNDS = 600;
 
     /** Few, because a round must fit between two status probes, which allocate. A call that waits 50 ms causes one. */
-    private static final int CALLS = 20;
+    private static final int CALLS = 5;
 
     private KvProgram()
     {

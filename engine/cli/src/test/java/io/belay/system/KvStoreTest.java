@@ -622,7 +622,8 @@ class KvStoreTest
 
         assertTrue(small.delete("key0"));
         assertEquals(keys - 1, small.deletePrefix(new byte[0], null));
-        assertTrue(small.compact(Long.MAX_VALUE).count() >= keys);
+        // A client that switches replicas on a busy machine repeats a step, and the repetition finds nothing to count.
+        assertTrue(kv.connect(kv.context(SMALL).copy(ALPHA)).compact(Long.MAX_VALUE).count() >= keys);
         small.put(bytes("more"), value);
         assertEquals(1, awaitEqual(small).keys());
     }

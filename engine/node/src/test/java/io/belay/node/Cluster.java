@@ -103,7 +103,7 @@ public final class Cluster implements AutoCloseable
     private void startDriver(final DriverConfig config)
     {
         driver = BelayDriver.launch(config
-            .with("aeron.client.liveness.timeout", "3s", "test")
+            .with("aeron.client.liveness.timeout", "6s", "test")
             .with("aeron.publication.linger.timeout", "1s", "test")
             .with("aeron.timer.interval", "50ms", "test"));
     }
