@@ -391,7 +391,7 @@ class BackupFaultsTest
 
         site.runFiles(ALPHA).awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt");
         awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state());
-        expect(1, "Store a snapshot of this market", check());
+        expect(1, "store a snapshot of this market", check());
         site.snapshot(last);
         awaitStored(BTC, last);
     }

@@ -62,7 +62,7 @@ class DoctorCommandTest
         assertRefused(2, "--probe 10 is not a duration of at most 10m", "--probe=10");
         assertRefused(2, "--probe 1h is not a duration of at most 10m", "--probe=1h");
         assertRefused(2, "did you mean 'belay.disk.timeout'?", "-Dbelay.disk.timout=1s");
-        assertRefused(6, "it is a directory", "--fix-script=" + directory);
+        assertRefused(6, "the path is a directory", "--fix-script=" + directory);
     }
 
     @Test
