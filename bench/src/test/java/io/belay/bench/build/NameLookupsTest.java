@@ -18,8 +18,10 @@ class NameLookupsTest
     private static final Set<String> MAY_WAIT = Set.of(
         "DoctorCommand.java", "Coordinator.java", "HostAddress.java", "HostLookup.java", "CachedHost.java", "LocalEndpoint.java",
         "CachingNameResolver.java", "WebServer.java",
-        // Benchmarks: the first parses an option, and the others pass addresses that are already resolved.
-        "HostAndPort.java", "Flood.java", "RemoteStandby.java", "StandbyServer.java");
+        // The doctor passes addresses that are already resolved.
+        "HostResolver.java", "PortChecks.java",
+        // Benchmarks: the first two parse an option or a setting, and the others pass addresses that are already resolved.
+        "HostAndPort.java", "LocalCluster.java", "Flood.java", "RemoteStandby.java", "StandbyServer.java");
 
     /** An address in hand is none. */
     private static final Pattern LOOKUP = Pattern.compile(

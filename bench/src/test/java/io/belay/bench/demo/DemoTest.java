@@ -133,7 +133,7 @@ class DemoTest
     {
         assertEquals(2, demo("--kill-owner", "--sealed"));
         final String refusal = err.toString();
-        assertTrue(refusal.contains("--encrypted excludes --kill-owner and --kill-standby"), refusal);
+        assertTrue(refusal.contains("--encrypted cannot be combined with --kill-owner or --kill-standby"), refusal);
 
         assertEquals(2, demo("--kill-owner", "--encrypted"));
         assertEquals(refusal + refusal, err.toString());
