@@ -73,6 +73,17 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Implements that idle strategy. -->
+      <groupId>io.belay</groupId>
+      <artifactId>belay-wake</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Allocates ports for the members of the compared clusters. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>

@@ -90,7 +90,7 @@ class PeersAssemblyTest
             assertEquals(
                 List.of(
                     "belay-bench-0.3.0.jar", "belay-journal-0.3.0.jar", "belay-media-driver-0.3.0.jar",
-                    "belay-support-0.3.0.jar", "belay-transport-0.3.0.jar"),
+                    "belay-support-0.3.0.jar", "belay-transport-0.3.0.jar", "belay-wake-0.3.0.jar"),
                 names.stream().filter((name) -> name.startsWith("belay")).toList());
             assertFalse(names.stream().anyMatch((name) -> name.startsWith("chronicle")), names::toString);
             assertFalse(names.stream().anyMatch((name) -> name.startsWith("agrona")), names::toString);
