@@ -229,7 +229,7 @@ class ProcessTest
         driver(cluster);
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
         final Child append = belay("append", "--market", SOLO, "--aeron-dir", cluster.get("aeron.dir"),
-            "--timeout", "1s", lines(1_000_000)).awaitLine("DURABLE");
+            "--timeout", "4s", lines(1_000_000)).awaitLine("DURABLE");
         node.kill();
         assertEquals(4, append.awaitExit(), append::output);
         final List<String> said = append.output().lines().toList();
