@@ -61,7 +61,7 @@ public final class FilesCommand extends PartsBenchmark
             "half as long. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
-    @QuickDefault("1s")
+    @QuickDefault("3s")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "4s", converter = Duration.class,
         description = "acks: duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
