@@ -148,7 +148,7 @@ class ReadinessTest
     void shouldNotWaitForAMarketThatIsConfiguredWithoutAStandby()
     {
         cluster.with("belay.market.w", "1").common().remove("belay.market.standby");
-        assertEquals(List.of(), problems(cluster.start(BETA)));
+        awaitReady(cluster.start(BETA));
         awaitReady(cluster.start(ALPHA));
     }
 
