@@ -60,7 +60,7 @@ final class SimNodeFollower implements NodeFollower
             handler.onFrame(frame);
             afterEach.onFrame(frame);
         }, countMax);
-        isAtHead = count < countMax && journal.nextSequence() > journal.appendedSequence();
+        isAtHead = count < countMax && journal.nextSequence() > journal.appendedSequence() && frames.isConfirmed();
 
         return count;
     }
@@ -75,6 +75,12 @@ final class SimNodeFollower implements NodeFollower
     public boolean isAtHead()
     {
         return isAtHead;
+    }
+
+    @Override
+    public boolean isUnconfirmed()
+    {
+        return attach() && !frames.isConfirmed();
     }
 
     @Override

@@ -66,6 +66,12 @@ public final class AgentReader implements NodeFollower
     }
 
     @Override
+    public boolean isUnconfirmed()
+    {
+        return frames.isUnconfirmed();
+    }
+
+    @Override
     public boolean isAtOwner()
     {
         return frames.isAtOwner();

@@ -275,6 +275,38 @@ public final class CommittedFrames
         return false;
     }
 
+    /**
+     * Returns whether the log has confirmed the start position of every market. Until then, the frames that were handled earlier
+     * may belong to a history that the log does not contain.
+     */
+    public boolean isConfirmed()
+    {
+        for (int i = 0; i < inOrder.size(); i++)
+        {
+            if (!inOrder.get(i).isMatched())
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /** Returns whether any market starts after the last frame that the node knows to be committed. */
+    boolean isAhead()
+    {
+        for (int i = 0; i < inOrder.size(); i++)
+        {
+            final FollowedMarket market = inOrder.get(i);
+            if (market.isAheadOf(log.committedTxid(market.marketId)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     boolean follows(final long marketId)
     {
         return markets.containsKey(marketId);

@@ -57,6 +57,12 @@ final class FollowedMarket
     private long provenPosition;
     /** The last position that was skipped on the evidence of clock ceiling entries alone. */
     private long consumedByProof;
+    /**
+     * The position of the first entry that precedes the start position but is newer than the frame there, or 0. Epochs and
+     * timestamps never decrease within one history, so the log has diverged if that entry is committed.
+     */
+    private long newerPosition;
+    private long newerTxidBefore;
 
     FollowedMarket(final String name, final long marketId, final boolean isWholeEntries)
     {
@@ -86,6 +92,7 @@ final class FollowedMarket
         lastEpoch = 0;
         provenPosition = 0;
         consumedByProof = 0;
+        newerPosition = 0;
     }
 
     ReadPosition position()
@@ -116,6 +123,18 @@ final class FollowedMarket
         return !buffered.isEmpty() || !isMatched;
     }
 
+    /** Returns whether the log is known to contain the start position as a committed entry, or to continue it. */
+    boolean isMatched()
+    {
+        return isMatched;
+    }
+
+    /** Returns whether the start position is unmatched and lies after {@code lastTxid}, the last committed frame. */
+    boolean isAheadOf(final long lastTxid)
+    {
+        return !isMatched && txid > lastTxid;
+    }
+
     /** Processes this market's next entry in the journal. */
     void onEntry(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -129,6 +148,7 @@ final class FollowedMarket
         {
             lastEpoch = 0;
             provenPosition = 0;
+            newerPosition = 0;
             buffered.clear(); // A snapshot covers the buffered entries.
         }
         else
@@ -178,6 +198,12 @@ final class FollowedMarket
         }
 
         committedTxid = Math.max(committedTxid, Entry.committedTxid(buffer, offset));
+        if (!isMatched && 0 == newerPosition && Entry.position(buffer, offset) < position &&
+            (lastEpoch > epoch || (0 != hlc && Entry.hlc(buffer, offset) > hlc)))
+        {
+            newerPosition = Entry.position(buffer, offset);
+            newerTxidBefore = Entry.txidBefore(buffer, offset);
+        }
     }
 
     private void onSuperseded(final long first)
@@ -191,6 +217,7 @@ final class FollowedMarket
         }
 
         provenPosition = Math.min(provenPosition, first - 1);
+        newerPosition = first <= newerPosition ? 0 : newerPosition;
         if (first <= consumedByProof) // None of these entries was delivered, so there is nothing to undo.
         {
             consumedPosition = first - 1;
@@ -210,16 +237,29 @@ final class FollowedMarket
     {
         committedPosition = Math.max(committedPosition, sampledPosition);
         committedTxid = Math.max(committedTxid, sampledTxid);
+        // If the log has reached the start position, the entry there is compared instead.
+        if (!isMatched && 0 != newerPosition && buffered.isEmpty() &&
+            (newerPosition <= Math.max(committedPosition, provenPosition) || newerTxidBefore < committedTxid))
+        {
+            throw replaced("has an entry at position " + newerPosition + " that is newer than the one that was read at " +
+                "position " + position);
+        }
+
         // A watermark from before the latest epoch comes from an owner that may not know of the frames that were read.
         final boolean isShort = !isMatched && sampledPosition < position && lastEpoch >= epoch &&
             sampledPosition >= lastEpochPosition && !isLastReadBuffered();
         shortSinceHeartbeat = !isShort ? NEVER : NEVER == shortSinceHeartbeat ? sampledHeartbeat : shortSinceHeartbeat;
         if (isShort && sampledHeartbeat - shortSinceHeartbeat >= SHORT_LOG_HEARTBEATS_MAX)
         {
-            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has only reached position " + sampledPosition +
-                ", although position " + position + " was read: the market was recreated on empty disks, or an operator has " +
-                "accepted a loss. Undo what was read, and start over");
+            throw replaced("has only reached position " + sampledPosition + ", although position " + position + " was read");
         }
+    }
+
+    private ReaderException replaced(final String evidence)
+    {
+        return ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, evidence + ": the market was recreated on empty " +
+            "disks, the position is from another cluster, or an operator has accepted the loss of entries. Undo what was read, " +
+            "and start over");
     }
 
     /** Returns whether the buffer starts with the last frame read, which the node has stored but may not know to be committed. */
@@ -344,6 +384,11 @@ final class FollowedMarket
         if (isPositionUnknown && 0 != txid && txidBefore > txid)
         {
             throw retired("txid " + (txid + 1), txidBefore + 1);
+        }
+        else if (!isMatched && !isPositionUnknown && next > position && txidBefore < txid)
+        {
+            throw replaced("has only reached txid " + txidBefore + " before position " + next + ", although txid " + txid +
+                " was read at position " + position);
         }
         else if (next > consumedPosition + 1 && !isPositionUnknown && isGapEmpty(nextEpoch, buffer, offset))
         {

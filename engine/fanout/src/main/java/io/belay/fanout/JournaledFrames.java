@@ -76,8 +76,8 @@ public final class JournaledFrames implements FrameSource
         {
             final MarketHistory history = journal.markets().getOrCreate(MarketId.of(market));
 
-            return 0 == history.lastPosition() ? position :
-                new ReadPosition(history.lastEpoch(), history.lastPosition(), Math.max(lastTxid(history), position.txid()));
+            return 0 == history.lastPosition() ? position : new ReadPosition(
+                history.lastEpoch(), history.lastPosition(), Math.max(lastTxid(history), position.txid()), history.lastHlc());
         });
 
         return endPositions;
@@ -117,7 +117,9 @@ public final class JournaledFrames implements FrameSource
         final int count = frames.poll(handler, limit);
         if (null != error && 0 == count && !hasUndelivered())
         {
-            throw error;
+            throw ReaderException.Code.ANOTHER_HISTORY != error.code() ? error : new ReaderException(error.code(),
+                error.affectedMarket(), error.getMessage() + ". The reader's own journal is from another cluster or a " +
+                "discarded history: keep that journal, and start a new one in an empty directory", error);
         }
 
         return count;
@@ -131,9 +133,7 @@ public final class JournaledFrames implements FrameSource
         if ((0 == ahead && frame.hlc() != history.lastHlc()) || (ahead > 1 && 0 != history.lastPosition()))
         {
             throw new ReaderException(ReaderException.Code.ANOTHER_HISTORY, "market '" + frame.market() + "' does not continue " +
-                "the reader's own journal after position " + history.lastPosition() +
-                ": the journal is from another cluster, or " +
-                "an operator has accepted its loss. Keep that journal, and start a new one in an empty directory");
+                "the reader's own journal after position " + history.lastPosition());
         }
 
         if (ahead > 0)

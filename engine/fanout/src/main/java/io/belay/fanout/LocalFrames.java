@@ -20,6 +20,7 @@ final class LocalFrames implements FrameSource
     private static final long STATUS_INTERVAL_NS = 100_000_000L;
     private static final long HEARTBEAT_TIMEOUT_NS = 2_000_000_000L;
     private static final long BEHIND_PARK_NS = 200_000;
+    private static final String AHEAD = "is ahead of its node, and waits for the node to catch up";
     /** After receiving frames, a reader pauses this long for each other reader, so that frames accumulate into larger polls. */
     private static final long PAUSE_PER_READER_NS = 500_000;
 
@@ -46,6 +47,7 @@ final class LocalFrames implements FrameSource
     private long commitDueNs;
     private long statusPublishedNs;
     private boolean hasFrames;
+    private boolean isAheadPublished;
     private long lastHeartbeat;
     private long lastHeartbeatNs;
     private long checkedNs;
@@ -135,6 +137,7 @@ final class LocalFrames implements FrameSource
         CloseHelper.close(row);
         row = ReaderStatusWriter.create(nodes.driverDirectory(), context.name, live.nodeId(), frames.marketCount());
         row.reconnects(reconnectCount);
+        isAheadPublished = false;
         publishStatus(lastHeartbeatNs);
         row.publish();
     }
@@ -189,7 +192,9 @@ final class LocalFrames implements FrameSource
         }
 
         final long committed = live.committedPosition(row);
-        if (0 < committed && committed < from.position())
+        final boolean isOwnerShorter = 0 < committed && committed < from.position();
+        // A deposed owner is shorter too. Only the epoch and the timestamp can tell its log from one that has diverged.
+        if (isOwnerShorter && (0 == from.epoch() || 0 == from.hlc()))
         {
             throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, market, "ends at position " +
                 committed + " here, although position " + from.position() + " was read: an operator has accepted the loss of " +
@@ -203,7 +208,7 @@ final class LocalFrames implements FrameSource
         }
         else
         {
-            log.include(live.marketId(row), Math.max(1, from.position()));
+            log.include(live.marketId(row), isOwnerShorter ? committed : Math.max(1, from.position()));
         }
     }
 
@@ -272,7 +277,12 @@ final class LocalFrames implements FrameSource
 
     boolean isAtHead()
     {
-        return null != log && !log.isBehind() && !frames.hasMore();
+        return null != log && !log.isBehind() && !frames.hasMore() && frames.isConfirmed();
+    }
+
+    boolean isUnconfirmed()
+    {
+        return null != log && !frames.isConfirmed();
     }
 
     boolean isAtOwner()
@@ -300,6 +310,11 @@ final class LocalFrames implements FrameSource
         {
             hasFrames |= isBusy; // Publish the first frames at once, or nothing is retained for a reader that is killed now.
             publishStatus(nowNs);
+            if (isAheadPublished != frames.isAhead())
+            {
+                isAheadPublished = !isAheadPublished;
+                row.error(isAheadPublished ? AHEAD : "");
+            }
         }
 
         if (nowNs - checkedNs < LIVENESS_CHECK_INTERVAL_NS)

@@ -19,9 +19,16 @@ public interface NodeFollower extends AutoCloseable
     long maxSleepNs();
 
     /**
-     * Returns whether every frame that the node knows to be committed has been delivered; false while there is no node.
+     * Returns whether every frame that the node knows to be committed has been delivered; false while there is no node,
+     * and while the reader {@linkplain #isUnconfirmed is unconfirmed}.
      */
     boolean isAtHead();
+
+    /**
+     * Returns whether there is a node that has not yet confirmed the last frame handled, because it lacks that frame or does not
+     * know that it is committed. The node may be catching up, or its log may have been replaced.
+     */
+    boolean isUnconfirmed();
 
     /**
      * Returns whether the node believes that it owns one of the markets. This can remain true for 2 s after the node dies.

@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,14 +13,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.Watermarks;
 import io.belay.journal.tools.WalEntries;
+import io.belay.transport.Await;
 import io.belay.transport.SharedFile;
 import io.belay.wake.Sleeper;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -168,5 +173,66 @@ class AgentReaderTest
             assertEquals(List.of(1L, 2L, 3L), read(reader, 9));
             assertTrue(reader.isAtOwner());
         }
+    }
+
+    /** Returns the position of a frame that follows the last entry, without appending it. */
+    private ReadPosition nextFrame()
+    {
+        entries.frame("read");
+
+        return new ReadPosition(entries.epoch(), entries.position(), Entry.txid(entries.buffer(), 0), entries.hlc());
+    }
+
+    private String publishedError()
+    {
+        return assertDoesNotThrow(() -> ObservedReader.in(directory)).get(0).error();
+    }
+
+    @Test
+    void shouldNotBeAtTheHeadUntilTheNodeHasConfirmedTheLastFrameRead()
+    {
+        try (AgentReader reader = new AgentReader(context().positions(Map.of("stock", nextFrame())), sleeper))
+        {
+            assertEquals(List.of(), read(reader, 9));
+            assertFalse(reader.isAtHead(), "the node lacks the frame");
+            Await.until("the status says so", () -> read(reader, 9).isEmpty() && publishedError().contains("ahead of"));
+
+            append(entries);
+            assertEquals(List.of(), read(reader, 9));
+            assertFalse(reader.isAtHead(), "the node does not know that the frame is committed");
+
+            marks(0).onFrameCommitted(1);
+            assertEquals(List.of(), read(reader, 9));
+            assertTrue(reader.isAtHead());
+            Await.until("the status is clean", () -> read(reader, 9).isEmpty() && publishedError().isEmpty());
+        }
+    }
+
+    @Test
+    void shouldWaitAtAFormerOwnerThatHasNotHeardOfItsSuccessor()
+    {
+        marks(0).onCommitted(1);
+        entries.epochStart(2);
+
+        try (AgentReader reader = new AgentReader(context().positions(Map.of("stock", nextFrame())), sleeper))
+        {
+            assertEquals(List.of(), read(reader, 9));
+            assertFalse(reader.isAtHead());
+        }
+    }
+
+    @Test
+    void shouldFailAtOnceAtTheOwnerOfARecreatedMarket()
+    {
+        marks(0).onCommitted(1);
+        final ReadPosition lost = new ReadPosition(Epoch.next(entries.epoch(), 1), 9, 7, entries.hlc() - 1);
+
+        assertEquals(ReaderException.Code.ANOTHER_HISTORY, assertThrows(ReaderException.class, () ->
+        {
+            try (AgentReader reader = new AgentReader(context().positions(Map.of("stock", lost)), sleeper))
+            {
+                read(reader, 9);
+            }
+        }).code());
     }
 }

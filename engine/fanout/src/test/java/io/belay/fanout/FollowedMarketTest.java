@@ -11,10 +11,12 @@ import java.util.function.Consumer;
 
 import io.belay.journal.tools.WalEntries;
 import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 class FollowedMarketTest
 {
@@ -391,5 +393,97 @@ class FollowedMarketTest
             }, view, 100));
 
         assertEquals(List.of("1 a"), deliver());
+    }
+
+    /** Returns a position in the third epoch of a log that is an hour older than {@link #log}. */
+    private static ReadPosition inLostLog()
+    {
+        return new ReadPosition(Epoch.after(Epoch.NONE, 3, ALPHA), 900, 800, (WalEntries.START_MS - 3_600_000) << 16);
+    }
+
+    private static void assertDiverged(final Executable step)
+    {
+        assertEquals(ReaderException.Code.ANOTHER_HISTORY, assertThrows(ReaderException.class, step).code());
+    }
+
+    @Test
+    void shouldDetectARecreatedMarketWhoseEpochIsLowerOnceAnEntryIsCommitted()
+    {
+        followed.begin(inLostLog());
+        take(log.epochStart(ALPHA));
+        take(log.epochEstablished());
+        commit(0);
+
+        assertDiverged(() -> commit(2));
+    }
+
+    @Test
+    void shouldDetectARecreatedMarketAtItsStandby()
+    {
+        followed.begin(inLostLog());
+        take(log.epochStart(ALPHA));
+        take(log.frame("a"));
+        commit(0);
+
+        followed.sampleWatermarks(0, 1, pulse);
+        assertDiverged(followed::applyWatermarks);
+    }
+
+    @Test
+    void shouldDetectARecreatedMarketWithoutFramesAtItsStandby()
+    {
+        followed.begin(inLostLog());
+        take(log.epochStart(ALPHA));
+        take(log.ceilingLease(WalEntries.START_MS));
+        commit(0);
+
+        take(log.ceilingLease(WalEntries.START_MS + 1));
+        assertDiverged(() -> commit(0));
+    }
+
+    @Test
+    void shouldDetectAnAcceptedLossAtAStandbyByTheEpochAlone()
+    {
+        take(log.epochStart(ALPHA));
+        followed.begin(new ReadPosition(log.epoch(), 9, 7));
+        take(log.epochStart(2));
+        take(log.frame("a"));
+        take(log.frame("b"));
+
+        assertDiverged(() -> commit(0));
+    }
+
+    /** A reader that is told of retention would wait for a snapshot that includes its txid. */
+    @Test
+    void shouldNotBlameRetentionIfALaterPositionHasAnEarlierTxid()
+    {
+        followed.begin(inLostLog());
+        take(log.at(2_000, 5, Epoch.next(Epoch.NONE, ALPHA), log.hlc()).frame("a"));
+        commit(2_001);
+
+        assertDiverged(this::deliver);
+    }
+
+    /** The node has tried to start a term of its own, and then catches up slowly. */
+    @Test
+    void shouldWaitAtANodeWhoseLaterEntriesAreNotCommitted()
+    {
+        take(log.epochStart(ALPHA));
+        final long epoch = log.epoch();
+        final long hlc = log.hlc();
+        followed.begin(new ReadPosition(epoch, 4, 3, hlc + 3));
+        take(log.frame("a"));
+        take(log.tick(1_000).epochStart(2));
+        commit(0);
+        take(log.supersede(1, 0, epoch));
+        take(log.at(2, 1, epoch, hlc + 1).frame("b"));
+        followed.sampleWatermarks(0, 2, pulse + 1_000);
+        followed.applyWatermarks();
+        assertEquals(List.of(), deliver());
+
+        take(log.frame("c"));
+        take(log.frame("d"));
+        commit(5);
+        assertEquals(List.of("4 d"), deliver());
     }
 }

@@ -218,4 +218,21 @@ class JournaledFramesTest
 
         assertEquals(List.of(4L), read);
     }
+
+    @Test
+    void shouldDetectARecreatedMarketThatIsShorterAndHasALowerEpoch()
+    {
+        node.add(btc.epochStart(2));
+        append(1);
+        final Map<String, ReadPosition> handled = run(reader(node, Map.of()));
+        final FakeLog recreated = new FakeLog();
+        final WalEntries later = new WalEntries(BTC).tick(1);
+        recreated.add(later.epochStart(1));
+        recreated.add(later.epochEstablished());
+        recreated.committed.put(later.marketId(), later.position());
+
+        final ReaderException ex = assertThrows(ReaderException.class, () -> run(reader(recreated, handled)));
+        assertEquals(ReaderException.Code.ANOTHER_HISTORY, ex.code());
+        assertTrue(ex.getMessage().contains("start a new one in an empty directory"), ex::getMessage);
+    }
 }
