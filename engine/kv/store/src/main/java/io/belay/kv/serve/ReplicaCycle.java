@@ -184,6 +184,15 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
             useShortSleep ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
     }
 
+    /** Runs instead of {@link #doWork} for a replica that has failed, and only tells clients about the problem. */
+    void reportProblem(final String problem, final long timeNs)
+    {
+        readerProblem = problem;
+        host.pollRequests(server, timeNs);
+        server.respond(timeNs);
+        host.wakeClients();
+    }
+
     private int follow() throws IOException
     {
         if (null == reader && nowNs - readerNs < READER_RETRY_NS)
@@ -202,7 +211,7 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
             final boolean isAtOwner = reader.isAtOwner();
             final int count = reader.poll(onFrame, FRAMES_MAX);
             final boolean isAtHead = reader.isAtHead();
-            hasCaughtUp |= isAtHead;
+            hasCaughtUp = isAtHead || (hasCaughtUp && !reader.isUnconfirmed());
             isOwner = isAtOwner && (isOwner || isAtHead);
             if (!readerProblem.isEmpty() && (isAtHead || count > 0))
             {
@@ -314,6 +323,11 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
         if (null != reader && reader.nodeName().isEmpty())
         {
             return "is waiting for its node";
+        }
+
+        if (null != reader && reader.isUnconfirmed())
+        {
+            return "is waiting for its node to confirm txid " + store.state().txid() + ": check 'belay status'";
         }
 
         if (!storeMaintenance.lastError().isEmpty())
