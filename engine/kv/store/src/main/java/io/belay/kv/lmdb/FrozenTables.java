@@ -8,18 +8,20 @@ import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 
 /**
  * A read-only view of the tables as of one commit, for use by another thread, which must close it. LMDB cannot reuse freed pages
- * while it is open.
+ * while it is open. Its cursors read ahead, because the view serves to write all entries to a stream.
  */
 public final class FrozenTables implements Tables, AutoCloseable
 {
     private final Txn<DirectBuffer> transaction;
     private final Map<Table, Dbi<DirectBuffer>> tables;
     private final Map<Table, LmdbCursor> cursors = new EnumMap<>(Table.class);
+    private final LongHashSet requestedChunks = new LongHashSet();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     FrozenTables(final Txn<DirectBuffer> transaction, final Map<Table, Dbi<DirectBuffer>> tables)
@@ -31,7 +33,8 @@ public final class FrozenTables implements Tables, AutoCloseable
     @Override
     public Tables.Cursor cursor(final Table table)
     {
-        return cursors.computeIfAbsent(table, (same) -> new LmdbCursor(tables.get(table).openCursor(transaction)));
+        return new ReadAheadCursor(
+            cursors.computeIfAbsent(table, (same) -> new LmdbCursor(tables.get(table).openCursor(transaction))), requestedChunks);
     }
 
     CompletableFuture<Void> closed()

@@ -23,6 +23,7 @@ import io.belay.support.file.DurableFiles;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.DirectBufferProxy;
@@ -171,15 +172,22 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      */
     public static void requireFreeSpace(final Path directory, final long bytes) throws IOException
     {
-        final long reserve = Math.min(FREE_BYTES_MIN, directory.toFile().getTotalSpace() / 20);
+        final long total = directory.toFile().getTotalSpace(); // Some file systems report no size.
+        final long reserve = Math.min(FREE_BYTES_MIN, total / 20);
         final long free = directory.toFile().getUsableSpace();
-        if (bytes > 0 && free - bytes < reserve)
+        if (bytes > 0 && total > 0 && free - bytes < reserve)
         {
             throw new IOException("the disk of " + directory + " has " + (free >> 20) + " MiB free, but " + (bytes >> 20) +
                 " MiB are needed in addition to a reserve of " + (reserve >> 20) +
                 " MiB: free disk space, or change belay.kv.dir " +
                 "or the store's size");
         }
+    }
+
+    /** Returns whether the directory has data, which the next store opened there will read. */
+    public static boolean existsIn(final Path directory)
+    {
+        return Checkpoint.existsIn(directory);
     }
 
     /** Deletes the data, so that the next store opened in the directory is empty. */
@@ -217,6 +225,14 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         }
 
         return cursor;
+    }
+
+    /** Returns a view of the open transaction for one pass over all entries. It shares its cursors with {@link #cursor}. */
+    public Tables withReadAhead()
+    {
+        final LongHashSet requestedChunks = new LongHashSet();
+
+        return (table) -> new ReadAheadCursor(cursor(table), requestedChunks);
     }
 
     @Override

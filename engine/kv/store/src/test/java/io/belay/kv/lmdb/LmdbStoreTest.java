@@ -1,5 +1,6 @@
 package io.belay.kv.lmdb;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -146,6 +147,12 @@ class LmdbStoreTest
         final IOException ex = assertThrows(IOException.class, () -> LmdbStore.open(image, 1L << 60, Runnable::run));
 
         assertTrue(ex.getMessage().contains("free disk space"), ex::getMessage);
+    }
+
+    @Test
+    void shouldAcceptAFileSystemThatReportsNoSize()
+    {
+        assertDoesNotThrow(() -> LmdbStore.requireFreeSpace(Path.of("/proc"), SIZE));
     }
 
     @Test
