@@ -35,11 +35,10 @@ import org.agrona.IoUtil;
 final class StoreReplicaDirectory
 {
     /**
-     * Has one byte for each verification of the data file that did not finish. Corruption can crash LMDB, and the process with
-     * it.
+     * Has one byte for each verification of the data file that did not finish. Either corruption has crashed LMDB, and the
+     * process with it, or the process was killed.
      */
-    private static final String ATTEMPTS_FILE = "opening";
-    private static final int ATTEMPTS_MAX = 2;
+    static final String ATTEMPTS_FILE = "opening";
 
     private final Path directory;
     private final StoreConfig config;
@@ -99,23 +98,43 @@ final class StoreReplicaDirectory
     private LmdbStore openVerified() throws IOException
     {
         final Path attempts = Files.createDirectories(directory).resolve(ATTEMPTS_FILE);
-        if (attempts.toFile().length() >= ATTEMPTS_MAX)
+        NativeCode.load(directory);
+        if (attempts.toFile().length() > 0 && LmdbStore.existsIn(directory))
         {
-            throw new CorruptStoreException("the last " + ATTEMPTS_MAX + " processes exited while verifying the data file");
+            logger.accept("the last process exited while verifying the data file; verifying it in a separate process first");
+            TrialVerification.run(directory, config.sizeBytes(), marketId, logger);
+            Files.delete(attempts);
         }
 
-        NativeCode.load(directory);
         Files.write(attempts, new byte[1], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        try
+        {
+            return openAndVerify(directory, config.sizeBytes(), marketId, executor);
+        }
+        finally
+        {
+            Files.deleteIfExists(attempts);
+        }
+    }
+
+    /**
+     * Opens a data file and reads all of it.
+     *
+     * @throws CorruptStoreException if the file is corrupt, unless that crashes the process.
+     */
+    static LmdbStore openAndVerify(final Path directory, final long sizeBytes, final long marketId, final Executor executor)
+        throws IOException
+    {
         LmdbStore store = null;
         try
         {
-            store = LmdbStore.open(directory, config.sizeBytes(), executor);
+            store = LmdbStore.open(directory, sizeBytes, executor);
             if (store.cursor(Table.STATE).first())
             {
                 new VersionedStore(store, marketId).commit(); // Only a write makes LMDB read its free list.
             }
 
-            StoreStream.verify(store, marketId);
+            StoreStream.verify(store.withReadAhead(), marketId);
 
             return store;
         }
@@ -123,10 +142,6 @@ final class StoreReplicaDirectory
         {
             CloseHelper.quietClose(store);
             throw new CorruptStoreException(String.valueOf(ex.getMessage()));
-        }
-        finally
-        {
-            Files.deleteIfExists(attempts);
         }
     }
 

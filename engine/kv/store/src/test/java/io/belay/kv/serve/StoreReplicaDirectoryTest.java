@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.belay.kv.lmdb.FrozenTables;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.lmdb.StoreFullException;
 import io.belay.kv.state.TestCommand;
@@ -94,16 +96,85 @@ class StoreReplicaDirectoryTest
     }
 
     @Test
-    void shouldSetACopyAsideThatTwoProcessesHaveEndedOver() throws IOException
+    void shouldKeepASoundReplicaAfterStartsThatWereKilled() throws IOException
     {
         commitAndClose();
-        Files.write(directory.resolve("stock").resolve("opening"), new byte[1]);
+        final Path attempts = Files.write(directory.resolve("stock").resolve("opening"), new byte[2]);
         open();
-        assertEquals(1, shard.state.txid());
 
-        file.close();
+        assertEquals("a value to be found", shard.get("a"));
+        assertFalse(Files.exists(directory.resolve("stock.aside")) || Files.exists(attempts), words::toString);
+        assertFalse(words.toString().contains("inconclusive"), words::toString);
+    }
+
+    /** LMDB asserts that the page after a leaf is a leaf too, and aborts the process otherwise. */
+    @Test
+    void shouldSetAReplicaAsideThatCrashesLmdb() throws IOException
+    {
+        IntStream.range(100, 400).forEach((i) -> shard.put("k" + i, 300 == i ? "in a later leaf" : "v".repeat(100)));
+        commitAndClose();
+        try (RandomAccessFile data = new RandomAccessFile(directory.resolve("stock").resolve(LmdbStore.DATA_FILE).toFile(), "rw"))
+        {
+            final byte[] page = new byte[4096];
+            for (long position = 0; position < 1 << 20; position += page.length)
+            {
+                data.readFully(page);
+                if (new String(page, ISO_8859_1).contains("in a later leaf"))
+                {
+                    data.seek(position);
+                    data.write(new byte[page.length]);
+                }
+            }
+        }
+
         Files.write(directory.resolve("stock").resolve("opening"), new byte[2]);
-        assertSetAside("exited while verifying the data file");
+        assertSetAside("crashes LMDB");
+    }
+
+    /** Fills the file with about 10 MB, closes it, and removes it from the page cache. */
+    private void fillAndEvict() throws IOException, InterruptedException
+    {
+        IntStream.range(0, 5_000).forEach((i) -> shard.put("k" + i, "v".repeat(0 == i % 500 ? 400_000 : 900)));
+        commitAndClose();
+        assertEquals(0, new ProcessBuilder("dd", "if=" + directory.resolve("stock").resolve(LmdbStore.DATA_FILE),
+            "iflag=nocache", "count=0", "status=none").start().waitFor());
+    }
+
+    /** Returns how often this thread has had to read a mapped page from a disk. */
+    private static long majorFaults() throws IOException
+    {
+        return Long.parseLong(Files.readString(Path.of("/proc/thread-self/stat")).replaceFirst(".*\\) ", "").split(" ", -1)[9]);
+    }
+
+    @Test
+    void shouldReadAheadAtAColdStart() throws IOException, InterruptedException
+    {
+        fillAndEvict();
+        final long before = majorFaults();
+        open();
+
+        final long faults = majorFaults() - before;
+        assumeTrue(faults > 0, "this file system keeps its files in memory");
+        assertTrue(faults < 200, faults + " major faults");
+    }
+
+    @Test
+    void shouldReadAheadForASnapshotButNotForRandomReads() throws IOException, InterruptedException
+    {
+        fillAndEvict();
+        file = LmdbStore.open(directory.resolve("stock"), CONFIG.sizeBytes(), Runnable::run);
+        shard = new TestShard(file);
+        shard.store.commit();
+        final long before = majorFaults();
+        final FrozenTables tables = file.freeze();
+        IntStream.range(0, 40).forEach((i) -> shard.get("k" + (1_001 + 10 * i)));
+        final long randomFaults = majorFaults() - before;
+        folder.writeStream(tables, 0);
+        final long snapshotFaults = majorFaults() - before - randomFaults;
+
+        assumeTrue(randomFaults > 0, "this file system keeps its files in memory");
+        assertTrue(randomFaults >= 40, randomFaults + " major faults for keys in 40 neighbouring pages");
+        assertTrue(snapshotFaults < 200, snapshotFaults + " major faults");
     }
 
     private TestShard.Response apply(final byte[] frame) throws IOException
