@@ -11,6 +11,8 @@ import static io.belay.system.Site.BTC;
 import static io.belay.system.Site.expect;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -31,6 +33,7 @@ import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
 import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.serve.StoreProcess;
 import io.belay.node.JournalContent;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
@@ -267,6 +270,97 @@ class KvRecoveryTest
 
         assertEquals(2, awaitEqual(store).keys());
         kv.awaitSaid("alpha: store limits: restored the snapshot");
+    }
+
+    /** Deletes all files of a stopped node, except its store replicas, as if those were on another disk. */
+    private void loseDisk(final String node) throws IOException
+    {
+        try (Stream<Path> files = Files.list(kv.cluster.directoryOf(node)))
+        {
+            files.filter((file) -> !file.endsWith("kv")).forEach((file) -> IoUtil.delete(file.toFile(), false));
+        }
+    }
+
+    private void assertWaitsForItsNode(final String node)
+    {
+        final BelayStore hasty = kv.connect(kv.context(STORE).copy(node).timeoutNs(BRIEF_NS));
+        Await.until("the replica waits", () -> String.valueOf(hasty.status().get(node)).contains("to confirm txid"),
+            hasty::status);
+        awaitFailure(Result.NO_STORE, "to confirm txid", () -> hasty.applied().get("limit"));
+        kv.awaitSaid(node + ": store limits: is waiting for its node to confirm txid");
+        assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")));
+    }
+
+    @Test
+    void shouldNeverServeAReplicaWhoseLogWasReplaced() throws IOException
+    {
+        kv = new KvSite(directory, STORE).start();
+        kv.site.alpha.close();
+        kv.site.alpha = kv.cluster.start(ALPHA); // The new log will have a lower epoch.
+        final BelayStore store = kv.connect(STORE);
+        IntStream.range(0, 100).forEach((i) -> store.put("limit", "of the lost log"));
+        awaitEqual(store);
+        kv.stopServing(BETA);
+        CloseHelper.closeAll(kv.site.alpha, kv.site.beta);
+        loseDisk(ALPHA);
+        loseDisk(BETA);
+
+        kv.cluster.start(ALPHA);
+        assertWaitsForItsNode(ALPHA);
+
+        kv.cluster.start(BETA);
+        kv.serve(BETA);
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            assertNull(kv.connect(kv.context(STORE).copy(node)).applied().get("limit"));
+            assertTrue(Files.exists(kv.folderOf(node, STORE + ".aside").resolve(LmdbStore.DATA_FILE)), kv::said);
+        }
+
+        store.put("other", "1");
+        assertEquals(1, awaitEqual(store).keys());
+    }
+
+    @Test
+    void shouldKeepAReplicaThatIsAheadOfItsEmptiedNode() throws IOException
+    {
+        kv = new KvSite(directory, STORE).start();
+        final BelayStore store = kv.connect(STORE);
+        store.put("limit", "1");
+        awaitEqual(store);
+        kv.stopServing(BETA);
+        kv.site.beta.close();
+        kv.site.alpha.close();
+        loseDisk(BETA);
+
+        kv.cluster.start(BETA);
+        kv.serve(BETA);
+        assertWaitsForItsNode(BETA);
+
+        kv.cluster.start(ALPHA);
+        assertEquals("1", kv.connect(kv.context(STORE).copy(BETA)).applied().get("limit").text());
+        assertFalse(Files.exists(kv.folderOf(BETA, STORE + ".aside")), kv::said);
+    }
+
+    @Test
+    void shouldKeepServingTheOtherStoresAndRetryOneThatCannotContinue() throws IOException
+    {
+        kv = new KvSite(directory, "blocked", "foreign", STORE);
+        kv.cluster.with("belay.kv.foreign.markets", BTC);
+        kv.site.startNodes();
+        kv.site.append(ALPHA, 1, 100);
+        Files.createDirectories(kv.folderOf(ALPHA, STORE));
+        final Path obstacle = Files.createFile(kv.folderOf(ALPHA, "blocked"));
+
+        final StoreProcess process = kv.serve(ALPHA);
+        final BelayStore foreign = kv.connect(kv.context("foreign").timeoutNs(BRIEF_NS));
+        awaitFailure(Result.NO_STORE, "has failed: market 'BTC-USD' contains frames", () -> foreign.get("a"));
+        process.check();
+        kv.connect(STORE).put("a", "1");
+
+        Files.delete(obstacle);
+        kv.connect("blocked").put("a", "1");
+        Await.until("the failure is logged again",
+            () -> kv.said().lines().filter((line) -> line.contains("store foreign: has failed")).count() > 1, kv::said);
     }
 
     /** Each page that holds the mark. */

@@ -73,7 +73,7 @@ public final class KvCommand implements Callable<Integer>
             try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process =
                 new StoreProcess(config, (message) -> FilesAction.warn(err, message)))
             {
-                out.println("READY kv stores=" + String.join(",", settings.names()) + " dir=" + config.directory() +
+                out.println("READY kv stores=" + String.join(",", process.runningStores()) + " dir=" + config.directory() +
                     (config.address().isEmpty() ? "" : " endpoint=" + config.address()));
                 out.flush();
                 ServiceManager.notifyReady(System.getenv(), err);

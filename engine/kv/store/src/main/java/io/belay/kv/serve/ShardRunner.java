@@ -2,11 +2,14 @@ package io.belay.kv.serve;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import io.belay.fanout.ReaderException;
 import io.belay.journal.StoredSnapshot;
@@ -24,24 +27,29 @@ import org.agrona.CloseHelper;
 
 /**
  * The thread that runs the replica of one store. It waits for the media driver and the node, and rebuilds the replica if that is
- * corrupt, has diverged from the log, or has fallen behind retention.
+ * corrupt, has diverged from the log, or has fallen behind retention. After any other failure it reopens the replica at growing
+ * intervals, while the other stores of the process keep running.
  */
 final class ShardRunner
 {
     static final LivenessLocks LOCKS = new LivenessLocks();
 
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long RETRY_NS_MIN = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_NS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final int STACK_FRAMES_MAX = 5;
 
     final ProcessConfig process;
     final StoreConfig config;
     final Executor executor;
     final StoreSnapshotter storeSnapshotter;
-    /** Completes when the replica is open and, if a media driver is running, listening for clients. */
+    /** Completes when the replica is open and, if a media driver is running, listening for clients, or has failed. */
     final CompletableFuture<Void> started = new CompletableFuture<>();
     final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final StoreReplicaDirectory directory;
     private final Consumer<String> logger;
     private volatile boolean isStopRequested;
+    private volatile Throwable failure;
     private String lastProblem = "";
     private LmdbStore file;
     private VersionedStore store;
@@ -77,6 +85,33 @@ final class ShardRunner
     {
         try
         {
+            long retryNs = RETRY_NS_MIN;
+            while (!isStopRequested)
+            {
+                final long startNs = System.nanoTime();
+                runReplica();
+                if (isStopRequested || 1 == process.stores().size())
+                {
+                    return; // The process exits if its only store has failed.
+                }
+
+                retryNs = System.nanoTime() - startNs > RETRY_NS_MAX ? RETRY_NS_MIN : retryNs;
+                awaitRetry(retryNs);
+                retryNs = Math.min(RETRY_NS_MAX, 2 * retryNs);
+            }
+        }
+        finally
+        {
+            stopped.complete(null);
+        }
+    }
+
+    /** Runs the replica until it is stopped or fails. */
+    private void runReplica()
+    {
+        try
+        {
+            isRebuilt = false;
             use(directory.open());
             while (!isStopRequested)
             {
@@ -88,16 +123,76 @@ final class ShardRunner
                 store.commit();
                 file.awaitCheckpoint();
             }
-
-            file.close();
-            stopped.complete(null);
         }
         catch (final IOException | RuntimeException | Error ex)
         {
-            CloseHelper.quietClose(file);
-            stopped.completeExceptionally(ex);
-            started.completeExceptionally(ex);
+            failure = ex instanceof UncheckedIOException unchecked ? unchecked.getCause() : ex;
+            started.complete(null);
         }
+        finally
+        {
+            CloseHelper.quietClose(file);
+            file = null;
+        }
+    }
+
+    /** Logs the failure, and reports it to clients until the replica is due to be reopened. */
+    private void awaitRetry(final long delayNs)
+    {
+        final String problem = "has failed: " + describe(failure);
+        log(problem + ". Trying again in " + TimeUnit.NANOSECONDS.toSeconds(delayNs) + " s");
+        final long dueNs = System.nanoTime() + delayNs;
+        try (StoreReplica replica =
+            new StoreReplica(this, null, new VersionedStore(new EmptyTables(), MarketId.of(config.market()))))
+        {
+            replica.listen();
+            while (isWaiting(dueNs) && replica.isDriverAlive())
+            {
+                replica.reportProblem(problem);
+            }
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            log("cannot report the failure to clients: " + ex.getMessage());
+        }
+
+        while (isWaiting(dueNs))
+        {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+    }
+
+    private boolean isWaiting(final long dueNs)
+    {
+        return !isStopRequested && System.nanoTime() - dueNs < 0;
+    }
+
+    private static String describe(final Throwable cause)
+    {
+        if (cause instanceof IOException)
+        {
+            return cause instanceof FileSystemException ? cause.toString() : cause.getMessage(); // Its message is only a path.
+        }
+
+        return "internal error: " + cause + Arrays.stream(cause.getStackTrace()).limit(STACK_FRAMES_MAX)
+            .map((frame) -> " at " + frame).collect(Collectors.joining());
+    }
+
+    /** Returns why the replica is not running, or null if it is. May be called from any thread. */
+    Throwable failure()
+    {
+        return failure;
+    }
+
+    private void onStarted()
+    {
+        if (null != failure)
+        {
+            failure = null;
+            log("reopened the replica");
+        }
+
+        started.complete(null);
     }
 
     private void use(final LmdbStore opened)
@@ -139,7 +234,7 @@ final class ShardRunner
         {
             replica = new StoreReplica(this, file, store);
             replica.listen();
-            started.complete(null);
+            onStarted();
             onHealthy();
             while (!isStopRequested)
             {
@@ -158,7 +253,7 @@ final class ShardRunner
                 throw ex;
             }
 
-            started.complete(null);
+            onStarted();
             onProblem("is waiting for its media driver: " + ex.getMessage());
             LockSupport.parkNanos(PAUSE_NS);
         }
@@ -214,10 +309,10 @@ final class ShardRunner
      *
      * @throws IOException if the market is used for something other than a store.
      */
-    String onUnreadable(final RuntimeException failure, final long txid) throws IOException
+    String onUnreadable(final RuntimeException cause, final long txid) throws IOException
     {
-        final ReaderException.Code code = failure instanceof ReaderException readerError ? readerError.code() : null;
-        if (failure instanceof UnusableLogException unusable && unusable.isForeign())
+        final ReaderException.Code code = cause instanceof ReaderException readerError ? readerError.code() : null;
+        if (cause instanceof UnusableLogException unusable && unusable.isForeign())
         {
             directory.discard(); // The replica is empty, but its file is preallocated.
             throw new IOException("market '" + config.market() + "' contains frames that are not store commands; nothing was " +
@@ -227,12 +322,12 @@ final class ShardRunner
 
         if (ReaderException.Code.ANOTHER_HISTORY == code)
         {
-            throw new RebuildRequiredException(true, "has diverged from its node's log (" + failure.getMessage() + ")");
+            throw new RebuildRequiredException(true, "has diverged from its node's log (" + cause.getMessage() + ")");
         }
 
         if (null != code && ReaderException.Code.RETIRED != code)
         {
-            return onProblem("is waiting for its node: " + failure.getMessage());
+            return onProblem("is waiting for its node: " + cause.getMessage());
         }
 
         final StoredSnapshot newest = directory.newestSnapshot();
@@ -248,7 +343,7 @@ final class ShardRunner
     }
 
     /** Logs a problem unless it repeats the previous one, and returns it. */
-    private String onProblem(final String text)
+    String onProblem(final String text)
     {
         if (!text.equals(lastProblem))
         {

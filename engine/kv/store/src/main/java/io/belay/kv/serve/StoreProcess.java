@@ -1,10 +1,10 @@
 package io.belay.kv.serve;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -25,11 +25,11 @@ public final class StoreProcess implements AutoCloseable
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-kv helper"));
 
     /**
-     * Starts the replicas, and returns when all are open. If the node or the media driver is not running, they wait for it in the
-     * background.
+     * Starts the replicas, and returns when each is open or has failed. If the node or the media driver is not running, they wait
+     * for it in the background.
      *
      * @param logger receives log messages, from any thread.
-     * @throws IOException if the directory is in use or a replica cannot be opened.
+     * @throws IOException if the directory is in use or no replica can be opened.
      */
     public StoreProcess(final ProcessConfig config, final Consumer<String> logger) throws IOException
     {
@@ -47,8 +47,10 @@ public final class StoreProcess implements AutoCloseable
                 final ShardRunner shardRunner = new ShardRunner(config, store, executor, logger);
                 shards.add(shardRunner);
                 Daemons.create("belay-kv " + store.name(), shardRunner::run).start();
-                join(shardRunner.started);
+                shardRunner.started.join();
             }
+
+            check();
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -57,38 +59,32 @@ public final class StoreProcess implements AutoCloseable
         }
     }
 
-    private static void join(final CompletableFuture<Void> future) throws IOException
+    /** Returns the names of the stores whose replicas have not failed. */
+    public List<String> runningStores()
     {
-        try
-        {
-            future.join();
-        }
-        catch (final CompletionException ex)
-        {
-            final Throwable cause = ex.getCause() instanceof UncheckedIOException io ? io.getCause() : ex.getCause();
-            if (cause instanceof IOException failure)
-            {
-                throw failure;
-            }
-
-            throw ex;
-        }
+        return shards.stream().filter((shardRunner) -> null == shardRunner.failure())
+            .map((shardRunner) -> shardRunner.config.name()).toList();
     }
 
     /**
-     * Checks that all replicas are still running. Call this periodically.
+     * Checks that at least one replica is still running. Call this periodically.
      *
-     * @throws IOException if a replica has failed permanently.
+     * @throws IOException if all replicas have failed; it is the failure of the first.
      */
     public void check() throws IOException
     {
-        for (final ShardRunner shardRunner : shards)
+        final List<Throwable> failures = shards.stream().map(ShardRunner::failure).filter(Objects::nonNull).toList();
+        if (failures.isEmpty() || failures.size() < shards.size())
         {
-            if (shardRunner.stopped.isDone())
-            {
-                join(shardRunner.stopped);
-            }
+            return;
         }
+
+        if (failures.get(0) instanceof IOException failure)
+        {
+            throw failure;
+        }
+
+        throw new CompletionException(failures.get(0));
     }
 
     /** Stops the replicas, which commit what they have applied if the disk responds in time. */

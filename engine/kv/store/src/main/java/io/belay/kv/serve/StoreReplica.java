@@ -38,6 +38,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
 {
     private static final LivenessLocks SHARED_LOCKS = new LivenessLocks(SharedAccess::grant);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNCONFIRMED_NS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final ProcessConfig process;
     private final StoreConfig config;
@@ -54,9 +55,15 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private LivenessLocks.LockedFile registrationLock;
     private InboundStream localRequests;
     private InboundStream remoteRequests;
-    private long driverCheckNs = System.nanoTime();
+    private NodeFollower reader;
+    private long periodicTasksNs = System.nanoTime();
+    private long confirmedNs = periodicTasksNs;
+    private boolean isUnconfirmedLogged;
 
-    /** @throws TransportException if no media driver is running. */
+    /**
+     * @param file null for a replica that has failed, which only calls {@link #reportProblem}.
+     * @throws TransportException if no media driver is running.
+     */
     StoreReplica(final ShardRunner shardRunner, final LmdbStore file, final VersionedStore store)
     {
         this.shardRunner = shardRunner;
@@ -136,13 +143,15 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     {
         final long nowNs = System.nanoTime();
         final long sleepNs = cycle.doWork(nowNs, System.currentTimeMillis());
-        if (nowNs - driverCheckNs >= 0)
+        if (nowNs - periodicTasksNs >= 0)
         {
-            driverCheckNs = nowNs + ReplicaCycle.PERIODIC_TASKS_NS;
+            periodicTasksNs = nowNs + ReplicaCycle.PERIODIC_TASKS_NS;
             if (!aeron.isDriverAlive())
             {
                 throw new TransportException(aeron.describeLoss("the media driver is gone"), aeron.loss());
             }
+
+            checkConfirmation(nowNs);
         }
 
         if (ReplicaCycle.BUSY == sleepNs)
@@ -155,6 +164,38 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         }
     }
 
+    /** Handles a node that does not confirm the replica's last frame for longer than is usual after a restart. */
+    private void checkConfirmation(final long nowNs)
+    {
+        if (null == reader || !reader.isUnconfirmed())
+        {
+            confirmedNs = nowNs;
+            if (isUnconfirmedLogged && cycle.isReady())
+            {
+                isUnconfirmedLogged = false;
+                shardRunner.onHealthy();
+            }
+        }
+        else if (nowNs - confirmedNs >= UNCONFIRMED_NS_MAX)
+        {
+            // The owner writes clock ceilings to an idle market only while it is open. They show whether the log has diverged.
+            log.open();
+            if (!isUnconfirmedLogged)
+            {
+                isUnconfirmedLogged = true;
+                shardRunner.onProblem("is waiting for its node to confirm txid " + store.state().txid() + ", and serves no " +
+                    "clients until then. The node lacks that frame, or does not know that it is committed: check 'belay status'");
+            }
+        }
+    }
+
+    /** Tells waiting clients why the replica has failed, and then waits for more requests. */
+    void reportProblem(final String problem)
+    {
+        cycle.reportProblem(problem, System.nanoTime());
+        idle.idle(ReplicaCycle.PERIODIC_TASKS_NS);
+    }
+
     @Override
     public int pollRequests(final StoreServer server, final long nowNs)
     {
@@ -164,9 +205,11 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public NodeFollower openReader(final ReadPosition from)
     {
-        return new AgentReader(new BelayReader.Context().aeronDirectoryName(process.driverDirectory()).node(process.node())
+        reader = new AgentReader(new BelayReader.Context().aeronDirectoryName(process.driverDirectory()).node(process.node())
             .name("kv-" + config.name() + "-" + process.node()).markets(config.market())
             .positions(Map.of(config.market(), from)), sleeper);
+
+        return reader;
     }
 
     @Override
