@@ -58,6 +58,30 @@
       <validValue name="TOO_LARGE">4</validValue>
       <validValue name="FUTURE">5</validValue>
     </enum>
+    <enum name="Operation" encodingType="uint8">
+      <validValue name="EXPECT">0</validValue>
+      <validValue name="READ_RANGE">1</validValue>
+      <validValue name="PUT">2</validValue>
+      <validValue name="EXPIRE">3</validValue>
+      <validValue name="DELETE">4</validValue>
+      <validValue name="DELETE_RANGE">5</validValue>
+      <validValue name="PUT_KEEPING_TTL">6</validValue>
+      <validValue name="PUT_UNTIL">7</validValue>
+      <validValue name="EXPIRE_AT">8</validValue>
+      <validValue name="ADD">9</validValue>
+    </enum>
+    <enum name="ResultCode" encodingType="uint8">
+      <validValue name="DONE">0</validValue>
+      <validValue name="CONFLICT">1</validValue>
+      <validValue name="COMPACTED">2</validValue>
+      <validValue name="FULL">3</validValue>
+      <validValue name="TOO_LARGE">4</validValue>
+      <validValue name="FUTURE">5</validValue>
+      <validValue name="OUT_OF_ORDER">6</validValue>
+      <validValue name="OUT_OF_BOUNDS">7</validValue>
+      <validValue name="NOT_A_NUMBER">8</validValue>
+      <validValue name="OVERFLOW">9</validValue>
+    </enum>
   </types>
   <!-- 0xA090 -->
   <sbe:message name="KvCommand" id="41104" description="Payload of a frame in a shard: one transaction">
@@ -160,5 +184,106 @@
       <field name="length" id="21" type="uint16"/>
     </group>
     <data name="bytes" id="30" type="bytesEncoding" description="The KvCommand of each part"/>
+  </sbe:message>
+  <!-- 0xA099 -->
+  <sbe:message name="KvFormat" id="41113" description="Payload of a frame in a shard: sets the store's format. Every later format uses this same layout">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="capacity" id="3" type="int64" description="If the frame creates the store: its capacity in bytes"/>
+    <field name="format" id="4" type="uint8"/>
+    <field name="creates" id="5" type="BooleanType" description="Whether the frame takes effect only as the market's first"/>
+  </sbe:message>
+  <!-- 0xA09A -->
+  <sbe:message name="KvTransaction" id="41114" description="Payload of a frame in a shard, from format 4: one transaction">
+    <field name="session" id="1" type="int64" description="Session that receives the response"/>
+    <field name="ticket" id="2" type="int64" description="Request id within the session, repeated in the response"/>
+    <field name="client" id="3" type="int64" description="Identifies the command, together with sequence and start"/>
+    <field name="sequence" id="4" type="int64"/>
+    <field name="start" id="5" type="int64" description="Timestamp at which the transaction's ranges were read"/>
+    <field name="sent" id="6" type="int64" description="A timestamp that had been reached shortly before this attempt was sent"/>
+    <field name="previousStart" id="7" type="int64" description="Start of the client's command that must be decided first"/>
+    <field name="previousSequence" id="8" type="int64" description="Sequence of that command; 0 for none"/>
+    <field name="attempt" id="9" type="int32" description="Number of this attempt, from 1, repeated in the response"/>
+    <group name="ops" id="20" dimensionType="groupSizeEncoding">
+      <field name="number" id="21" type="int64" description="As in KvCommand; PUT_UNTIL, EXPIRE_AT: the expiry timestamp; ADD: the addend"/>
+      <field name="valueLength" id="22" type="uint32" description="As in KvCommand; ADD: 16, for the lowest and highest allowed sum"/>
+      <field name="keyLength" id="23" type="uint16"/>
+      <field name="kind" id="24" type="Operation"/>
+    </group>
+    <data name="bytes" id="30" type="bytesEncoding" description="Key and value of each operation"/>
+  </sbe:message>
+  <!-- 0xA09B -->
+  <sbe:message name="KvPin" id="41115" description="Payload of a frame in a shard, from format 4: sets, renews or releases a pin">
+    <field name="session" id="1" type="int64" description="Session that receives the response; identifies the pin, together with pin"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="pin" id="3" type="int64"/>
+    <field name="timestamp" id="4" type="int64" description="The timestamp that must stay readable"/>
+    <field name="durationMs" id="5" type="uint32" description="How long the pin lasts from this frame on; 0 releases it"/>
+  </sbe:message>
+  <!-- 0xA09C -->
+  <sbe:message name="KvTime" id="41116" description="Payload of a frame in a shard, from format 4: advances the TTL clock">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="ttlClock" id="3" type="int64" description="A value that the TTL clock has reached by the sender's monotonic clock"/>
+    <field name="basis" id="4" type="int64" description="The last commit timestamp that the sender has taken into account"/>
+    <field name="wallClock" id="5" type="int64" description="The sender's wall clock, as a timestamp"/>
+  </sbe:message>
+  <!-- 0xA09D -->
+  <sbe:message name="KvResult" id="41117" description="The result of applying a KvTransaction">
+    <field name="ticket" id="1" type="int64"/>
+    <field name="start" id="2" type="int64"/>
+    <field name="timestamp" id="3" type="int64" description="Commit timestamp of the attempt that was decided"/>
+    <field name="count" id="4" type="uint32" description="Number of keys changed"/>
+    <field name="attempt" id="5" type="int32" description="The attempt to which this is the response"/>
+    <field name="code" id="6" type="ResultCode"/>
+    <data name="key" id="30" type="bytesEncoding" description="The key because of which the command was rejected"/>
+    <data name="sums" id="31" type="bytesEncoding" description="An int64 for each ADD; OUT_OF_BOUNDS, OVERFLOW: the value before the rejected ADD"/>
+  </sbe:message>
+  <!-- 0xA09E -->
+  <sbe:message name="KvReplicaInfo" id="41118" description="Precedes each KvStatus of a replica that supports format 4">
+    <field name="instance" id="1" type="int64" description="Changes whenever the replica has lost its sessions"/>
+    <field name="now" id="2" type="int64" description="A lower bound of the timestamp that a frame would get now"/>
+    <field name="format" id="3" type="uint8" description="The format of the store"/>
+    <field name="newestFormat" id="4" type="uint8" description="The newest format that the replica supports"/>
+  </sbe:message>
+  <!-- 0xA09F -->
+  <sbe:message name="KvWatch" id="41119" description="Requests the next page of changes in a range of keys; the response is a KvPage">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="timestamp" id="3" type="int64" description="The client has the changes up to this timestamp"/>
+    <field name="waitMs" id="4" type="uint16" description="How long the replica waits for a change before it sends an empty page"/>
+    <field name="keysOnly" id="5" type="BooleanType"/>
+    <data name="from" id="30" type="bytesEncoding"/>
+    <data name="to" id="31" type="bytesEncoding" description="Exclusive end of the key range; empty for no end"/>
+    <data name="lastKey" id="32" type="bytesEncoding" description="Unless empty, the client has the changes at the timestamp only up to this key"/>
+  </sbe:message>
+  <!-- 0xA0B0 -->
+  <sbe:message name="KvStateExtension" id="41136" description="Stored after the KvState, from format 4">
+    <field name="liveBytes" id="1" type="int64" description="The part of the used bytes that belongs to keys with a value"/>
+    <field name="upgradedAt" id="2" type="int64" description="Timestamp of the frame that ended format 3"/>
+    <field name="changesAfter" id="3" type="int64" description="All changes after this timestamp are retained"/>
+    <field name="shortenedTo" id="4" type="int64" description="The last compaction limit that was set for lack of space; 0 for none"/>
+    <field name="pinCount" id="5" type="int64"/>
+    <field name="clockEpoch" id="6" type="int64" description="Epoch of the last frame that advanced the store's clock"/>
+    <field name="ttlOffset" id="7" type="int64" description="Wall-clock time minus the TTL clock"/>
+    <field name="ttlPausedAt" id="8" type="int64" description="The TTL clock while it is paused; 0 while it follows the timestamps"/>
+    <field name="ttlSetAt" id="9" type="int64" description="Timestamp of the last KvTime"/>
+    <field name="lastTtlStart" id="10" type="int64" description="The value of the TTL clock from which the newest TTL counts"/>
+    <field name="lastTtlTimestamp" id="11" type="int64" description="Commit timestamp of the newest TTL"/>
+  </sbe:message>
+  <!-- 0xA0B1 -->
+  <sbe:message name="KvStatisticsRequest" id="41137" description="Requests a KvStatistics before the session's next KvStatus">
+    <field name="session" id="1" type="int64"/>
+  </sbe:message>
+  <!-- 0xA0B2 -->
+  <sbe:message name="KvStatistics" id="41138" description="The gauges and counters of a replica">
+    <group name="values" id="20" dimensionType="groupSizeEncoding" description="In a fixed order, to which later versions append">
+      <field name="value" id="21" type="int64"/>
+    </group>
+    <group name="prefixes" id="22" dimensionType="groupSizeEncoding">
+      <field name="conflicts" id="23" type="int64"/>
+      <field name="length" id="24" type="uint8"/>
+    </group>
+    <data name="bytes" id="30" type="bytesEncoding" description="Each key prefix"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -100,7 +100,17 @@ class LayoutTest
         Map.entry("kv/KvRead", 0xA095),
         Map.entry("kv/KvPage", 0xA096),
         Map.entry("kv/KvState", 0xA097),
-        Map.entry("kv/KvBundle", 0xA098));
+        Map.entry("kv/KvBundle", 0xA098),
+        Map.entry("kv/KvFormat", 0xA099),
+        Map.entry("kv/KvTransaction", 0xA09A),
+        Map.entry("kv/KvPin", 0xA09B),
+        Map.entry("kv/KvTime", 0xA09C),
+        Map.entry("kv/KvResult", 0xA09D),
+        Map.entry("kv/KvReplicaInfo", 0xA09E),
+        Map.entry("kv/KvWatch", 0xA09F),
+        Map.entry("kv/KvStateExtension", 0xA0B0),
+        Map.entry("kv/KvStatisticsRequest", 0xA0B1),
+        Map.entry("kv/KvStatistics", 0xA0B2));
 
     @Test
     void shouldUseEachOpcodeOnceOverAllSchemas()

@@ -79,7 +79,7 @@ final class KvModel
         final DirectBuffer open = new UnsafeBuffer(new byte[0]);
         final List<String> found = new ArrayList<>();
         store.scan(open, open, false, at, (key, version) ->
-            !Version.isAlive(version, at) || found.add(requireEqual(new String(Keys.copy(key), US_ASCII), version)));
+            !store.isAlive(version, at) || found.add(requireEqual(new String(Keys.copy(key), US_ASCII), version)));
         final List<String> wanted = values.keySet().stream().filter(this::isAlive).toList();
         if (!wanted.equals(found))
         {

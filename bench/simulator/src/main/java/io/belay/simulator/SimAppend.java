@@ -18,6 +18,8 @@ final class SimAppend
     SimEntry entry;
     /** The outcome that the client received, or null. */
     OutcomeKind outcome;
+    /** The W of that outcome. */
+    int w;
     boolean isAbandoned;
     /** Whether the append was sent more than once, so that an earlier attempt may still be numbered. */
     boolean isRepeated;

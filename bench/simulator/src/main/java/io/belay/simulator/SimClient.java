@@ -394,6 +394,7 @@ final class SimClient
         {
             world.tally().durableAppends++;
             world.wire().assertDurable(append, node, outcome.w());
+            append.w = outcome.w();
         }
     }
 

@@ -1,15 +1,5 @@
 package io.belay.simulator;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.IntStream;
-
-import org.agrona.concurrent.UnsafeBuffer;
-
 import io.belay.fanout.CommittedFrame;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.ShardState;
@@ -17,13 +7,22 @@ import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.Keys;
-import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvUpkeepDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.Entry;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The reference model of a shard, driven by its committed frames. Invariant: the first replica that applies a frame behaves like
@@ -65,12 +64,12 @@ final class SimShard
     /** A response to a command. */
     record Response(String code, long timestamp, long count, String key)
     {
-        Response(final KvCode code, final long timestamp, final long count, final String key)
+        Response(final ResultCode code, final long timestamp, final long count, final String key)
         {
             this(code.name(), timestamp, count, key);
         }
 
-        boolean is(final KvCode other)
+        boolean is(final ResultCode other)
         {
             return other.name().equals(code);
         }
@@ -172,7 +171,7 @@ final class SimShard
     {
         final List<SimKeys.Item> items = new ArrayList<>();
         final UnsafeBuffer open = new UnsafeBuffer(new byte[0]);
-        store.scan(open, open, false, at, (key, version) -> !Version.isAlive(version, at) || items.add(new SimKeys.Item(
+        store.scan(open, open, false, at, (key, version) -> !store.isAlive(version, at) || items.add(new SimKeys.Item(
             SimKeys.text(key, 0, key.capacity()), Version.timestamp(version), Version.expiry(version),
             SimKeys.text(version, Version.HEAD_LENGTH, version.capacity() - Version.HEAD_LENGTH))));
         Property.MODEL.checkEqual(keys.scan("", "", at), items, () -> "the keys of " + copy + " at " + at);
@@ -233,7 +232,7 @@ final class SimShard
         final KvCommandDecoder command = decode(bytes);
         final Id id = Id.of(bytes);
         final Response first = firstAnswers.get(id);
-        final Response late = new Response(KvCode.COMPACTED, clock, 0, "");
+        final Response late = new Response(ResultCode.COMPACTED, clock, 0, "");
         world.trace(() -> "txid " + (txid() + 1) + " is " + id + " from " + command.start() + " " + SimKeys.opsOf(command) +
             ": " + response);
         world.tally().onStoreAnswer((null == first ? "command " : "command again ") + response.code);
@@ -249,8 +248,8 @@ final class SimShard
         }
         else
         {
-            Property.MODEL.checkEqual(run(command, response.is(KvCode.FULL)), response, id::toString);
-            Property.FIRST.check(!response.is(KvCode.DONE) ||
+            Property.MODEL.checkEqual(run(command, response.is(ResultCode.FULL)), response, id::toString);
+            Property.FIRST.check(!response.is(ResultCode.DONE) ||
                 !refused.contains(id), () -> id + " takes effect after its refusal");
             firstAnswers.put(id, response);
         }
@@ -262,14 +261,14 @@ final class SimShard
         final String conflict = keys.conflict(ops, command.start(), clock);
         if (null != conflict)
         {
-            return new Response(KvCode.CONFLICT, clock, 0, conflict);
+            return new Response(ResultCode.CONFLICT, clock, 0, conflict);
         }
 
         final boolean puts = ops.stream().anyMatch((op) -> OpKind.PUT == op.kind());
         final boolean mayAdd = puts || ops.stream().anyMatch((op) -> OpKind.EXPIRE == op.kind());
         if ((puts && used >= capacity) || (mayAdd && isReportedFull && isNearlyFull()))
         {
-            return new Response(KvCode.FULL, clock, 0, "");
+            return new Response(ResultCode.FULL, clock, 0, "");
         }
 
         int count = 0;
@@ -278,16 +277,16 @@ final class SimShard
             count += keys.write(op, clock);
         }
 
-        return new Response(KvCode.DONE, clock, count, "");
+        return new Response(ResultCode.DONE, clock, count, "");
     }
 
     /** Checks a result other than UNKNOWN that a client has received for a command. */
     void onClientResponse(final SimStoreClient client, final Id id, final Response response)
     {
         final Response first = firstAnswers.get(id);
-        final boolean isJudged = response.is(KvCode.DONE) || response.is(KvCode.CONFLICT) || response.is(KvCode.FULL);
+        final boolean isJudged = response.is(ResultCode.DONE) || response.is(ResultCode.CONFLICT) || response.is(ResultCode.FULL);
         Property.FIRST.checkEqual(first, isJudged ? response : null, () -> client + " receives " + response + " for " + id);
-        if (!response.is(KvCode.DONE))
+        if (!response.is(ResultCode.DONE))
         {
             refused.add(id);
         }

@@ -81,7 +81,8 @@ final class SimShardLog implements ShardLog
                 open.remove(sent);
                 node = sent.append.isDurable() ? node : null;
                 listener.onOutcome(sent.append.sequence,
-                    sent.append.isDurable() ? sent.append.entry.txid : OutcomeKind.REFUSED == sent.append.outcome ? REFUSED : 0);
+                    sent.append.isDurable() ? sent.append.entry.txid : OutcomeKind.REFUSED == sent.append.outcome ? REFUSED : 0,
+                    sent.append.isDurable() ? sent.append.w : 0);
             }
         }
     }

@@ -1,8 +1,5 @@
 package io.belay.bench.kv;
 
-import java.io.IOException;
-import java.nio.file.Path;
-
 import io.belay.bench.load.LoadException;
 import io.belay.bench.run.PartRecorder;
 import io.belay.clock.Hlc;
@@ -11,16 +8,18 @@ import io.belay.kv.state.Applier;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
-import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
-import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.IOException;
+import java.nio.file.Path;
 
 /**
  * A key-value store replica without a log. It generates its own frames, and applies and commits them on the same schedule as a
@@ -127,7 +126,7 @@ final class StandaloneReplica
 
     private void onResult(final CommandResult verdict)
     {
-        if (KvCode.DONE != verdict.code())
+        if (ResultCode.DONE != verdict.code())
         {
             throw new LoadException("the replica returned " + verdict.code());
         }
@@ -177,7 +176,7 @@ final class StandaloneReplica
 
     private boolean onKey(final DirectBuffer found, final DirectBuffer version)
     {
-        if (Version.isAlive(version, store.state().clock()))
+        if (store.isAlive(version, store.state().clock()))
         {
             touch(found, version);
         }

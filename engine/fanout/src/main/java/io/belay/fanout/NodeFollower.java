@@ -3,6 +3,17 @@ package io.belay.fanout;
 /** Reads the committed frames of one node without blocking. Not thread-safe. */
 public interface NodeFollower extends AutoCloseable
 {
+    long NO_LEASE = -1;
+
+    default long leasedPosition()
+    {
+        return NO_LEASE;
+    }
+
+    default boolean hasConsumed(final long position)
+    {
+        return false;
+    }
     /**
      * Delivers the committed frames that are available, without waiting for new ones.
      *

@@ -305,6 +305,15 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         }
     }
 
+    /** Ends the current or the next sleep of this sleeper's thread. Any thread may call this. */
+    public void wake()
+    {
+        if (null != signal)
+        {
+            signal.signal();
+        }
+    }
+
     /**
      * Counts the threads that are registered as readers of two streams. Two routes are intersected because routes are hashed, so
      * the readers of a single route could include those of an unrelated stream.

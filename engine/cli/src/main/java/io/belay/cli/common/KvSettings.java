@@ -54,8 +54,8 @@ public final class KvSettings
     public ProcessConfig process()
     {
         final NodeConfig node = NodeConfig.from(settings);
-        final List<StoreConfig> stores = keys.stores().stream().map((store) ->
-            new StoreConfig(store.name(), store.market(), store.sizeBytes(), store.historyNs(), store.snapshotIntervalNs()))
+        final List<StoreConfig> stores = keys.stores().stream().map((store) -> new StoreConfig(
+            store.name(), store.market(), store.sizeBytes(), store.historyNs(), store.snapshotIntervalNs(), store.format()))
             .toList();
         if (stores.isEmpty())
         {

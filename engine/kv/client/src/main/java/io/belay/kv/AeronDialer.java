@@ -137,6 +137,12 @@ final class AeronDialer implements ReplicaSelector.Dialer, AutoCloseable
         }
     }
 
+    /** Ends the current or the next sleep in {@link #idle}. Any thread may call this. */
+    void wake()
+    {
+        sleeper.wake();
+    }
+
     String describeLoss(final TransportException cause)
     {
         return aeron.describeLoss("the media driver is lost: " + cause.getMessage());

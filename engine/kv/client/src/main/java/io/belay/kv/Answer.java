@@ -2,8 +2,12 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
+import java.util.Objects;
+
 /**
- * The response to a command: its {@link Result}, its commit timestamp, and details of a failure.
+ * The response to a command or to a {@linkplain BelayStore#submitGet submitted read}: its {@link Result}, its timestamp, and
+ * details of a failure.
  * <p>
  * An instance returned by a method of {@link BelayStore} belongs to the caller and does not change. The instance passed to the
  * {@linkplain BelayStore.Context#answerHandler answer handler} is reused for the next response, so it is valid only during that
@@ -12,6 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class Answer
 {
     private static final byte[] NO_KEY = {};
+    private static final long[] NO_SUMS = {};
 
     private long ticket;
     private Result result = Result.UNKNOWN;
@@ -19,6 +24,10 @@ public final class Answer
     private long count;
     private byte[] key = NO_KEY;
     private byte[] command;
+    private int w;
+    private long[] sums = NO_SUMS;
+    private int sumCount;
+    private Item item;
 
     Answer()
     {
@@ -32,8 +41,42 @@ public final class Answer
         count = newCount;
         key = NO_KEY;
         command = null;
+        w = 0;
+        sumCount = 0;
+        item = null;
 
         return this;
+    }
+
+    /** Makes this response equal to another one. */
+    Answer set(final Answer other)
+    {
+        reset(other.ticket, other.result, other.timestamp, other.count).key(other.key).command(other.command).w(other.w)
+            .item(other.item);
+        for (int i = 0; i < other.sumCount; i++)
+        {
+            addSum(other.sums[i]);
+        }
+
+        return this;
+    }
+
+    Answer w(final int nodes)
+    {
+        w = nodes;
+        return this;
+    }
+
+    Answer item(final Item found)
+    {
+        item = found;
+        return this;
+    }
+
+    void addSum(final long sum)
+    {
+        sums = sumCount < sums.length ? sums : Arrays.copyOf(sums, 2 * sumCount + 1);
+        sums[sumCount++] = sum;
     }
 
     Answer key(final byte[] bytes)
@@ -55,13 +98,13 @@ public final class Answer
      */
     public Answer copy()
     {
-        return new Answer().reset(ticket, result, timestamp, count).key(key).command(command);
+        return new Answer().set(this);
     }
 
     /**
      * Returns the request id that matches this response to a submitted batch.
      *
-     * @return the value that {@link BelayStore#submit} returned for the command.
+     * @return the value that {@link BelayStore#submit} or {@link BelayStore#submitGet} returned.
      */
     public long ticket()
     {
@@ -90,7 +133,7 @@ public final class Answer
 
     /**
      * Returns the commit timestamp, which all versions written by the command share. For a rejected command it is the timestamp
-     * of the rejection, and for {@link BelayStore#compact} it is the compaction limit.
+     * of the rejection, for a read the timestamp at which it read, and for {@link BelayStore#compact} the compaction limit.
      *
      * @return the timestamp, or 0 if no replica has responded.
      */
@@ -114,11 +157,67 @@ public final class Answer
      * Returns the key that caused the command to be rejected.
      *
      * @return for {@link Result#CONFLICT}, the first key found to have changed; for {@link Result#TOO_LARGE}, the key at which
-     *         the limit was exceeded; otherwise an empty array.
+     *         the limit was exceeded; for a rejected add, its key; otherwise an empty array.
      */
     public byte[] key()
     {
         return key;
+    }
+
+    /**
+     * Returns W, the number of nodes that had fsynced the command when it was acknowledged. If the owner fails before it has said
+     * so, the result is 1, which is certain.
+     *
+     * @return for a command that is {@link Result#DONE}, 2, or 1 while the market runs degraded; otherwise 0.
+     */
+    public int w()
+    {
+        return w;
+    }
+
+    /**
+     * Returns the result of the command's first add; the same as {@code sum(0)}.
+     *
+     * @return the key's new value, or its unchanged value if the result is {@link Result#OUT_OF_BOUNDS}.
+     * @throws IndexOutOfBoundsException if the response has no sum.
+     */
+    public long sum()
+    {
+        return sum(0);
+    }
+
+    /**
+     * Returns the result of one add. If the result is {@link Result#OUT_OF_BOUNDS} or {@link Result#OVERFLOW}, there is only the
+     * index 0, with the value to which the rejected add would have added.
+     *
+     * @param index the position among the adds of the batch, from 0.
+     * @return the value of the key after that add.
+     * @throws IndexOutOfBoundsException if the response has no such sum.
+     */
+    public long sum(final int index)
+    {
+        return sums[Objects.checkIndex(index, sumCount)];
+    }
+
+    /**
+     * Returns the number of {@linkplain #sum(int) sums}.
+     *
+     * @return the number of adds of a command that is {@link Result#DONE}; 1 if an add exceeded a bound or overflowed; else 0.
+     */
+    public int sumCount()
+    {
+        return sumCount;
+    }
+
+    /**
+     * Returns what a {@linkplain BelayStore#submitGet submitted read} has found. The item belongs to the caller. Check
+     * {@link #isDone} first: only then does null mean that the key has no value.
+     *
+     * @return the item, or null.
+     */
+    public Item item()
+    {
+        return item;
     }
 
     /**

@@ -1,14 +1,19 @@
 package io.belay.kv;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.KvTransactionEncoder;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.Operation;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
 import java.util.Arrays;
-
-import io.belay.kv.wire.Keys;
-import io.belay.sbe.kv.KvCommandEncoder;
-import io.belay.sbe.kv.OpKind;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * A list of writes and conditions that is applied atomically: either all writes take effect, in order and with one commit
@@ -43,12 +48,16 @@ public final class Batch
     private static final Duration TTL_MAX = Duration.ofDays(36_500);
     private static final int ROW_LENGTH = 4;
 
+    private final byte[] bounds = new byte[StoreFormat.BOUNDS_LENGTH];
+    private final UnsafeBuffer boundsBuffer = new UnsafeBuffer(bounds);
     private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
     private long[] rows = new long[4 * ROW_LENGTH];
     private int count;
     private int length;
     private boolean readsRanges;
     private boolean deletesRanges;
+    private boolean needsUpgrade;
+    private int addCount;
 
     /** Creates an empty batch. */
     public Batch()
@@ -66,6 +75,8 @@ public final class Batch
         length = 0;
         readsRanges = false;
         deletesRanges = false;
+        needsUpgrade = false;
+        addCount = 0;
 
         return this;
     }
@@ -81,7 +92,7 @@ public final class Batch
      */
     public Batch expect(final byte[] key, final long timestamp)
     {
-        return add(OpKind.EXPECT, Keys.checked(key), NONE, timestamp);
+        return add(Operation.EXPECT, Keys.checked(key), NONE, timestamp);
     }
 
     /**
@@ -94,7 +105,7 @@ public final class Batch
      */
     public Batch put(final byte[] key, final byte[] value)
     {
-        return add(OpKind.PUT, Keys.checked(key), value, 0);
+        return add(Operation.PUT, Keys.checked(key), value, 0);
     }
 
     /**
@@ -121,7 +132,7 @@ public final class Batch
      */
     public Batch put(final byte[] key, final byte[] value, final Duration ttl)
     {
-        return add(OpKind.PUT, Keys.checked(key), value, millis(ttl));
+        return add(Operation.PUT, Keys.checked(key), value, millis(ttl));
     }
 
     /**
@@ -135,7 +146,108 @@ public final class Batch
      */
     public Batch expire(final byte[] key, final Duration ttl)
     {
-        return add(OpKind.EXPIRE, Keys.checked(key), NONE, millis(ttl));
+        return add(Operation.EXPIRE, Keys.checked(key), NONE, millis(ttl));
+    }
+
+    /**
+     * Adds a write that sets the value of a key and keeps its TTL, if it has one. Needs format 4.
+     *
+     * @param key   the key to write.
+     * @param value the new value; may be empty.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
+     */
+    public Batch putKeepingTtl(final byte[] key, final byte[] value)
+    {
+        return add(Operation.PUT_KEEPING_TTL, Keys.checked(key), value, 0);
+    }
+
+    /**
+     * Adds a write that sets the value of a key until a point in time. If that has passed, the write deletes the key. Needs
+     * format 4.
+     *
+     * @param key    the key to write.
+     * @param value  the new value; may be empty.
+     * @param expiry the first timestamp at which the key has no value, from {@link Timestamps#of} or {@link Item#expiry}.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, or the expiry is not in the years 1975 to
+     *         3083.
+     */
+    public Batch putUntil(final byte[] key, final byte[] value, final long expiry)
+    {
+        return add(Operation.PUT_UNTIL, Keys.checked(key), value, checkedExpiry(expiry));
+    }
+
+    /**
+     * Adds a write that sets when a key expires. If that time has passed, the write deletes the key. The write has no effect if
+     * the key has no value. Needs format 4.
+     *
+     * @param key    the key to change.
+     * @param expiry the first timestamp at which the key has no value, from {@link Timestamps#of} or {@link Item#expiry}.
+     * @return this batch.
+     * @throws IllegalArgumentException as for {@link #putUntil}.
+     */
+    public Batch expireAt(final byte[] key, final long expiry)
+    {
+        return add(Operation.EXPIRE_AT, Keys.checked(key), NONE, checkedExpiry(expiry));
+    }
+
+    private static long checkedExpiry(final long expiry)
+    {
+        if (Timestamps.checked(expiry) > StoreFormat.TIMESTAMP_MAX)
+        {
+            throw new IllegalArgumentException("an expiry must be before the year 3084, but is " + Timestamps.text(expiry));
+        }
+
+        return expiry;
+    }
+
+    /**
+     * Adds a write that adds to the number in a key, without bounds; see {@link #add(byte[], long, long, long)}.
+     *
+     * @param key    the key to change.
+     * @param addend the number to add; may be negative.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, or the batch has 1,000 adds already.
+     */
+    public Batch add(final byte[] key, final long addend)
+    {
+        return add(key, addend, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    /**
+     * Adds a write that adds to the number in a key. The store computes the sum, so concurrent adds never conflict. The number
+     * is a 64-bit integer in decimal text, a key without a value counts as 0, and the key keeps its TTL. {@link Answer#sum(int)}
+     * returns the sum. Needs format 4.
+     * <p>
+     * The whole batch fails with {@link Result#OUT_OF_BOUNDS}, {@link Result#NOT_A_NUMBER} or {@link Result#OVERFLOW} if one add
+     * does. This batch moves 30 between two limits unless the first would fall below 0:
+     * <pre>{@code
+     * Answer answer = store.commit(new Batch().add(anna, -30, 0, Long.MAX_VALUE).add(ben, 30));
+     * }</pre>
+     *
+     * @param key    the key to change.
+     * @param addend the number to add; may be negative.
+     * @param min    the lowest allowed sum.
+     * @param max    the highest allowed sum.
+     * @return this batch.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes, {@code min} is above {@code max}, or the
+     *         batch has 1,000 adds already.
+     */
+    public Batch add(final byte[] key, final long addend, final long min, final long max)
+    {
+        if (min > max || StoreFormat.ADDS_MAX == addCount)
+        {
+            throw new IllegalArgumentException(min > max ? "the lower bound " + min + " is above the upper bound " + max :
+                "a command has at most " + StoreFormat.ADDS_MAX + " adds: split it");
+        }
+
+        boundsBuffer.putLong(0, min, LITTLE_ENDIAN);
+        boundsBuffer.putLong(Long.BYTES, max, LITTLE_ENDIAN);
+        add(Operation.ADD, Keys.checked(key), bounds, addend);
+        addCount++;
+
+        return this;
     }
 
     /**
@@ -147,7 +259,7 @@ public final class Batch
      */
     public Batch delete(final byte[] key)
     {
-        return add(OpKind.DELETE, Keys.checked(key), NONE, 0);
+        return add(Operation.DELETE, Keys.checked(key), NONE, 0);
     }
 
     /**
@@ -169,14 +281,14 @@ public final class Batch
     {
         deletesRanges = true;
 
-        return add(OpKind.DELETE_RANGE, from, to, 0);
+        return add(Operation.DELETE_RANGE, from, to, 0);
     }
 
     /** Adds the condition that no key in the range has changed since the command's start timestamp. */
     void readRange(final byte[] from, final byte[] to)
     {
         readsRanges = true;
-        add(OpKind.READ_RANGE, from, to, 0);
+        add(Operation.READ_RANGE, from, to, 0);
     }
 
     /** Returns whether the batch is valid with any start timestamp, which is the case if it has no range conditions. */
@@ -189,6 +301,12 @@ public final class Batch
     boolean isBatchable()
     {
         return !readsRanges && !deletesRanges;
+    }
+
+    /** Returns whether the batch has operations that format 3 lacks. */
+    boolean needsUpgrade()
+    {
+        return needsUpgrade;
     }
 
     boolean isEmpty()
@@ -206,7 +324,7 @@ public final class Batch
         return null == ttl ? 0 : ttl.toMillis();
     }
 
-    private Batch add(final OpKind kind, final byte[] key, final byte[] value, final long number)
+    private Batch add(final Operation kind, final byte[] key, final byte[] value, final long number)
     {
         if (COUNT_MAX == count)
         {
@@ -222,6 +340,7 @@ public final class Batch
         rows[row + 1] = key.length;
         rows[row + 2] = value.length;
         rows[row + 3] = number;
+        needsUpgrade |= kind.value() > Operation.DELETE_RANGE.value();
 
         return this;
     }
@@ -233,6 +352,18 @@ public final class Batch
         {
             ops.next().number(rows[row + 3]).valueLength(rows[row + 2]).keyLength((int)rows[row + 1])
                 .kind(OpKind.get((short)rows[row]));
+        }
+
+        encoder.putBytes(bytes, 0, length);
+    }
+
+    void encode(final KvTransactionEncoder encoder)
+    {
+        final KvTransactionEncoder.OpsEncoder ops = encoder.opsCount(count);
+        for (int row = 0; row < count * ROW_LENGTH; row += ROW_LENGTH)
+        {
+            ops.next().number(rows[row + 3]).valueLength(rows[row + 2]).keyLength((int)rows[row + 1])
+                .kind(Operation.get((short)rows[row]));
         }
 
         encoder.putBytes(bytes, 0, length);

@@ -2,6 +2,18 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.client.BelayClient;
+import io.belay.driver.LinkConfig;
+import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.support.thread.Interrupts;
+import io.belay.transport.HostAddress;
+import io.belay.wire.LibraryVersions;
+import org.agrona.ErrorHandler;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,20 +22,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-
-import io.belay.client.BelayClient;
-import io.belay.driver.LinkConfig;
-import io.belay.kv.wire.StoreStreams;
-import io.belay.sbe.kv.OpKind;
-import io.belay.sbe.kv.ReadMode;
-import io.belay.support.thread.Interrupts;
-import io.belay.transport.HostAddress;
-import io.belay.wire.LibraryVersions;
-import org.agrona.ErrorHandler;
 
 /**
  * A client of a replicated, multi-version key-value store. Every write goes through the log of the store's market, so a write
@@ -46,10 +49,14 @@ import org.agrona.ErrorHandler;
  * to read the past ({@link #at(long)}).
  * <p>
  * <b>Writes.</b> {@code put}, {@code delete} and {@link #expire} change one key. {@link #commit} applies a {@link Batch}
- * atomically, {@link #submit} does so asynchronously, and {@link #transaction} combines reads and writes. Keys have 1 to 500
- * bytes, and a command must fit into one frame ({@code belay.frame.length.max}, at most 1 MiB); anything else is rejected with
- * {@link IllegalArgumentException} before it is sent. Arrays are copied, so the caller may reuse them after the call. Strings are
- * encoded as UTF-8.
+ * atomically, {@link #transaction} combines reads and writes, and {@code add} changes a counter without conflicts. Keys have 1 to
+ * 500 bytes, and a command must fit into one frame ({@code belay.frame.length.max}, at most 1 MiB); anything else is rejected
+ * with {@link IllegalArgumentException} before it is sent. Arrays are copied, so the caller may reuse them after the call.
+ * Strings are encoded as UTF-8.
+ * <p>
+ * <b>Pipelining and changes.</b> {@link #submit} and {@link #submitGet} keep many writes and reads in flight. {@link #watch}
+ * follows the changes of a range. Methods that need format 4 fail with {@link Result#UNSUPPORTED} until an older store is
+ * {@linkplain #upgrade upgraded}.
  * <p>
  * <b>Blocking and failures.</b> Unless a method says otherwise, it blocks until it has a response. It retries through a failover
  * or the loss of a replica until {@link Context#timeoutNs} expires, and then throws {@link StoreException}. A write that fails
@@ -66,14 +73,10 @@ import org.agrona.ErrorHandler;
 public final class BelayStore extends Reads implements AutoCloseable
 {
     /**
-     * Returned by {@link #submit} as back pressure: the window of 1,024 commands in flight is full, and the batch was not
-     * submitted. Call {@link #await}, then try again.
+     * Returned by {@link #submit} and {@link #submitGet} as back pressure: 1,024 commands, or 1,024 gets, are in flight, and
+     * nothing was submitted. Call {@link #await}, then try again.
      */
     public static final long TRY_LATER = -1;
-
-    /** Rejects Unix milliseconds or microseconds passed by mistake: they are below this value, and would read an empty store. */
-    private static final long TIMESTAMP_MIN = Timestamps.of(Instant.parse("1975-01-01T00:00:00Z"));
-
 
     private final Connection connection;
     private final TransactionRunner transactionRunner;
@@ -127,8 +130,8 @@ public final class BelayStore extends Reads implements AutoCloseable
 
     /**
      * Creates a view for linearizable reads. The view includes every write, by any client, that completed before its first read.
-     * That first read waits for a read barrier to pass through the log, so it takes about as long as a put and requires the
-     * market to have an owner. This method itself does not block.
+     * That first read requires the market to have an owner. It takes one round trip while the replica's node holds a read lease,
+     * and otherwise about as long as a put, because a read barrier must pass through the log. This method itself does not block.
      *
      * @return a new view.
      */
@@ -160,12 +163,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View at(final long timestamp)
     {
-        if (timestamp < TIMESTAMP_MIN)
-        {
-            throw new IllegalArgumentException(timestamp + " is not a valid timestamp: for a wall-clock time, pass an Instant");
-        }
-
-        return new View(connection, ReadMode.AT, timestamp);
+        return new View(connection, ReadMode.AT, Timestamps.checked(timestamp));
     }
 
     /**
@@ -273,6 +271,50 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
+     * Adds to the number in a key; see {@link Batch#add(byte[], long, long, long)}. Blocks until the write is durable and
+     * applied. Needs format 4.
+     *
+     * @param key    the key, 1 to 500 bytes.
+     * @param addend the number to add; may be negative.
+     * @return the new value.
+     * @throws StoreException if the write is rejected, for example with {@link Result#NOT_A_NUMBER}, or its outcome is unknown.
+     */
+    public long add(final byte[] key, final long addend)
+    {
+        connection.acquireLock();
+        try
+        {
+            return requireDone(connection.awaitResponse(connection.submit(singleWrite.clear().add(key, addend), 0))).sum();
+        }
+        finally
+        {
+            connection.lock.unlock();
+        }
+    }
+
+    /**
+     * Adds to the number in a key unless the sum would be out of bounds; see {@link Batch#add(byte[], long, long, long)}. Blocks
+     * until it has a result. Needs format 4.
+     * <pre>{@code
+     * Answer answer = store.add("limit/anna".getBytes(UTF_8), -30, 0, Long.MAX_VALUE);
+     * System.out.println((answer.isDone() ? "reserved 30, left: " : "not reserved, left: ") + answer.sum());
+     * }</pre>
+     *
+     * @param key    the key, 1 to 500 bytes.
+     * @param addend the number to add; may be negative.
+     * @param min    the lowest allowed sum.
+     * @param max    the highest allowed sum.
+     * @return the response, whose result is {@link Result#DONE} or {@link Result#OUT_OF_BOUNDS}, and whose {@link Answer#sum()}
+     *         is the key's value in both cases.
+     * @throws IllegalArgumentException if {@code min} is above {@code max}.
+     * @throws StoreException for any other result.
+     */
+    public Answer add(final byte[] key, final long addend, final long min, final long max)
+    {
+        return connection.withLock(() -> commit(singleWrite.clear().add(key, addend, min, max)));
+    }
+
+    /**
      * Deletes a key. Blocks until the write is durable and applied. Earlier versions stay readable until they are compacted.
      *
      * @param key the key, 1 to 500 bytes.
@@ -341,17 +383,17 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Applies a batch atomically, and blocks until it has a result. A failed {@linkplain Batch#expect condition} is returned, not
-     * thrown, so the caller must check the result of a batch that has conditions.
+     * Applies a batch atomically, and blocks until it has a result. A failed {@linkplain Batch#expect condition} or bound is
+     * returned, not thrown, so the caller must check the result of a batch that has either.
      *
      * @param batch the batch; it may be changed or reused after the call.
-     * @return the response, whose result is {@link Result#DONE} or {@link Result#CONFLICT}.
+     * @return the response, whose result is {@link Result#DONE}, {@link Result#CONFLICT} or {@link Result#OUT_OF_BOUNDS}.
      * @throws IllegalArgumentException if the batch does not fit into one frame.
      * @throws StoreException for any other result.
      */
     public Answer commit(final Batch batch)
     {
-        return requireDoneOrConflict(send(batch));
+        return requireDoneOrUnmet(send(batch));
     }
 
     /**
@@ -374,14 +416,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      * }</pre>
      *
      * @param command the bytes from {@link StoreException#command} or {@link Answer#command}.
-     * @return the response, whose result is {@link Result#DONE} or {@link Result#CONFLICT}.
+     * @return the response, whose result is {@link Result#DONE}, {@link Result#CONFLICT} or {@link Result#OUT_OF_BOUNDS}.
      * @throws IllegalArgumentException if the bytes are not a store command.
      * @throws StoreException for any other result. Once compaction has passed the time at which the command was first submitted,
      *         the result is permanently {@link Result#UNKNOWN}.
      */
     public Answer resend(final byte[] command)
     {
-        return requireDoneOrConflict(connection.call(() -> connection.submitResend(command)));
+        return requireDoneOrUnmet(connection.call(() -> connection.submitResend(command)));
     }
 
     /**
@@ -389,11 +431,11 @@ public final class BelayStore extends Reads implements AutoCloseable
      * that up to 64 can share a frame, and that call sends them and delivers their responses to the
      * {@linkplain Context#answerHandler answer handler}.
      * <p>
-     * Each batch is a separate command. Commands are applied in the order of submission, but a command that has to be sent
-     * again, for example after a failover, may be overtaken. If order matters, wait for each response.
+     * Each batch is a separate command. This client's commands take effect in the order of submission, also across a
+     * failover. A command that fails does not stop later ones, and one that is passed to {@link #resend} takes effect after them.
+     * In a store of format 3, a command that has to be sent again may be overtaken.
      * <p>
-     * This method blocks only while another thread uses the store, to connect to the market's owner, or to get a recent timestamp
-     * from a replica after the client has been idle.
+     * This method blocks only while another thread uses the store, and while the client connects to the market's owner.
      * <pre>{@code
      * BelayStore.Context context = new BelayStore.Context("risk")
      *     .answerHandler((answer) -> System.out.println(answer.ticket() + ": " + answer.result()));
@@ -418,19 +460,47 @@ public final class BelayStore extends Reads implements AutoCloseable
      * @param batch the batch; it may be changed or reused after the call.
      * @return the request id, which {@link Answer#ticket} repeats, or {@link #TRY_LATER} if too many commands are in flight.
      * @throws IllegalArgumentException if the batch does not fit into one frame.
-     * @throws StoreException if no replica or no owner is reachable within the timeout; the batch was not submitted.
+     * @throws StoreException if the first connection to the owner fails within the timeout, or the batch needs a newer format;
+     *         the batch was not submitted.
      */
     public long submit(final Batch batch)
     {
-        // A pending interrupt fails the call only if the call has to wait.
+        acquireLockToSubmit();
+        try
+        {
+            return connection.isFull() ? TRY_LATER : connection.submitWithoutWaiting(batch);
+        }
+        finally
+        {
+            connection.lock.unlock();
+        }
+    }
+
+    /** A pending interrupt fails the call only if the call has to wait. */
+    private void acquireLockToSubmit()
+    {
         if (!Interrupts.isPending() || !connection.lock.tryLock())
         {
             connection.acquireLock();
         }
+    }
 
+    /**
+     * Submits a linearizable read of one key without waiting for its result. <b>Call {@link #await} afterwards,</b> which
+     * delivers a response with {@link Answer#item} to the {@linkplain Context#answerHandler answer handler}. The read sees all
+     * writes that this client has submitted before it, and may see later ones. Responses can arrive in any order.
+     * <p>
+     * This method blocks only while another thread uses the store.
+     *
+     * @param key the key, 1 to 500 bytes.
+     * @return the request id, which {@link Answer#ticket} repeats, or {@link #TRY_LATER} if too many gets are in flight.
+     */
+    public long submitGet(final byte[] key)
+    {
+        acquireLockToSubmit();
         try
         {
-            return connection.isFull() ? TRY_LATER : connection.submit(batch, 0);
+            return connection.submitGet(Keys.checked(key));
         }
         finally
         {
@@ -439,9 +509,44 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Sends the submitted batches and delivers the available responses to the {@linkplain Context#answerHandler answer handler}.
-     * Every other blocking call does the same as a side effect. Each submitted batch gets exactly one response; failures and
-     * timeouts are also delivered as responses.
+     * Watches the changes of a range from now on: the watch includes every write that begins after this call has returned. Blocks
+     * like a linearizable read. Needs format 4.
+     *
+     * @param range as for {@link #watch(Range, long)}.
+     * @return the watch, which the caller should close.
+     * @throws StoreException if the read fails, or as for {@link #watch(Range, long)}.
+     */
+    public Watch watch(final Range range)
+    {
+        return watch(range, current().timestamp());
+    }
+
+    /**
+     * Watches the changes of a range after a timestamp. This method does not wait for a replica; {@link Watch#poll} reports a
+     * timestamp that is too old. Needs format 4.
+     *
+     * @param range     the keys to watch, without a limit; see {@link Range#key(String)} for a single key. With
+     *                  {@link Range#keysOnly} the changes have no values.
+     * @param timestamp the last timestamp to leave out: that of a view, of a write, or from {@link Watch#timestamp}.
+     * @return the watch, which the caller should close.
+     * @throws IllegalArgumentException if the range has a limit, or the timestamp is before 1975.
+     * @throws StoreException with {@link Result#TOO_LARGE} if this client has 16,384 open watches.
+     */
+    public Watch watch(final Range range, final long timestamp)
+    {
+        if (Long.MAX_VALUE != range.limit)
+        {
+            throw new IllegalArgumentException("a watch has no end, so its range must not have a limit");
+        }
+
+        return connection.withLock(() -> connection.watch(range, Timestamps.checked(timestamp)));
+    }
+
+    /**
+     * Sends the submitted batches and gets, and delivers the available responses to the
+     * {@linkplain Context#answerHandler answer handler}. Every other blocking call does the same as a side effect. Each
+     * submission gets exactly one response; failures and timeouts are also delivered as responses. The call also ends when a
+     * {@link Watch} of this client has received changes, so that one thread can wait for many watches.
      *
      * @param waitNs how long to wait for the first response, in nanoseconds; 0 to poll without waiting for one.
      * @return the number of responses delivered since the last call of this method, including those delivered during other calls.
@@ -454,9 +559,9 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
-     * Returns the number of commands in flight. Blocks only while another thread uses the store.
+     * Returns the number of commands and gets in flight. Blocks only while another thread uses the store.
      *
-     * @return the number of submitted batches whose responses have not been delivered.
+     * @return the number of submissions whose responses have not been delivered.
      */
     public int inFlight()
     {
@@ -475,8 +580,9 @@ public final class BelayStore extends Reads implements AutoCloseable
      * Runs a strictly serializable transaction with optimistic concurrency control, and blocks until it has committed. The body
      * is run again whenever something that it has read changes before the commit. See {@link Transaction} for an example.
      * <p>
-     * If the body throws an exception, nothing is written. The exception is rethrown, unless the data that the body read was
-     * stale, in which case the body is run again.
+     * If the body throws, nothing is written. Its exception is rethrown only once the store has confirmed that the data which the
+     * body read was current. If the data was stale, the body is run again; if that cannot be established, this method throws
+     * {@link StoreException}.
      *
      * @param body the transaction, run on the calling thread. It may run several times, so it should have no other side effects.
      * @return the commit timestamp; for a read-only transaction, a timestamp at which all of its reads were valid.
@@ -519,8 +625,8 @@ public final class BelayStore extends Reads implements AutoCloseable
      * {@link Result#COMPACTED}, and {@link #resend} cannot resolve earlier commands. A store also compacts automatically,
      * according to {@code belay.kv.NAME.history}.
      *
-     * @param timestamp the new limit. The limit never decreases, and is capped at the store's clock, so {@link Long#MAX_VALUE}
-     *                  discards all history.
+     * @param timestamp the new limit. The limit never decreases, and stays below the store's clock and every {@link Pin}, so
+     *                  {@link Long#MAX_VALUE} discards all history that is not pinned.
      * @return a response whose {@link Answer#timestamp} is the resulting limit and whose {@link Answer#count} is the number of
      *         entries removed.
      * @throws StoreException if a step fails; calling this method again is safe.
@@ -555,14 +661,57 @@ public final class BelayStore extends Reads implements AutoCloseable
         return connection.withLock(connection::status);
     }
 
+    /**
+     * Requests the status, gauges and counters of all known replicas. Waits up to one second longer than {@link #status}.
+     *
+     * @return a new map like that of {@link #status}.
+     * @throws StoreException with {@link Result#NO_DRIVER} or {@link Result#INTERRUPTED}.
+     */
+    public Map<String, ReplicaStatistics> statistics()
+    {
+        return connection.withLock(connection::statistics);
+    }
+
+    /**
+     * Returns the format of the store, as far as this client knows. Blocks only while another thread uses the store.
+     *
+     * @return 3 for a store that version 0.2 has created and that is not {@linkplain #upgrade upgraded}, otherwise 4.
+     */
+    public int format()
+    {
+        return connection.withLock(() -> connection.cycle.replicas.isUpgraded() ? StoreFormat.NEWEST : StoreFormat.OLDEST);
+    }
+
+    /**
+     * Switches the store to format 4, at one position in its log, and blocks until that is durable. First checks that the replica
+     * of every node responds and supports that format. <b>This cannot be undone:</b> replicas of version 0.2 cannot serve the
+     * store afterwards. Clients of that version keep working. Idempotent.
+     *
+     * @param nodesWithoutReplica the nodes that run no {@code belay kv serve}, and therefore need not respond.
+     * @return a response whose {@link Answer#count} is 1 if this command has upgraded the store, and 0 if an earlier one has.
+     * @throws IllegalArgumentException if a name is not that of a node.
+     * @throws StoreException with {@link Result#NO_STORE} if a replica does not respond or runs an older version, in which case
+     *         nothing was changed; or with the result of any other failure.
+     */
+    public Answer upgrade(final Set<String> nodesWithoutReplica)
+    {
+        return connection.withLock(() ->
+        {
+            final Answer answer = requireDone(StoreUpgrade.run(connection, nodesWithoutReplica));
+            connection.requireUpgraded("the upgrade");
+
+            return answer;
+        });
+    }
+
     private Answer send(final Batch batch)
     {
         return connection.call(batch, 0);
     }
 
-    private Answer requireDoneOrConflict(final Answer answer)
+    private Answer requireDoneOrUnmet(final Answer answer)
     {
-        return Result.CONFLICT == answer.result() ? answer : requireDone(answer);
+        return Result.CONFLICT == answer.result() || Result.OUT_OF_BOUNDS == answer.result() ? answer : requireDone(answer);
     }
 
     private Answer requireDone(final Answer answer)
@@ -754,7 +903,8 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * Sets the handler for the responses to {@linkplain BelayStore#submit submitted} batches. By default they are discarded.
+         * Sets the handler for the responses to {@link BelayStore#submit} and {@link BelayStore#submitGet}. By default they
+         * are discarded.
          * The handler runs on whichever thread is calling the store, with the store's lock held, and must not call the store. Its
          * {@link Answer} is valid only until it returns.
          *

@@ -1,10 +1,12 @@
 package io.belay.kv;
 
-import java.util.function.Consumer;
-
 import io.belay.kv.wire.ShardLog;
 import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvResultDecoder;
 import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The duty cycle of a store client: it selects a replica, sends commands, and receives responses and pages. It reads no clock,
@@ -12,30 +14,56 @@ import org.agrona.DirectBuffer;
  */
 final class ClientCycle implements ReplicaSelector.Listener
 {
+    /** A watch may wait for hours, so it checks less often than other calls whether its replica is still the right one. */
+    private static final long WATCH_PROBE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     final ReplicaSelector replicas;
     final PendingCommands pendingCommands;
+    final ReadRequests readRequests;
+    final PendingGets pendingGets;
+    /** Serves the blocking reads. */
     final PageReader pageReader;
+    int watchCount;
     private final ShardLog log;
     private StoreReplicaConnection lastSelected;
+    private boolean hasLogOpened;
 
     ClientCycle(final ReplicaSelector replicas, final ShardLog log, final long timeoutNs, final Consumer<Answer> responseHandler)
     {
         this.replicas = replicas;
         this.log = log;
         pendingCommands = new PendingCommands(log, replicas.session, timeoutNs, responseHandler);
-        pageReader = new PageReader(replicas);
+        readRequests = new ReadRequests(replicas);
+        pendingGets = new PendingGets(replicas, readRequests, pendingCommands, timeoutNs, responseHandler);
+        pageReader = new PageReader(readRequests, () -> { });
     }
 
     /** Returns the number of messages received from replicas. */
     int doWork(final long nowNs)
     {
+        pendingCommands.pollOutcomes();
         final int count = replicas.poll(this, nowNs);
         lastSelected = null == replicas.selected() ? lastSelected : replicas.selected();
+        pendingCommands.update(replicas.isUpgraded(), replicas.presentTimestamp());
+        if (pendingCommands.isStartNeeded() && replicas.isFresh(nowNs))
+        {
+            pendingCommands.provideStart(replicas.highestTimestamp());
+        }
+
         pendingCommands.doWork(nowNs);
-        if (pendingCommands.waitedNs(nowNs) >= ReplicaSelector.PROBE_NS)
+        pendingGets.doWork(nowNs);
+        readRequests.doWork(nowNs);
+        if (pendingCommands.isStartNeeded() ||
+            Math.max(pendingCommands.waitedNs(nowNs), pendingGets.waitedNs(nowNs)) >= ReplicaSelector.PROBE_NS)
         {
             replicas.probeIfDue(nowNs);
         }
+        else if (watchCount > 0)
+        {
+            replicas.probeIfDue(nowNs, WATCH_PROBE_NS);
+        }
+
+        replicas.sendHellos();
 
         return count;
     }
@@ -52,7 +80,23 @@ final class ClientCycle implements ReplicaSelector.Listener
     /** Returns whether a command can be sent now and would get a recent start timestamp. */
     boolean isWritable(final long nowNs)
     {
-        return replicas.isFresh(nowNs) && log.open();
+        final boolean isWritable = replicas.isFresh(nowNs) && log.open();
+        hasLogOpened |= isWritable;
+
+        return isWritable;
+    }
+
+    /** Returns whether the client has ever been {@linkplain #isWritable writable}. From then on it can queue commands. */
+    boolean hasLogOpened()
+    {
+        return hasLogOpened;
+    }
+
+    /** Fails all submitted commands and gets. */
+    void failAll(final Result result)
+    {
+        pendingCommands.failAll(result);
+        pendingGets.failAll(result);
     }
 
     /**
@@ -66,16 +110,28 @@ final class ClientCycle implements ReplicaSelector.Listener
         return pendingCommands.add(batch, 0 == start ? replicas.highestTimestamp() : start);
     }
 
+    /** Queues a batch without ranges that were read. If the client has no recent timestamp, the command waits for one. */
+    long submitLater(final Batch batch, final long nowNs)
+    {
+        return pendingCommands.add(batch, replicas.isFresh(nowNs) ? replicas.highestTimestamp() : 0);
+    }
+
     @Override
     public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
     {
-        pendingCommands.onAnswer(answer);
+        pendingCommands.onAnswer(answer, nowNs);
+    }
+
+    @Override
+    public void onResult(final KvResultDecoder result, final long nowNs)
+    {
+        pendingCommands.onResult(result, nowNs);
     }
 
     @Override
     public void onPage(final DirectBuffer buffer, final int offset, final int length)
     {
-        pageReader.onPage(buffer, offset, length);
+        readRequests.onPage(buffer, offset, length);
     }
 
     @Override

@@ -1,23 +1,26 @@
 package io.belay.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.security.SecureRandom;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-
 import io.belay.client.BelayClient;
 import io.belay.kv.wire.ClientShardLog;
 import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Implements the blocking calls of a client. The calling thread takes the lock and runs the {@link ClientCycle} until the
@@ -38,7 +41,9 @@ final class Connection implements AutoCloseable
     private static final int RESEND_BYTES = 4 << 20;
     private static final String CLOSED = "this store is closed";
 
+    final ClientCycle cycle;
     final PageReader pageReader;
+    final FailureMessages failures;
     /** Held during each call, and while its page or response is being read. Fair, so that a busy thread cannot starve others. */
     final ReentrantLock lock = new ReentrantLock(true);
     private final BelayStore.Context context;
@@ -46,15 +51,21 @@ final class Connection implements AutoCloseable
     private final ReplicaSelector replicas;
     private final ClientShardLog log;
     private final PendingCommands pendingCommands;
-    private final ClientCycle cycle;
+    /** The number of calls that wait for the lock and have work to do. A thread that only waits for messages makes way. */
+    private final AtomicInteger blockedCalls = new AtomicInteger();
     private final Answer awaited = new Answer();
     private final LongPredicate isWritable;
     private final LongPredicate hasPage;
     private final LongPredicate hasWindowSpace = this::hasWindowSpace;
     private final LongPredicate hasResponse = this::hasResponse;
-    private final LongPredicate hasDelivered = this::hasDelivered;
+    private final LongPredicate mayEndBriefWait = this::mayEndBriefWait;
+    private final BooleanSupplier hasDelivered = this::hasDelivered;
+    private BooleanSupplier briefCondition;
+    private volatile boolean isWaitingBriefly;
     private long awaitedTicket;
     private int deliveredCount;
+    private boolean hasChanges;
+    private long pinCount;
     private boolean isPolling;
     private volatile boolean isClosing;
     private volatile String closeReason;
@@ -70,11 +81,36 @@ final class Connection implements AutoCloseable
         pendingCommands = cycle.pendingCommands;
         pageReader = cycle.pageReader;
         isWritable = cycle::isWritable;
-        hasPage = pageReader::pollResponse;
+        hasPage = (nowNs) -> pageReader.hasArrived();
+        failures = new FailureMessages(context, cycle, log);
     }
 
     /** Acquires {@link #lock}, or throws if the thread is interrupted. */
     void acquireLock()
+    {
+        if (tryAcquireLock(0))
+        {
+            return;
+        }
+
+        blockedCalls.incrementAndGet();
+        try
+        {
+            if (isWaitingBriefly)
+            {
+                dialer.wake();
+            }
+
+            acquireLockToWait();
+        }
+        finally
+        {
+            blockedCalls.decrementAndGet();
+        }
+    }
+
+    /** Like {@link #acquireLock}, for a thread that will only wait for messages. It does not disturb another such thread. */
+    void acquireLockToWait()
     {
         if (!tryAcquireLock(Long.MAX_VALUE))
         {
@@ -127,7 +163,7 @@ final class Connection implements AutoCloseable
         if (!await((nowNs) -> replicas.connections().stream().anyMatch((replica) -> null != replica.status()), 0,
             context.connectTimeoutNs))
         {
-            throw new StoreException(Result.NO_STORE, replicas.describeUnavailability(System.nanoTime()));
+            throw failures.noStore();
         }
     }
 
@@ -141,14 +177,18 @@ final class Connection implements AutoCloseable
             context.isRemote ? NodeAddresses.addRemoteNodes(replicas.nodes(), client) : client, cycle.lastStatus().market());
     }
 
-    private int poll(final long nowNs)
+    private void requireUsable()
     {
         if (null != closeReason || isPolling)
         {
             throw isPolling ? new IllegalStateException("an answer handler must not call its store") :
                 closeReason.isEmpty() ? new IllegalStateException(CLOSED) : new StoreException(Result.NO_DRIVER, closeReason);
         }
+    }
 
+    private int poll(final long nowNs)
+    {
+        requireUsable();
         isPolling = true;
         try
         {
@@ -206,8 +246,8 @@ final class Connection implements AutoCloseable
         catch (final TransportException ex)
         {
             closeReason = dialer.describeLoss(ex) + ". Close this store, and connect again";
-            pendingCommands.failAll(Result.NO_DRIVER);
-            if (condition == hasResponse || condition == hasDelivered)
+            cycle.failAll(Result.NO_DRIVER);
+            if (condition == hasResponse || condition == mayEndBriefWait)
             {
                 return true;
             }
@@ -223,7 +263,7 @@ final class Connection implements AutoCloseable
         {
             pendingCommands.cancel(awaitedTicket, isClosing ? Result.NO_OWNER : Result.INTERRUPTED);
         }
-        else if (condition != hasDelivered)
+        else if (condition != mayEndBriefWait)
         {
             throw isClosing ? new IllegalStateException(CLOSED) : StoreException.interrupted(null);
         }
@@ -243,14 +283,15 @@ final class Connection implements AutoCloseable
         long remainingNs = timeoutNs;
         do
         {
-            count = awaitResponsesOnce(Math.min(remainingNs, SLEEP_NS_MAX), wasOpen);
+            count = awaitResponsesOnce(remainingNs, wasOpen);
             remainingNs = timeoutNs - (System.nanoTime() - startNs);
         }
         while (0 == count && remainingNs > 0 && null == closeReason && !isClosing && !Interrupts.isPending());
 
-        return count;
+        return Math.max(0, count);
     }
 
+    /** Returns the number of responses delivered, or -1 if there was none but a watch has changes. */
     private int awaitResponsesOnce(final long timeoutNs, final boolean wasOpen)
     {
         if (Interrupts.isPending() ? !lock.tryLock() : !tryAcquireLock(Long.MAX_VALUE))
@@ -262,11 +303,12 @@ final class Connection implements AutoCloseable
         {
             if (!wasOpen || !isClosing) // A close by another thread ends this call without an error.
             {
-                await(hasDelivered, Long.MAX_VALUE, timeoutNs);
+                awaitBriefly(hasDelivered, timeoutNs);
             }
 
-            final int count = deliveredCount;
+            final int count = 0 == deliveredCount && hasChanges ? -1 : deliveredCount;
             deliveredCount = 0;
+            hasChanges = false;
 
             return count;
         }
@@ -276,9 +318,50 @@ final class Connection implements AutoCloseable
         }
     }
 
-    private boolean hasDelivered(final long nowNs)
+    private boolean hasDelivered()
     {
-        return deliveredCount > 0;
+        return deliveredCount > 0 || hasChanges;
+    }
+
+    /** Notes that a watch has a page for its next poll. */
+    void onChanges()
+    {
+        hasChanges = true;
+    }
+
+    /**
+     * Runs the duty cycle for a few milliseconds at most, until the condition is met or another call needs the lock. It ends
+     * without an error if the thread is interrupted or the client is closing.
+     */
+    void awaitBriefly(final BooleanSupplier condition, final long timeoutNs)
+    {
+        requireUsable();
+        briefCondition = condition;
+        isWaitingBriefly = true;
+        try
+        {
+            await(mayEndBriefWait, Long.MAX_VALUE, Math.min(timeoutNs, SLEEP_NS_MAX));
+        }
+        finally
+        {
+            isWaitingBriefly = false;
+        }
+    }
+
+    private boolean mayEndBriefWait(final long nowNs)
+    {
+        return briefCondition.getAsBoolean() || blockedCalls.get() > 0;
+    }
+
+    /** Sends the read requests that are queued. */
+    void sendRequests()
+    {
+        cycle.readRequests.doWork(System.nanoTime());
+    }
+
+    long timeoutNs()
+    {
+        return context.timeoutNs;
     }
 
     private boolean hasResponse(final long nowNs)
@@ -307,9 +390,33 @@ final class Connection implements AutoCloseable
         await(hasWindowSpace, Long.MAX_VALUE, Long.MAX_VALUE);
         if (!await(isWritable, 0))
         {
-            throw null == replicas.selected() ?
-                new StoreException(Result.NO_STORE, replicas.describeUnavailability(System.nanoTime())) :
-                new StoreException(Result.NO_OWNER, noOwnerMessage());
+            throw failures.notWritable();
+        }
+    }
+
+    /** Throws unless the store has format 4. What is known of the format may be old, so the replicas are asked first. */
+    void requireUpgraded(final String feature)
+    {
+        if (!replicas.isUpgraded())
+        {
+            replicas.probe(System.nanoTime());
+            if (!await((nowNs) -> null != replicas.selected() && !replicas.selected().isStatusPending(), 0))
+            {
+                throw failures.noStore();
+            }
+        }
+
+        if (!replicas.isUpgraded())
+        {
+            throw failures.unsupported(feature);
+        }
+    }
+
+    private void requireSupported(final Batch batch)
+    {
+        if (batch.needsUpgrade())
+        {
+            requireUpgraded("an add, an absolute expiry or a write that keeps a TTL");
         }
     }
 
@@ -320,9 +427,83 @@ final class Connection implements AutoCloseable
      */
     long submit(final Batch batch, final long start)
     {
+        requireSupported(batch);
         awaitWritable();
 
         return cycle.submit(batch, start);
+    }
+
+    /** Queues a batch and returns its ticket. It waits only for the first connection. The window must not be full. */
+    long submitWithoutWaiting(final Batch batch)
+    {
+        if (!cycle.hasLogOpened())
+        {
+            return submit(batch, 0);
+        }
+
+        requireUsable();
+        requireSupported(batch);
+
+        return cycle.submitLater(batch, System.nanoTime());
+    }
+
+    /** Queues a get and returns its ticket, or {@link BelayStore#TRY_LATER}. */
+    long submitGet(final byte[] key)
+    {
+        requireUsable();
+
+        return cycle.pendingGets.isFull() ? BelayStore.TRY_LATER : cycle.pendingGets.add(key.clone());
+    }
+
+    long nextPinId()
+    {
+        return ++pinCount;
+    }
+
+    long submitPin(final long pinId, final long timestamp, final long durationMs)
+    {
+        awaitWritable();
+
+        return pendingCommands.addPin(pinId, timestamp, durationMs, false);
+    }
+
+    /** Appends a KvPin without waiting for its result, unless that would have to wait for a node. Returns whether it did. */
+    boolean trySendPin(final long pinId, final long timestamp, final long durationMs)
+    {
+        final StoreReplicaConnection replica = replicas.selected();
+        if (null != closeReason || isPolling || isFull() || !replicas.isUpgraded() || null == replica ||
+            !replica.status().isOwner() || !log.open())
+        {
+            return false;
+        }
+
+        pendingCommands.addPin(pinId, timestamp, durationMs, true);
+        pendingCommands.send();
+
+        return true;
+    }
+
+    long submitUpgrade()
+    {
+        awaitWritable();
+
+        return pendingCommands.addUpgrade();
+    }
+
+    Watch watch(final Range range, final long timestamp)
+    {
+        requireUsable();
+        requireUpgraded("a watch");
+        if (cycle.watchCount >= StoreFormat.WATCHES_MAX)
+        {
+            throw new StoreException(Result.TOO_LARGE, "this client has " + StoreFormat.WATCHES_MAX + " open watches already: " +
+                "close some, or watch a prefix instead of single keys");
+        }
+
+        final Watch watch = new Watch(this, range, timestamp);
+        sendRequests();
+
+        return watch;
     }
 
     long submitResend(final byte[] command)
@@ -342,10 +523,18 @@ final class Connection implements AutoCloseable
     /** Completes the read that {@link PageReader#begin} has started, and returns the timestamp at which its page was read. */
     long fetch(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
+        requireUsable();
         pageReader.request(mode, timestamp, from, to);
-        if (!await(hasPage, ReplicaSelector.PROBE_NS))
+        try
         {
-            throw readTimeout();
+            if (!await(hasPage, ReplicaSelector.PROBE_NS))
+            {
+                throw failures.readTimeout();
+            }
+        }
+        finally
+        {
+            pageReader.cancel();
         }
 
         return pageReader.open(timestamp);
@@ -371,8 +560,7 @@ final class Connection implements AutoCloseable
     {
         if (answer.ticket() == awaitedTicket)
         {
-            awaited.reset(answer.ticket(), answer.result(), answer.timestamp(), answer.count()).key(answer.key())
-                .command(answer.command());
+            awaited.set(answer);
             awaitedTicket = 0;
         }
         else
@@ -384,7 +572,7 @@ final class Connection implements AutoCloseable
 
     int inFlight()
     {
-        return pendingCommands.count();
+        return pendingCommands.count() + cycle.pendingGets.count();
     }
 
     /** Returns the status of each replica by node name or address, with null for a replica that does not respond. */
@@ -401,44 +589,39 @@ final class Connection implements AutoCloseable
             }
         }
 
-        final Map<String, CopyStatus> all = new TreeMap<>();
+        return byNode(StoreReplicaConnection::status);
+    }
+
+    /** Like {@link #status}, with the statistics. */
+    Map<String, ReplicaStatistics> statistics()
+    {
+        status(); // A replica sends statistics only to a client that has a session.
+        final List<StoreReplicaConnection> responding =
+            replicas.connections().stream().filter((replica) -> !replica.isStatusPending()).toList();
+        responding.forEach((replica) -> replica.requestStatistics(System.nanoTime()));
+        await((nowNs) -> responding.stream().allMatch(StoreReplicaConnection::hasStatistics), Long.MAX_VALUE, STATUS_NS);
+
+        return byNode(StoreReplicaConnection::statistics);
+    }
+
+    /** Returns the names of all nodes of the cluster, as a replica has reported them. */
+    List<String> nodeNames()
+    {
+        return replicas.nodes().stream().map(NodeAddresses::node).toList();
+    }
+
+    private <T> Map<String, T> byNode(final Function<StoreReplicaConnection, T> report)
+    {
+        final Map<String, T> all = new TreeMap<>();
         for (final StoreReplicaConnection replica : replicas.connections())
         {
             final String name = null != replica.status() ? replica.status().node() : replicas.nodes().stream()
                 .filter((node) -> replica.nodeOrAddress.equals(node.store())).map(NodeAddresses::node).findFirst()
                 .orElse(replica.nodeOrAddress);
-            all.put(name, replica.isAlive(System.nanoTime()) ? replica.status() : all.get(name));
+            all.put(name, replica.isAlive(System.nanoTime()) ? report.apply(replica) : all.get(name));
         }
 
         return all;
-    }
-
-    private String within()
-    {
-        return inMs(context.timeoutNs);
-    }
-
-    private static String inMs(final long ns)
-    {
-        return " within " + TimeUnit.NANOSECONDS.toMillis(ns) + " ms";
-    }
-
-    private String noOwnerMessage()
-    {
-        return "no node has accepted appends to market '" + cycle.lastStatus().market() + "'" + within() +
-            (log.lastError().isEmpty() ? ": check 'belay status'" : ": " + log.lastError());
-    }
-
-    private StoreException readTimeout()
-    {
-        final StoreReplicaConnection replica = replicas.selected();
-
-        return null == replica ? new StoreException(Result.NO_STORE, replicas.describeUnavailability(System.nanoTime())) :
-            new StoreException(Result.NO_OWNER, "the replica at node '" + replica.status().node() + "' could not confirm" +
-                within() + " that it is up to date, because no read barrier was committed in market '" +
-                replica.status().market() + "'" +
-                (replica.status().trouble().isEmpty() ? "" : ": it " + replica.status().trouble()) +
-                ". Check 'belay status'; possibly stale reads (applied) are still available");
     }
 
     /** Creates the exception for a response whose result is not DONE. */
@@ -460,34 +643,12 @@ final class Connection implements AutoCloseable
         lock.lock(); // Not interruptible, because an interrupt must not replace the command's result.
         try
         {
-            return new StoreException(answer.result(), explain(answer), answer.command(), null);
+            return failures.of(answer, closeReason);
         }
         finally
         {
             lock.unlock();
         }
-    }
-
-    private String explain(final Answer answer)
-    {
-        final String key = new String(answer.key(), UTF_8);
-
-        return switch (answer.result())
-        {
-            case CONFLICT -> "the transaction could not commit" + within() + " because other clients changed data that it " +
-                "read, most recently key '" + key + "'";
-            case COMPACTED -> "the command started before the compaction limit and has changed nothing: run it again";
-            case FULL -> "store '" + context.store + "' is full and accepts only deletes. Old and deleted values use space " +
-                "until they are compacted: discard all history with 'belay kv compact --at now', or raise belay.kv." +
-                context.store + ".size on all nodes and restart the replicas";
-            case TOO_LARGE -> "the command is too large and has changed nothing: at key '" + key + "' its ranges contain too " +
-                "many keys, or it replaces too many bytes. Split the command";
-            case UNKNOWN -> "outcome unknown, the command may or may not have been applied: " + (0 != answer.timestamp() ?
-                "compaction has removed its result. Read its keys to find out" : null != closeReason ? closeReason :
-                null == replicas.selected() ? replicas.describeUnavailability(System.nanoTime()) : noOwnerMessage());
-            case NO_DRIVER -> closeReason;
-            default -> noOwnerMessage();
-        };
     }
 
     @Override
@@ -507,7 +668,7 @@ final class Connection implements AutoCloseable
                 if (!Thread.interrupted())
                 {
                     throw new IllegalStateException("the store cannot be closed yet: another thread's call or answer handler " +
-                        "has not returned" + inMs(CLOSE_TIMEOUT_NS) + ". Close it again later");
+                        "has not returned" + FailureMessages.within(CLOSE_TIMEOUT_NS) + ". Close it again later");
                 }
 
                 wasInterrupted = true;
@@ -533,7 +694,7 @@ final class Connection implements AutoCloseable
                 pendingCommands.send();
             }
 
-            pendingCommands.failAll(Result.NO_OWNER);
+            cycle.failAll(Result.NO_OWNER);
         }
         finally
         {

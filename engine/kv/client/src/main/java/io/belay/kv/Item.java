@@ -79,7 +79,8 @@ public final class Item
     }
 
     /**
-     * Returns when this version expires.
+     * Returns when this version expires. A TTL is a minimum in real time, so a failover or a change of the owner's clock can move
+     * this timestamp.
      *
      * @return the first {@linkplain Timestamps timestamp} at which the key has no value, or 0 if it has no TTL or a transaction
      *         has read its own uncommitted write.

@@ -1,47 +1,44 @@
 package io.belay.kv;
 
-import java.util.Arrays;
-import java.util.function.Consumer;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.belay.client.Market;
 import io.belay.kv.wire.CommandBundle;
+import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.ShardLog;
 import io.belay.sbe.kv.KvAnswerDecoder;
-import io.belay.sbe.kv.KvCode;
-import io.belay.sbe.kv.KvCommandDecoder;
-import io.belay.sbe.kv.KvCommandEncoder;
-import io.belay.sbe.kv.KvUpkeepEncoder;
-import io.belay.sbe.kv.MessageHeaderDecoder;
-import io.belay.sbe.kv.MessageHeaderEncoder;
-import io.belay.sbe.kv.UpkeepKind;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import io.belay.wire.MessageGuard;
+import io.belay.sbe.kv.KvResultDecoder;
+import io.belay.sbe.kv.ResultCode;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The commands of a client that are waiting for a response. A command is appended again if its append failed or has an unknown
  * outcome, or if the replica applied it without responding, for example because the client had no session there. Retries are safe
  * because the store deduplicates commands. This class reads no clock and does not use Aeron.
+ * <p>
+ * From format 4 each attempt names the preceding command that has no response yet. The store applies the attempt only if it has
+ * decided that one, so commands take effect in the order of submission whichever appends are lost.
  */
 final class PendingCommands implements ShardLog.Listener
 {
     static final int WINDOW = 1024;
+    /** How long a command that is applied waits for the outcome of its append, which states W and normally arrives first. */
+    static final long OUTCOME_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final int RETAINED_BUFFER_BYTES_MAX = 16 << 10;
-
-    private final Slot[] slots = new Slot[WINDOW];
+    private final PendingCommand[] slots = new PendingCommand[WINDOW];
     /** Maps the sequence of each append that has no outcome yet to the ticket of its first command. */
     private final Long2LongHashMap ticketsBySequence = new Long2LongHashMap(0);
     private final CommandBundle commandBundle = new CommandBundle();
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final KvCommandEncoder encoder = new KvCommandEncoder();
-    private final Answer answer = new Answer();
+    private final UnsafeBuffer field = new UnsafeBuffer(0, 0);
+    private final FrameEncoder encoder;
     private final ShardLog log;
-    private final long session;
     private final long timeoutNs;
     private final Consumer<Answer> handler;
     private long oldest = 1;
@@ -49,39 +46,38 @@ final class PendingCommands implements ShardLog.Listener
     /** The first ticket whose timeout has not started. A timeout starts in the next {@link #doWork}, when the caller waits. */
     private long firstUntimed = 1;
     private int pendingCount;
+    private int backgroundCount;
     private int dueCount;
+    private int decidedCount;
     private int lengthMax;
-
-    private static final class Slot
-    {
-        private ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(0);
-        private int length;
-        private long ticket;
-        private long start;
-        private long sinceNs;
-        private long sequence;
-        private long txid;
-        /** The number of appends with the current start timestamp that may be in the log. */
-        private int attempts;
-        private boolean isPending;
-        private boolean isDue;
-        private boolean isStartIndependent;
-        private boolean isBatchable;
-        private boolean wasRefused;
-    }
+    private long appendCount;
+    private long presentTimestamp;
+    private boolean isUpgraded;
+    private boolean isStartNeeded;
 
     PendingCommands(final ShardLog log, final long session, final long timeoutNs, final Consumer<Answer> handler)
     {
         this.log = log;
-        this.session = session;
         this.timeoutNs = timeoutNs;
         this.handler = handler;
-        Arrays.setAll(slots, (i) -> new Slot());
+        encoder = new FrameEncoder(session);
+        Arrays.setAll(slots, (i) -> new PendingCommand());
     }
 
-    private Slot slot(final long ticket)
+    private PendingCommand slot(final long ticket)
     {
         return slots[(int)ticket & (WINDOW - 1)];
+    }
+
+    /**
+     * Takes note of what the replicas have reported.
+     *
+     * @param timestamp a recent timestamp of the store.
+     */
+    void update(final boolean isUpgradedNow, final long timestamp)
+    {
+        isUpgraded = isUpgradedNow;
+        presentTimestamp = timestamp;
     }
 
     boolean isFull()
@@ -89,9 +85,20 @@ final class PendingCommands implements ShardLog.Listener
         return next - oldest >= WINDOW;
     }
 
+    /** Returns the number of responses that the handler has yet to receive. */
     int count()
     {
-        return pendingCount;
+        return pendingCount - backgroundCount;
+    }
+
+    long lastTicket()
+    {
+        return next - 1;
+    }
+
+    boolean isCompleteUpTo(final long ticket)
+    {
+        return oldest > ticket;
     }
 
     /** Returns how long the oldest command has been waiting, or 0 if there is none. */
@@ -101,67 +108,82 @@ final class PendingCommands implements ShardLog.Listener
     }
 
     /**
-     * Queues a command and returns its ticket, as do the next two methods. The window must not be full, and the log must be open.
+     * Queues a command and returns its ticket, as do the next methods. The window must not be full, and the log must have been
+     * open at some time.
+     *
+     * @param start the start timestamp, or 0 to hold the command back until {@link #provideStart} is called.
      */
     long add(final Batch batch, final long start)
     {
-        batch.encode(encoder.wrapAndApplyHeader(slot(next).bytes, 0, header).session(session).ticket(next).client(session)
-            .sequence(next).start(start));
+        final PendingCommand slot = nextSlot();
+        encoder.encodeBatch(slot, batch, isUpgraded, lengthMax);
+        encoder.setStart(slot, start);
+        slot.needsStart = 0 == start;
+        isStartNeeded |= slot.needsStart;
 
-        return enqueue(encoder.limit(), start, batch, 0);
+        return enqueue(slot);
     }
 
     long addResend(final byte[] command)
     {
-        final MutableDirectBuffer bytes = slot(next).bytes;
-        bytes.putBytes(0, command);
-        if (Defect.NONE != MessageGuard.check(bytes, 0, command.length) ||
-            KvCommandDecoder.TEMPLATE_ID != Entry.templateId(bytes, 0))
+        final PendingCommand slot = nextSlot();
+        encoder.encodeResend(slot, command);
+        slot.attemptsInDoubt = 1;
+        if (slot.isTransaction && !isUpgraded)
         {
-            throw new IllegalArgumentException("these " + command.length + " bytes are not a valid store command");
+            throw new IllegalArgumentException("the command has format 4, so it was not sent to this store, which has format 3");
         }
 
-        encoder.wrapAndApplyHeader(bytes, 0, header).session(session).ticket(next);
-        final long start = new KvCommandDecoder().wrapAndApplyHeader(bytes, 0, new MessageHeaderDecoder()).start();
-
-        return enqueue(command.length, start, null, 1);
+        return enqueue(slot);
     }
 
     long addCompaction(final long limit)
     {
-        final KvUpkeepEncoder upkeep = new KvUpkeepEncoder().wrapAndApplyHeader(slot(next).bytes, 0, header).session(session)
-            .ticket(next).number(limit).kind(UpkeepKind.COMPACT);
+        final PendingCommand slot = nextSlot();
+        encoder.encodeCompaction(slot, limit);
 
-        return enqueue(upkeep.limit(), 0, null, 0);
+        return enqueue(slot);
     }
 
-    /**
-     * Takes the next slot, into which the command has been encoded.
-     *
-     * @param batch the source of the command, or null if only its bytes are available.
-     */
-    private long enqueue(final int length, final long start, final Batch batch, final int attempts)
+    /** @param durationMs 0 to release the pin. */
+    long addPin(final long pinId, final long timestamp, final long durationMs, final boolean isBackground)
+    {
+        final PendingCommand slot = nextSlot();
+        encoder.encodePin(slot, pinId, timestamp, durationMs);
+        slot.isBackground = isBackground;
+
+        return enqueue(slot);
+    }
+
+    long addUpgrade()
+    {
+        final PendingCommand slot = nextSlot();
+        encoder.encodeUpgrade(slot);
+
+        return enqueue(slot);
+    }
+
+    private PendingCommand nextSlot()
     {
         assert !isFull() : "ticket " + next + " overwrites " + oldest + " in a window of " + WINDOW;
 
-        final Slot slot = slot(next);
         lengthMax = log.lengthMax();
-        if (length > lengthMax)
+
+        return slot(next).reset(next);
+    }
+
+    private long enqueue(final PendingCommand slot)
+    {
+        if (slot.length > lengthMax)
         {
-            slot.bytes = new ExpandableArrayBuffer(0);
-            throw new IllegalArgumentException("a command of " + length + " bytes is too long: the limit is " + lengthMax +
+            slot.releaseLargeBuffer();
+            throw new IllegalArgumentException("a command of " + slot.length + " bytes is too long: the limit is " + lengthMax +
                 ", set by belay.frame.length.max (at most 1m). Split the command, or store a smaller value");
         }
 
-        slot.length = length;
-        slot.ticket = next;
-        slot.start = start;
-        slot.attempts = attempts;
-        slot.isStartIndependent = null != batch && batch.isStartIndependent();
-        slot.isBatchable = null != batch && batch.isBatchable();
-        slot.wasRefused = false;
         slot.isPending = true;
         pendingCount++;
+        backgroundCount += slot.isBackground ? 1 : 0;
         markDue(slot);
         next++;
         // Otherwise the command is buffered until the next doWork, so that others can share its frame.
@@ -173,7 +195,25 @@ final class PendingCommands implements ShardLog.Listener
         return slot.ticket;
     }
 
-    private void markDue(final Slot slot)
+    /** Returns whether commands are held back for lack of a start timestamp. */
+    boolean isStartNeeded()
+    {
+        return isStartNeeded;
+    }
+
+    void provideStart(final long start)
+    {
+        isStartNeeded = false;
+        for (long ticket = oldest; ticket < next; ticket++)
+        {
+            if (slot(ticket).isPending && slot(ticket).needsStart)
+            {
+                encoder.setStart(slot(ticket), start);
+            }
+        }
+    }
+
+    private void markDue(final PendingCommand slot)
     {
         slot.sequence = 0;
         slot.txid = 0;
@@ -186,7 +226,8 @@ final class PendingCommands implements ShardLog.Listener
     {
         for (long ticket = oldest; dueCount > 0 && ticket < next; ticket++)
         {
-            if (slot(ticket).isDue && !append(ticket))
+            final PendingCommand slot = slot(ticket);
+            if (slot.isDue && (slot.needsStart || (slot.mustBeOldest && ticket != oldest) || !append(ticket)))
             {
                 return;
             }
@@ -206,9 +247,12 @@ final class PendingCommands implements ShardLog.Listener
         ticketsBySequence.put(sequence, first);
         for (long ticket = first; ticket < first + count; ticket++)
         {
-            slot(ticket).sequence = sequence;
-            slot(ticket).attempts++;
-            slot(ticket).isDue = false;
+            final PendingCommand slot = slot(ticket);
+            slot.sequence = sequence;
+            slot.appendNumber = ++appendCount;
+            slot.attempt++;
+            slot.attemptsInDoubt++;
+            slot.isDue = false;
             dueCount--;
         }
 
@@ -219,16 +263,38 @@ final class PendingCommands implements ShardLog.Listener
     private int fillBundle(final long first)
     {
         commandBundle.clear();
-        for (long ticket = first; dueCount > 1 && ticket < next; ticket++)
+        for (long ticket = first; ticket < next && slot(ticket).isDue && !slot(ticket).needsStart; ticket++)
         {
-            final Slot slot = slot(ticket);
-            if (!slot.isDue || !slot.isBatchable || !commandBundle.add(slot.bytes, slot.length, lengthMax))
+            final PendingCommand slot = slot(ticket);
+            encoder.setAttempt(slot, slot.isOrdered ? predecessorOf(slot) : null, presentTimestamp);
+            if (1 == dueCount || !slot.isBatchable || !commandBundle.add(slot.bytes, slot.length, lengthMax))
             {
                 break;
             }
         }
 
         return Math.max(1, commandBundle.count());
+    }
+
+    /** Returns the last command before this one that has no response yet, or null. */
+    private PendingCommand predecessorOf(final PendingCommand slot)
+    {
+        for (long ticket = slot.ticket - 1; ticket >= oldest; ticket--)
+        {
+            final PendingCommand earlier = slot(ticket);
+            if (earlier.isPending && earlier.isOrdered && !earlier.isDecided)
+            {
+                return earlier;
+            }
+        }
+
+        return null;
+    }
+
+    /** Receives the outcomes of appends. It should precede the poll for responses, which then need not wait for them. */
+    void pollOutcomes()
+    {
+        log.poll(this);
     }
 
     void doWork(final long nowNs)
@@ -238,19 +304,26 @@ final class PendingCommands implements ShardLog.Listener
             slot(firstUntimed).sinceNs = nowNs;
         }
 
-        log.poll(this);
+        for (long ticket = oldest; decidedCount > 0 && ticket < next; ticket++)
+        {
+            if (slot(ticket).isPending && slot(ticket).isDecided && nowNs - slot(ticket).decidedNs >= OUTCOME_WAIT_NS)
+            {
+                complete(slot(ticket));
+            }
+        }
+
         while (waitedNs(nowNs) - timeoutNs >= graceNs(slot(oldest)))
         {
-            fail(slot(oldest), Result.NO_OWNER);
+            fail(slot(oldest), slot(oldest).needsStart ? Result.NO_STORE : Result.NO_OWNER);
         }
 
         send();
     }
 
     /** Extends the timeout briefly if one more rejection would prove that the command had no effect, which avoids UNKNOWN. */
-    private long graceNs(final Slot slot)
+    private long graceNs(final PendingCommand slot)
     {
-        return slot.wasRefused && 1 == slot.attempts ? timeoutNs / 10 : 0;
+        return slot.wasRefused && 1 == slot.attemptsInDoubt ? timeoutNs / 10 : 0;
     }
 
     /**
@@ -272,14 +345,18 @@ final class PendingCommands implements ShardLog.Listener
         fail(slot(ticket), unsentResult);
     }
 
-    private void fail(final Slot slot, final Result unsentResult)
+    private void fail(final PendingCommand slot, final Result unsentResult)
     {
-        answer.reset(slot.ticket, 0 == slot.attempts ? unsentResult : Result.UNKNOWN, 0, 0);
+        if (!slot.isDecided)
+        {
+            slot.answer.reset(slot.ticket, 0 == slot.attemptsInDoubt ? unsentResult : Result.UNKNOWN, 0, 0);
+        }
+
         complete(slot);
     }
 
     @Override
-    public void onOutcome(final long sequence, final long txid)
+    public void onOutcome(final long sequence, final long txid, final int w)
     {
         final long first = ticketsBySequence.remove(sequence);
         for (long ticket = Math.max(first, oldest); 0 != first &&
@@ -287,25 +364,26 @@ final class PendingCommands implements ShardLog.Listener
         {
             if (slot(ticket).sequence == sequence)
             {
-                onOutcome(slot(ticket), txid);
+                onOutcome(slot(ticket), txid, w);
             }
         }
     }
 
-    private void onOutcome(final Slot slot, final long txid)
+    private void onOutcome(final PendingCommand slot, final long txid, final int w)
     {
-        assert slot.attempts > 0 : "ticket " + slot.ticket + " has an outcome, but was not sent";
+        assert slot.attemptsInDoubt > 0 : "ticket " + slot.ticket + " has an outcome, but was not sent";
 
         slot.sequence = 0;
         slot.txid = txid;
-        if (ShardLog.REFUSED == txid)
+        slot.w = w;
+        if (slot.isDecided)
         {
-            slot.wasRefused = true;
-            slot.attempts--;
+            complete(slot);
         }
-
-        if (txid <= 0)
+        else if (txid <= 0)
         {
+            slot.wasRefused |= ShardLog.REFUSED == txid;
+            slot.attemptsInDoubt -= ShardLog.REFUSED == txid ? 1 : 0;
             markDue(slot);
         }
     }
@@ -314,7 +392,7 @@ final class PendingCommands implements ShardLog.Listener
     {
         for (long ticket = oldest; ticket < next; ticket++)
         {
-            final Slot slot = slot(ticket);
+            final PendingCommand slot = slot(ticket);
             if (slot.isPending && 0 != slot.txid && slot.txid <= txid)
             {
                 markDue(slot);
@@ -322,58 +400,133 @@ final class PendingCommands implements ShardLog.Listener
         }
     }
 
-    void onAnswer(final KvAnswerDecoder response)
+    void onAnswer(final KvAnswerDecoder response, final long nowNs)
     {
-        final Slot slot = slot(response.ticket());
-        if (!slot.isPending || slot.ticket != response.ticket() || slot.start != response.start())
+        final PendingCommand slot = slotAwaiting(response.ticket(), response.start());
+        if (null != slot && decide(slot, Result.of(response.code()), response.timestamp(), response.count()))
+        {
+            response.wrapKey(field);
+            setKey(slot);
+            onDecided(slot, nowNs);
+        }
+    }
+
+    void onResult(final KvResultDecoder response, final long nowNs)
+    {
+        final PendingCommand slot = slotAwaiting(response.ticket(), response.start());
+        if (null != slot && ResultCode.OUT_OF_ORDER == response.code())
+        {
+            onOutOfOrder(slot, response.attempt());
+        }
+        else if (null != slot && decide(slot, Result.of(response.code()), response.timestamp(), response.count()))
+        {
+            response.wrapKey(field);
+            setKey(slot);
+            response.wrapSums(field);
+            for (int offset = 0; offset + Long.BYTES <= field.capacity(); offset += Long.BYTES)
+            {
+                slot.answer.addSum(field.getLong(offset, LITTLE_ENDIAN));
+            }
+
+            onDecided(slot, nowNs);
+        }
+    }
+
+    private PendingCommand slotAwaiting(final long ticket, final long start)
+    {
+        final PendingCommand slot = slot(ticket);
+
+        return slot.isPending && !slot.isDecided && slot.ticket == ticket && slot.start == start ? slot : null;
+    }
+
+    /** Sends the command again, preceded by the earlier ones whose appends it has overtaken. The attempt had no effect. */
+    private void onOutOfOrder(final PendingCommand slot, final int attempt)
+    {
+        if (attempt != slot.attempt || slot.isDue)
         {
             return;
         }
 
-        final boolean isCompacted = KvCode.COMPACTED == response.code();
-        if (isCompacted && 1 == slot.attempts && slot.isStartIndependent)
+        slot.attemptsInDoubt--;
+        markDue(slot);
+        for (PendingCommand earlier = predecessorOf(slot); null != earlier && !earlier.isDue &&
+            earlier.appendNumber < slot.appendNumber; earlier = predecessorOf(earlier))
         {
-            slot.start = response.timestamp();
-            slot.attempts = 0;
-            encoder.wrapAndApplyHeader(slot.bytes, 0, header).start(slot.start);
+            markDue(earlier);
+        }
+    }
+
+    /** Records a response and returns true, or gives the command a new start timestamp and returns false. */
+    private boolean decide(final PendingCommand slot, final Result result, final long timestamp, final long count)
+    {
+        final boolean isStartRejected = 0 != slot.start && (Result.COMPACTED == result || Result.FUTURE == result);
+        if (isStartRejected && Result.COMPACTED == result && 1 == slot.attemptsInDoubt && slot.isStartIndependent)
+        {
+            encoder.setStart(slot, timestamp);
+            slot.attemptsInDoubt = 0;
             markDue(slot);
-            return;
+
+            return false;
         }
 
         // An earlier attempt may have been applied, and compaction may have removed its result.
-        final Result result = isCompacted && slot.attempts > 1 ? Result.UNKNOWN : Result.of(response.code());
-        answer.reset(slot.ticket, result, response.timestamp(), response.count());
-        if (response.keyLength() > 0)
-        {
-            final byte[] key = new byte[response.keyLength()];
-            response.getKey(key, 0, key.length);
-            answer.key(key);
-        }
+        slot.answer.reset(slot.ticket, isStartRejected && slot.attemptsInDoubt > 1 ? Result.UNKNOWN : result, timestamp, count);
 
-        complete(slot);
+        return true;
     }
 
-    private void complete(final Slot slot)
+    private void setKey(final PendingCommand slot)
+    {
+        if (field.capacity() > 0)
+        {
+            slot.answer.key(Keys.copy(field));
+        }
+    }
+
+    private void onDecided(final PendingCommand slot, final long nowNs)
+    {
+        if (slot.answer.isDone() && 0 != slot.sequence)
+        {
+            slot.isDecided = true;
+            slot.decidedNs = nowNs;
+            decidedCount++;
+        }
+        else
+        {
+            complete(slot);
+        }
+    }
+
+    private void complete(final PendingCommand slot)
     {
         assert slot.isPending && slot.ticket >= oldest && slot.ticket < next :
             "ticket " + slot.ticket + " completes twice, or is outside the window " + oldest + " to " + (next - 1);
 
-        if (Result.UNKNOWN == answer.result() && 0 != slot.start)
+        if (slot.answer.isDone())
         {
-            answer.command(Arrays.copyOf(slot.bytes.byteArray(), slot.length));
+            slot.answer.w(slot.txid > 0 ? slot.w : 1);
+        }
+        else if (Result.UNKNOWN == slot.answer.result() && 0 != slot.start)
+        {
+            slot.answer.command(Arrays.copyOf(slot.bytes.byteArray(), slot.length));
         }
 
         slot.sequence = 0;
         dueCount -= slot.isDue ? 1 : 0;
+        decidedCount -= slot.isDecided ? 1 : 0;
+        backgroundCount -= slot.isBackground ? 1 : 0;
         slot.isDue = false;
         slot.isPending = false;
-        slot.bytes = slot.length > RETAINED_BUFFER_BYTES_MAX ? new ExpandableArrayBuffer(0) : slot.bytes;
+        slot.releaseLargeBuffer();
         pendingCount--;
         while (oldest < next && !slot(oldest).isPending)
         {
             oldest++;
         }
 
-        handler.accept(answer);
+        if (!slot.isBackground)
+        {
+            handler.accept(slot.answer);
+        }
     }
 }

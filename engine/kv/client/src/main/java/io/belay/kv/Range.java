@@ -77,6 +77,30 @@ public final class Range
     }
 
     /**
+     * Returns the range that contains only one key, for example to watch it.
+     *
+     * @param key the key.
+     * @return the range.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
+     */
+    public static Range key(final byte[] key)
+    {
+        return of(Keys.checked(key), successor(key));
+    }
+
+    /**
+     * Returns the range that contains only one key, which is encoded as UTF-8.
+     *
+     * @param key the key.
+     * @return the range.
+     * @throws IllegalArgumentException if the key is empty or longer than 500 bytes.
+     */
+    public static Range key(final String key)
+    {
+        return key(key.getBytes(UTF_8));
+    }
+
+    /**
      * Returns the range of all keys that begin with a prefix.
      *
      * @param prefix the prefix; empty for all keys.

@@ -2,6 +2,8 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.agrona.collections.MutableLong;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -76,6 +78,21 @@ public abstract class Reads
     public final boolean exists(final String key)
     {
         return exists(key.getBytes(UTF_8));
+    }
+
+    /**
+     * Counts the keys of a range, as of one timestamp. The keys are fetched and discarded, so the time grows with their number.
+     *
+     * @param range the range to count; its limit applies.
+     * @return the number of keys that have a value.
+     * @throws StoreException if the read fails.
+     */
+    public final long count(final Range range)
+    {
+        final MutableLong count = new MutableLong();
+        scanRange(range.keysOnly(), false, (item) -> count.incrementAndGet() > 0);
+
+        return count.get();
     }
 
     /**

@@ -1,17 +1,12 @@
 package io.belay.kv;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvReplicaInfoDecoder;
+import io.belay.sbe.kv.KvResultDecoder;
+import io.belay.sbe.kv.KvStatisticsDecoder;
 import io.belay.sbe.kv.KvStatusDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.transport.MessageHandler;
@@ -21,6 +16,15 @@ import io.belay.wire.MessageGuard;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tracks the replicas that a client knows and selects the one to use. It prefers the replica on the owner's node, which learns of
@@ -45,6 +49,7 @@ final class ReplicaSelector implements AutoCloseable
     private final MessageHandler onMessage = this::onMessage;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvAnswerDecoder answer = new KvAnswerDecoder();
+    private final KvResultDecoder result = new KvResultDecoder();
     private final ExpandableArrayBuffer hello = new ExpandableArrayBuffer();
     private List<NodeAddresses> nodes = List.of();
     private Listener listener;
@@ -54,6 +59,8 @@ final class ReplicaSelector implements AutoCloseable
     private long probedNs;
     private long timestampReceivedNs;
     private long highestTimestamp;
+    private long reportedPresent;
+    private boolean isUpgraded;
 
     /** Discovers replicas and connects to them. */
     interface Dialer
@@ -75,6 +82,8 @@ final class ReplicaSelector implements AutoCloseable
     interface Listener
     {
         void onAnswer(KvAnswerDecoder answer, long nowNs);
+
+        void onResult(KvResultDecoder result, long nowNs);
 
         void onPage(DirectBuffer buffer, int offset, int length);
 
@@ -110,12 +119,18 @@ final class ReplicaSelector implements AutoCloseable
             probe(nowNs);
         }
 
+        sendHellos();
+
+        return count;
+    }
+
+    /** Sends the requests for a status that are due. */
+    void sendHellos()
+    {
         for (int i = 0; i < connections.size(); i++)
         {
             connections.get(i).sendHelloIfDue(hello, session, connections.get(i) == selected);
         }
-
-        return count;
     }
 
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
@@ -126,6 +141,20 @@ final class ReplicaSelector implements AutoCloseable
             observeTimestamp(answer.wrapAndApplyHeader(buffer, offset, header).timestamp());
             timestampReceivedNs = nowNs;
             listener.onAnswer(answer, nowNs);
+        }
+        else if (KvResultDecoder.TEMPLATE_ID == template)
+        {
+            observeTimestamp(result.wrapAndApplyHeader(buffer, offset, header).timestamp());
+            timestampReceivedNs = nowNs;
+            listener.onResult(result, nowNs);
+        }
+        else if (KvReplicaInfoDecoder.TEMPLATE_ID == template)
+        {
+            polled.onInfo(new KvReplicaInfoDecoder().wrapAndApplyHeader(buffer, offset, header));
+        }
+        else if (KvStatisticsDecoder.TEMPLATE_ID == template)
+        {
+            polled.onStatistics(ReplicaStatistics.of(new KvStatisticsDecoder().wrapAndApplyHeader(buffer, offset, header)));
         }
         else if (KvPageDecoder.TEMPLATE_ID == template)
         {
@@ -149,9 +178,11 @@ final class ReplicaSelector implements AutoCloseable
 
         nodes = NodeAddresses.parse(decoder.nodes());
         polled.onStatus(status);
+        isUpgraded |= polled.format() > StoreFormat.OLDEST;
         if (polled == selected && status.isReady())
         {
             observeTimestamp(status.timestamp());
+            reportedPresent = polled.presentTimestamp();
             timestampReceivedNs = nowNs;
             listener.onApplied(status.txid());
         }
@@ -177,14 +208,25 @@ final class ReplicaSelector implements AutoCloseable
 
     private boolean isUsable(final StoreReplicaConnection connection)
     {
-        return connection.isAlive(nowNs) && connection.status().isReady() &&
+        return connection.isAlive(nowNs) && connection.status().isReady() && !isOutdated(connection) &&
             (null == pinned || pinned.equals(connection.status().node()));
+    }
+
+    /** A replica of release 4599dc31 skips the frames of format 4, so its data is wrong once the store is upgraded. */
+    private boolean isOutdated(final StoreReplicaConnection connection)
+    {
+        return isUpgraded && !connection.hasInfo();
     }
 
     /** Probes all replicas, unless that was done within the last {@link #PROBE_NS}. */
     void probeIfDue(final long timeNs)
     {
-        if (timeNs - probedNs >= PROBE_NS)
+        probeIfDue(timeNs, PROBE_NS);
+    }
+
+    void probeIfDue(final long timeNs, final long intervalNs)
+    {
+        if (timeNs - probedNs >= intervalNs)
         {
             probe(timeNs);
         }
@@ -233,6 +275,18 @@ final class ReplicaSelector implements AutoCloseable
         return highestTimestamp;
     }
 
+    /** Returns a lower bound of the next commit timestamp, which is as recent as the last response. */
+    long presentTimestamp()
+    {
+        return Math.max(highestTimestamp, reportedPresent);
+    }
+
+    /** Returns whether any replica has reported format 4 or later. */
+    boolean isUpgraded()
+    {
+        return isUpgraded;
+    }
+
     void observeTimestamp(final long timestamp)
     {
         highestTimestamp = Math.max(highestTimestamp, timestamp);
@@ -251,13 +305,18 @@ final class ReplicaSelector implements AutoCloseable
     String describeUnavailability(final long timeNs)
     {
         final String waiting = connections.stream().filter((connection) -> connection.isAlive(timeNs))
-            .map(StoreReplicaConnection::status)
-            .map((status) -> "the replica at node '" + status.node() + "' " + (status.isReady() ? "is ready" : status.trouble()))
+            .map((connection) -> "the replica at node '" + connection.status().node() + "' " + describeState(connection))
             .collect(Collectors.joining("; "));
         final String subject = "store '" + store + "'" + (null == pinned ? "" : " at node '" + pinned + "'");
 
         return waiting.isEmpty() ? "no replica of " + subject + " responds" + dialer.describeSearch() :
             "no usable replica of " + subject + ": " + waiting;
+    }
+
+    private String describeState(final StoreReplicaConnection connection)
+    {
+        return isOutdated(connection) ? "runs a version that does not support the store's format: install this version there" :
+            connection.status().isReady() ? "is ready" : connection.status().trouble();
     }
 
     @Override

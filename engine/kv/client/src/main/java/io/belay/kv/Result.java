@@ -1,6 +1,7 @@
 package io.belay.kv;
 
 import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.ResultCode;
 
 /**
  * The outcome of a command or a read. A command has changed the store if its result is {@link #DONE}, may have changed it if the
@@ -17,12 +18,13 @@ public enum Result
     /** The timestamp of the read, or the start timestamp of the command, is below the compaction limit. */
     COMPACTED,
     /**
-     * The command's writes would exceed the store's capacity. Deletes are still accepted, but free space only after compaction.
+     * The command would add or enlarge keys beyond the store's capacity. Deletes are still accepted. In a store of format 3, old
+     * versions count towards the capacity too, so deletes free space only after compaction.
      */
     FULL,
     /**
      * The command exceeds a limit: its ranges contain more than 100,000 keys, or it replaces more bytes than a 32nd of
-     * {@code belay.kv.NAME.size} (at least 2 MiB and at most 16 MiB).
+     * {@code belay.kv.NAME.size} (at least 2 MiB and at most 16 MiB). Also the result of one pin or watch too many.
      */
     TOO_LARGE,
     /** The timestamp of the read is more than 5 s ahead of the store's clock. */
@@ -39,9 +41,22 @@ public enum Result
     /** No node accepted appends to the store's market within the timeout. Writes and linearizable reads require that. */
     NO_OWNER,
     /** The thread was interrupted before a command was sent, or during a read. Its interrupt flag is still set. */
-    INTERRUPTED;
+    INTERRUPTED,
+    /** The sum of an {@linkplain Batch#add(byte[], long, long, long) add} would be outside its bounds. */
+    OUT_OF_BOUNDS,
+    /** The key of an add has a value that is not a decimal 64-bit integer without a plus sign or leading zeros. */
+    NOT_A_NUMBER,
+    /** The sum of an add would not fit into 64 bits. */
+    OVERFLOW,
+    /** The operation needs format 4, and the store has format 3; see {@link BelayStore#upgrade}. */
+    UNSUPPORTED;
 
     static Result of(final KvCode code)
+    {
+        return of(ResultCode.get(code.value()));
+    }
+
+    static Result of(final ResultCode code)
     {
         return switch (code)
         {
@@ -51,7 +66,10 @@ public enum Result
             case FULL -> FULL;
             case TOO_LARGE -> TOO_LARGE;
             case FUTURE -> FUTURE;
-            case NULL_VAL -> UNKNOWN;
+            case OUT_OF_BOUNDS -> OUT_OF_BOUNDS;
+            case NOT_A_NUMBER -> NOT_A_NUMBER;
+            case OVERFLOW -> OVERFLOW;
+            case OUT_OF_ORDER, NULL_VAL -> UNKNOWN;
         };
     }
 }

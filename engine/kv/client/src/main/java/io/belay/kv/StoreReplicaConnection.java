@@ -1,14 +1,17 @@
 package io.belay.kv;
 
-import java.util.concurrent.TimeUnit;
-
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvHelloEncoder;
+import io.belay.sbe.kv.KvReplicaInfoDecoder;
+import io.belay.sbe.kv.KvStatisticsRequestEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
+
+import java.util.concurrent.TimeUnit;
 
 /** The streams between a client and one replica, and the last known status of that replica. */
 final class StoreReplicaConnection implements AutoCloseable
@@ -23,9 +26,20 @@ final class StoreReplicaConnection implements AutoCloseable
     private final int streamId;
     private final String responseEndpoint;
     private CopyStatus status;
+    /** The KvReplicaInfo of the last status, and the one that has arrived for the next status. */
+    private Info info = Info.NONE;
+    private Info nextInfo = Info.NONE;
+    private ReplicaStatistics statistics;
+    private boolean areStatisticsWanted;
     private boolean isHelloDue;
     private boolean isStatusPending;
     private long statusRequestedNs;
+
+    private record Info(long instance, long presentTimestamp, int format, int newestFormat)
+    {
+        /** Stands for a replica of release 4599dc31, which sends no KvReplicaInfo. */
+        static final Info NONE = new Info(0, 0, StoreFormat.OLDEST, StoreFormat.OLDEST);
+    }
 
     /** @param responseEndpoint the client's endpoint for responses; empty for IPC. */
     StoreReplicaConnection(
@@ -56,7 +70,60 @@ final class StoreReplicaConnection implements AutoCloseable
     void onStatus(final CopyStatus received)
     {
         status = received;
+        info = nextInfo;
+        nextInfo = Info.NONE;
         isStatusPending = false;
+    }
+
+    void onInfo(final KvReplicaInfoDecoder received)
+    {
+        nextInfo = new Info(received.instance(), received.now(), received.format(), received.newestFormat());
+    }
+
+    /** Returns whether the replica's version is later than release 4599dc31. */
+    boolean hasInfo()
+    {
+        return info.newestFormat > StoreFormat.OLDEST;
+    }
+
+    long instance()
+    {
+        return info.instance;
+    }
+
+    long presentTimestamp()
+    {
+        return info.presentTimestamp;
+    }
+
+    int format()
+    {
+        return info.format;
+    }
+
+    /** Makes the next hello ask for statistics as well. */
+    void requestStatistics(final long nowNs)
+    {
+        statistics = null;
+        areStatisticsWanted = true;
+        requestStatus(nowNs);
+    }
+
+    void onStatistics(final ReplicaStatistics received)
+    {
+        statistics = received;
+    }
+
+    /** Returns whether the response to {@link #requestStatistics} is complete. */
+    boolean hasStatistics()
+    {
+        return !isStatusPending && (null != statistics || !hasInfo());
+    }
+
+    /** Returns the last status with its statistics. Requires a status. */
+    ReplicaStatistics statistics()
+    {
+        return (null != statistics ? statistics : ReplicaStatistics.ofFormats(info.format, info.newestFormat)).with(status);
     }
 
     void requestStatus(final long nowNs)
@@ -73,6 +140,13 @@ final class StoreReplicaConnection implements AutoCloseable
 
     void sendHelloIfDue(final MutableDirectBuffer buffer, final long session, final boolean isSelected)
     {
+        if (areStatisticsWanted && null != status && requests.isConnected())
+        {
+            isHelloDue = true;
+            areStatisticsWanted = !requests.offer(buffer, 0, new KvStatisticsRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).session(session).limit());
+        }
+
         if (isHelloDue && requests.isConnected())
         {
             final KvHelloEncoder hello = new KvHelloEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())

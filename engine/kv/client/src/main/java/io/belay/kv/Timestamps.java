@@ -12,6 +12,8 @@ import java.time.Instant;
 public final class Timestamps
 {
     private static final int COUNTER_BITS = 16;
+    /** Unix milliseconds or microseconds that are passed by mistake are below this timestamp. */
+    private static final long PLAUSIBLE_MIN = of(Instant.parse("1975-01-01T00:00:00Z"));
 
     private Timestamps()
     {
@@ -43,6 +45,18 @@ public final class Timestamps
     public static Instant instant(final long timestamp)
     {
         return Instant.ofEpochMilli(timestamp >>> COUNTER_BITS);
+    }
+
+    /** Returns the timestamp, unless it is so low that it must be a Unix time. */
+    static long checked(final long timestamp)
+    {
+        if (timestamp < PLAUSIBLE_MIN)
+        {
+            throw new IllegalArgumentException(timestamp + " is not a valid timestamp: for a wall-clock time, pass an Instant, " +
+                "or convert it with Timestamps.of");
+        }
+
+        return timestamp;
     }
 
     static String text(final long timestamp)

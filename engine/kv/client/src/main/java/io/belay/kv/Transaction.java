@@ -42,6 +42,8 @@ public final class Transaction extends Reads
     /** The keys read so far. The value is null for a key that had no value. */
     private final NavigableMap<byte[], Item> read = new TreeMap<>(Arrays::compareUnsigned);
     private final NavigableMap<byte[], Item> written = new TreeMap<>(Arrays::compareUnsigned);
+    /** The total of the adds to each key that no read has taken into account yet. */
+    private final NavigableMap<byte[], Long> added = new TreeMap<>(Arrays::compareUnsigned);
     private final List<Range> deleted = new ArrayList<>();
     /** The read set alone, used to validate the reads of a body that has thrown an exception. */
     private final Batch conditions = new Batch();
@@ -96,7 +98,79 @@ public final class Transaction extends Reads
     public void put(final byte[] key, final byte[] value, final Duration ttl)
     {
         writes().put(key, value, ttl);
-        written.put(key.clone(), new Item(key, value, 0, 0).copy());
+        onWritten(key, value);
+    }
+
+    /**
+     * Sets the value of a key at commit, and keeps its TTL if it has one. Needs format 4.
+     *
+     * @param key   the key, 1 to 500 bytes.
+     * @param value the new value; may be empty.
+     */
+    public void putKeepingTtl(final byte[] key, final byte[] value)
+    {
+        writes().putKeepingTtl(key, value);
+        onWritten(key, value);
+    }
+
+    /**
+     * Sets the value of a key at commit, until a point in time; see {@link Batch#putUntil}. Reads within this transaction see the
+     * value even if that time has passed. Needs format 4.
+     *
+     * @param key    the key, 1 to 500 bytes.
+     * @param value  the new value; may be empty.
+     * @param expiry the first timestamp at which the key has no value.
+     */
+    public void putUntil(final byte[] key, final byte[] value, final long expiry)
+    {
+        writes().putUntil(key, value, expiry);
+        onWritten(key, value);
+    }
+
+    /** Records a write for later reads. The value is null for a delete. */
+    private void onWritten(final byte[] key, final byte[] value)
+    {
+        written.put(key.clone(), null == value ? null : new Item(key, value, 0, 0).copy());
+        added.remove(key);
+    }
+
+    /**
+     * Adds to the number in a key at commit, without bounds; see {@link #add(byte[], long, long, long)}.
+     *
+     * @param key    the key, 1 to 500 bytes.
+     * @param addend the number to add; may be negative.
+     */
+    public void add(final byte[] key, final long addend)
+    {
+        add(key, addend, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    /**
+     * Adds to the number in a key at commit; see {@link Batch#add(byte[], long, long, long)}. The add causes no conflict unless
+     * the transaction also reads the key. If the store rejects it, the transaction throws {@link StoreException} with that
+     * result. Needs format 4.
+     *
+     * @param key    the key, 1 to 500 bytes.
+     * @param addend the number to add; may be negative.
+     * @param min    the lowest allowed sum.
+     * @param max    the highest allowed sum.
+     */
+    public void add(final byte[] key, final long addend, final long min, final long max)
+    {
+        writes().add(key, addend, min, max);
+        added.merge(key.clone(), addend, Long::sum);
+    }
+
+    /**
+     * Sets at commit when a key expires; see {@link Batch#expireAt}. Reads within this transaction do not show that. Needs
+     * format 4.
+     *
+     * @param key    the key, 1 to 500 bytes.
+     * @param expiry the first timestamp at which the key has no value.
+     */
+    public void expireAt(final byte[] key, final long expiry)
+    {
+        writes().expireAt(key, expiry);
     }
 
     /**
@@ -118,7 +192,7 @@ public final class Transaction extends Reads
     public void delete(final byte[] key)
     {
         writes().delete(key);
-        written.put(key.clone(), null);
+        onWritten(key, null);
     }
 
     /**
@@ -144,6 +218,7 @@ public final class Transaction extends Reads
         for (final Range range : Range.prefixWithout(prefix, exclusion))
         {
             range.within(written).clear();
+            range.within(added).clear();
             deleted.add(range);
         }
     }
@@ -184,7 +259,23 @@ public final class Transaction extends Reads
 
         final Item item = (isOwnWrite ? written : read).get(key);
 
-        return null == item ? null : item.copy();
+        return added.containsKey(key) ? applyAdds(key, item) : null == item ? null : item.copy();
+    }
+
+    /** Returns a key's item after its adds. If it is not a number, it is returned as it is, and the commit will fail. */
+    private Item applyAdds(final byte[] key, final Item before)
+    {
+        try
+        {
+            final long sum = (null == before ? 0 : Long.parseLong(before.text())) + added.get(key);
+            onWritten(key, Long.toString(sum).getBytes(UTF_8));
+
+            return written.get(key).copy();
+        }
+        catch (final NumberFormatException ex)
+        {
+            return before.copy();
+        }
     }
 
     @Override
@@ -196,6 +287,7 @@ public final class Transaction extends Reads
             return;
         }
 
+        List.copyOf(range.within(added).keySet()).forEach((key) -> find(key, true));
         final Merge merge = new Merge(range, isReverse, handler);
         try
         {

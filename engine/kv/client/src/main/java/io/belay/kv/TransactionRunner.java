@@ -66,11 +66,11 @@ final class TransactionRunner
             new View(connection, ReadMode.CURRENT, 0).timestamp();
             return new Answer().reset(0, Result.COMPACTED, 0, 0);
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             final Batch conditions = transaction.end(false);
-            final Answer check = isLinearizable || conditions.isEmpty() ? null : connection.call(conditions, view.timestamp());
-            if (null == check || (Result.CONFLICT != check.result() && Result.COMPACTED != check.result()))
+            final Answer check = isLinearizable || conditions.isEmpty() ? null : validate(conditions, view.timestamp(), ex);
+            if (null == check || check.isDone())
             {
                 throw ex;
             }
@@ -82,5 +82,30 @@ final class TransactionRunner
 
         return isLinearizable && !transaction.hasWritten() ? new Answer().reset(0, Result.DONE, view.timestamp(), 0) :
             connection.call(batch, batch.isStartIndependent() ? 0 : view.timestamp());
+    }
+
+    /**
+     * Checks whether the body has thrown because of data that is still current. Returns a response that says so, or one that asks
+     * for another attempt.
+     *
+     * @throws StoreException if that cannot be established. What the body has thrown is then no result, and is only suppressed.
+     */
+    private Answer validate(final Batch conditions, final long readTimestamp, final Throwable thrown)
+    {
+        try
+        {
+            final Answer check = connection.call(conditions, readTimestamp);
+            if (check.isDone() || Result.CONFLICT == check.result() || Result.COMPACTED == check.result())
+            {
+                return check;
+            }
+
+            throw connection.withLock(() -> connection.failures.unvalidated(check));
+        }
+        catch (final StoreException ex)
+        {
+            ex.addSuppressed(thrown);
+            throw ex;
+        }
     }
 }

@@ -1,14 +1,17 @@
 package io.belay.kv;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Predicate;
-
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * A consistent, read-only view of the store as of one timestamp. For {@link BelayStore#current} and {@link BelayStore#applied},
@@ -20,18 +23,24 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Item ben = view.get("limit/ben");   // Read at the same timestamp.
  * }</pre>
  * <p>
- * A view holds no resources on the replica and need not be closed. It does not delay compaction: once compaction has passed its
- * timestamp, reads fail with {@link Result#COMPACTED}. Not thread-safe.
+ * A view holds no resources on the replica and need not be closed. Once compaction has passed its timestamp, reads fail with
+ * {@link Result#COMPACTED}; {@link #pin} prevents that. A scan that takes longer than a second pins its timestamp by itself until
+ * it ends, if the store has format 4 and the client can reach the market's owner. Not thread-safe.
  */
 public final class View extends Reads
 {
     private static final byte[] NONE = {};
+    private static final long LONG_SCAN_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SCAN_PIN_MS = TimeUnit.MINUTES.toMillis(1);
 
     private final Connection connection;
     private final PageReader pageReader;
     private final ReadMode firstMode;
     private ReadMode mode;
     private long timestamp;
+    /** The pin that the application has set, and the one of a long scan in progress; each may be null. */
+    private Pin pin;
+    private Pin scanPin;
 
     View(final Connection connection, final ReadMode mode, final long timestamp)
     {
@@ -65,9 +74,48 @@ public final class View extends Reads
         return this;
     }
 
+    /**
+     * Pins this view's timestamp, which this call fixes if no read has, and blocks until the pin is durable. Needs format 4.
+     *
+     * @param duration how long the pin lasts after the last renewal: 1 s to 1 day. A read through this view renews the pin once
+     *                 a third of that has passed.
+     * @return the pin, which the caller should close.
+     * @throws IllegalArgumentException if the duration is out of range.
+     * @throws StoreException with {@link Result#COMPACTED} if the timestamp is no longer readable, with {@link Result#TOO_LARGE}
+     *         if the store has 10,000 pins, or with the result of any other failure.
+     */
+    public Pin pin(final Duration duration)
+    {
+        if (duration.compareTo(Duration.ofSeconds(1)) < 0 || duration.compareTo(Duration.ofMillis(StoreFormat.PIN_MS_MAX)) > 0)
+        {
+            throw new IllegalArgumentException("a pin must last from 1 s to 1 day, not " + duration);
+        }
+
+        final Pin created = connection.withLock(() ->
+        {
+            connection.requireUpgraded("a pin");
+            // Reading makes sure that the timestamp is not in the future.
+            return new Pin(connection, fetchPage(ReadKind.GET, NONE, NONE, 0, true), duration.toMillis());
+        });
+        created.renew();
+        pin = created;
+
+        return created;
+    }
+
+    private void renewIfDue(final Pin candidate)
+    {
+        if (null != candidate && ReadMode.AT == mode && timestamp == candidate.timestamp())
+        {
+            candidate.renewIfDue();
+        }
+    }
+
     /** Fetches a page and returns its timestamp. The page is valid while the caller holds the lock. */
     private long fetchPage(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
     {
+        renewIfDue(pin);
+        renewIfDue(scanPin);
         pageReader.begin(kind, count, isKeysOnly, 0);
         timestamp = connection.fetch(mode, timestamp, from, to);
         mode = ReadMode.AT;
@@ -95,7 +143,7 @@ public final class View extends Reads
             }
 
             final int length = pageReader.valueLength();
-            fetchRemainder(key, target, pageReader.copyPart(target, 0), length);
+            fetchRemainder(ReadKind.GET, key, target, pageReader.copyPart(target, 0), length);
 
             return length;
         }
@@ -106,11 +154,12 @@ public final class View extends Reads
     }
 
     /** Fetches the remaining parts of a value that spans pages. All parts are read at the same timestamp, so they match. */
-    private void fetchRemainder(final byte[] key, final MutableDirectBuffer target, final int first, final int length)
+    private void fetchRemainder(
+        final ReadKind kind, final byte[] key, final MutableDirectBuffer target, final int first, final int length)
     {
         for (int offset = first; offset < length; offset += pageReader.copyPart(target, offset))
         {
-            pageReader.begin(ReadKind.GET, 1, false, offset);
+            pageReader.begin(kind, 1, false, offset);
             connection.fetch(ReadMode.AT, timestamp, key, NONE);
             if (!pageReader.next() || length != pageReader.valueLength())
             {
@@ -136,6 +185,38 @@ public final class View extends Reads
         return items.isEmpty() ? 0 : items.get(0).timestamp();
     }
 
+    /**
+     * Streams the retained writes of a key to a handler, from the newest one up to this view's timestamp back to the oldest one
+     * that compaction has left. A value whose TTL has ended appears only as its put, with the expiry. Each write takes one round
+     * trip to the replica.
+     *
+     * @param key     the key, 1 to 500 bytes.
+     * @param handler called for each put or delete on the calling thread; returns true to continue or false to stop.
+     * @throws StoreException if a read fails.
+     */
+    public void history(final byte[] key, final Predicate<Change> handler)
+    {
+        final List<Item> items = new ArrayList<>(1);
+        readPage(ReadKind.NEWEST, Keys.checked(key), NONE, 1, false, items);
+        while (!items.isEmpty() && handler.test(new Change(items.get(0))))
+        {
+            final View earlier = new View(connection, ReadMode.AT, items.remove(0).timestamp() - 1);
+            try
+            {
+                earlier.readPage(ReadKind.NEWEST, key, NONE, 1, false, items);
+            }
+            catch (final StoreException ex)
+            {
+                if (Result.COMPACTED != ex.result())
+                {
+                    throw ex;
+                }
+
+                return;
+            }
+        }
+    }
+
     @Override
     Item find(final byte[] key, final boolean isKeyOnly)
     {
@@ -154,28 +235,26 @@ public final class View extends Reads
         {
             fetchPage(kind, from, to, count, isKeysOnly);
 
-            return readPage(items);
+            return readPage(ReadKind.NEWEST == kind ? kind : ReadKind.GET, items);
         });
     }
 
     /** Decodes the current page. Only its last value can be incomplete. */
-    private byte[] readPage(final List<Item> items)
+    private byte[] readPage(final ReadKind remainderKind, final List<Item> items)
     {
-        final UnsafeBuffer value = new UnsafeBuffer(NONE);
+        Item last = null;
         int length = 0;
         while (pageReader.next())
         {
-            final Item item =
-                new Item(pageReader.key(), new byte[pageReader.valueLength()], pageReader.timestamp(), pageReader.expiry());
-            value.wrap(item.value());
-            length = pageReader.copyPart(value, 0);
-            items.add(item);
+            last = pageReader.item();
+            length = pageReader.partLength();
+            items.add(last);
         }
 
         final byte[] resume = pageReader.resume();
-        if (length < value.capacity())
+        if (null != last && length < last.value().length)
         {
-            fetchRemainder(items.get(items.size() - 1).key(), value, length, value.capacity());
+            fetchRemainder(remainderKind, last.key(), new UnsafeBuffer(last.value()), length, last.value().length);
         }
 
         return resume;
@@ -184,6 +263,37 @@ public final class View extends Reads
     @Override
     void scanRange(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
+        final boolean isOutermost = null == scanPin;
+        try
+        {
+            scanPages(range, isReverse, handler);
+        }
+        finally
+        {
+            if (isOutermost && null != scanPin)
+            {
+                releaseScanPin();
+            }
+        }
+    }
+
+    private void releaseScanPin()
+    {
+        connection.lock.lock();
+        try
+        {
+            scanPin.closeInBackground();
+            scanPin = null;
+        }
+        finally
+        {
+            connection.lock.unlock();
+        }
+    }
+
+    private void scanPages(final Range range, final boolean isReverse, final Predicate<Item> handler)
+    {
+        final long startNs = System.nanoTime();
         final List<Item> items = new ArrayList<>();
         final ReadKind kind = isReverse ? ReadKind.REVERSE_SCAN : ReadKind.SCAN;
         byte[] from = range.from;
@@ -207,6 +317,10 @@ public final class View extends Reads
 
             from = isReverse ? from : resume;
             to = isReverse ? resume : to;
+            if (null == scanPin && System.nanoTime() - startNs >= LONG_SCAN_NS)
+            {
+                scanPin = connection.withLock(() -> new Pin(connection, timestamp, SCAN_PIN_MS));
+            }
         }
     }
 }

@@ -85,7 +85,7 @@ class PendingCommandsTest implements ShardLog
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         new KvAnswerEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).ticket(ticket).start(start)
             .timestamp(start + 50).count(1).code(code).putKey(key.getBytes(UTF_8), 0, key.length());
-        pendingCommands.onAnswer(new KvAnswerDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
+        pendingCommands.onAnswer(new KvAnswerDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()), 0);
     }
 
     private long add(final Batch batch, final long start, final long nowNs)
@@ -153,7 +153,7 @@ class PendingCommandsTest implements ShardLog
         assertNull(answers.get(1).command());
 
         isOpen = true;
-        pendingCommands.onOutcome(1, 0);
+        pendingCommands.onOutcome(1, 0, 2);
         assertEquals(List.of(1L), tickets());
     }
 
@@ -174,15 +174,15 @@ class PendingCommandsTest implements ShardLog
     void shouldKnowThatACommandHasChangedNothingWhenEachOfItsAppendsWasRefused()
     {
         IntStream.range(0, 3).forEach((i) -> add(put, START, 0));
-        pendingCommands.onOutcome(1, REFUSED);
-        pendingCommands.onOutcome(2, 0);
-        pendingCommands.onOutcome(3, REFUSED);
+        pendingCommands.onOutcome(1, REFUSED, 2);
+        pendingCommands.onOutcome(2, 0, 2);
+        pendingCommands.onOutcome(3, REFUSED, 2);
         pendingCommands.doWork(0);
         pendingCommands.doWork(TIMEOUT_NS);
         assertEquals(List.of(), results(), "the last appends are on their way");
 
-        pendingCommands.onOutcome(4, REFUSED);
-        pendingCommands.onOutcome(5, REFUSED);
+        pendingCommands.onOutcome(4, REFUSED, 2);
+        pendingCommands.onOutcome(5, REFUSED, 2);
         pendingCommands.doWork(TIMEOUT_NS + TIMEOUT_NS / 10);
         assertEquals(List.of(Result.NO_OWNER, Result.UNKNOWN, Result.UNKNOWN), results());
     }
@@ -203,9 +203,10 @@ class PendingCommandsTest implements ShardLog
     void shouldBeFullUntilTheOldestIsAnswered()
     {
         LongStream.range(0, PendingCommands.WINDOW).forEach((i) -> add(put, START, Math.min(i, 9)));
+        pendingCommands.onOutcome(2, 2, 2);
         answer(2, START, KvCode.DONE, "");
         assertTrue(pendingCommands.isFull());
-
+        pendingCommands.onOutcome(1, 1, 2);
         answer(1, START, KvCode.DONE, "");
         assertFalse(pendingCommands.isFull());
         assertEquals(8, pendingCommands.waitedNs(10));
@@ -216,9 +217,9 @@ class PendingCommandsTest implements ShardLog
     {
         IntStream.range(0, 3).forEach((i) -> add(put, START, 0));
         isOpen = false;
-        pendingCommands.onOutcome(3, 0);
-        pendingCommands.onOutcome(2, 9);
-        pendingCommands.onOutcome(1, 0);
+        pendingCommands.onOutcome(3, 0, 2);
+        pendingCommands.onOutcome(2, 9, 2);
+        pendingCommands.onOutcome(1, 0, 2);
         pendingCommands.doWork(0);
 
         isOpen = true;
@@ -259,10 +260,10 @@ class PendingCommandsTest implements ShardLog
         pendingCommands.send();
         add(put, START, 0);
         answer(1, START, KvCode.DONE, "");
-        pendingCommands.onOutcome(1, 0);
+        pendingCommands.onOutcome(1, 0, 2);
         assertEquals("[[1, 2, 3, 4], [5], [2, 3, 4]]", frames());
 
-        pendingCommands.onOutcome(3, 21);
+        pendingCommands.onOutcome(3, 21, 2);
         answer(3, START, KvCode.DONE, "");
         pendingCommands.onApplied(21);
         assertEquals("[[1, 2, 3, 4], [5], [2, 3, 4], [2], [4]]", frames());
@@ -273,7 +274,7 @@ class PendingCommandsTest implements ShardLog
     {
         add(put, START, 0);
         pendingCommands.onApplied(20);
-        pendingCommands.onOutcome(1, 21);
+        pendingCommands.onOutcome(1, 21, 2);
         pendingCommands.onApplied(20);
         assertEquals(List.of(1L), tickets());
 
@@ -288,7 +289,7 @@ class PendingCommandsTest implements ShardLog
     {
         add(put, START, 0);
         add(put, START, 0);
-        pendingCommands.onOutcome(2, 0);
+        pendingCommands.onOutcome(2, 0, 2);
         put.readRange(new byte[0], new byte[0]);
         add(put, START, 0);
 
@@ -298,6 +299,7 @@ class PendingCommandsTest implements ShardLog
         assertEquals(START + 50, appended.get(4).start());
 
         answer(1, START, KvCode.COMPACTED, "");
+        pendingCommands.onOutcome(5, 9, 2);
         answer(1, START + 50, KvCode.DONE, "");
         assertEquals(List.of(Result.UNKNOWN, Result.COMPACTED, Result.DONE), results());
     }

@@ -5,18 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvHelloDecoder;
+import io.belay.sbe.kv.KvResultDecoder;
 import io.belay.sbe.kv.KvStateEncoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
@@ -29,6 +24,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Listener
 {
@@ -117,6 +118,12 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     public void onAnswer(final KvAnswerDecoder answer, final long timeNs)
     {
         heard.add("answer " + answer.ticket());
+    }
+
+    @Override
+    public void onResult(final KvResultDecoder result, final long timeNs)
+    {
+        heard.add("result " + result.ticket());
     }
 
     @Override

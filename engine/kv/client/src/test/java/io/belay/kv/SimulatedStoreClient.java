@@ -106,7 +106,8 @@ public final class SimulatedStoreClient
     /** Returns the page of the last read, or null if it has not arrived. */
     public KvPageDecoder page(final long nowNs)
     {
-        if (!cycle.pageReader.pollResponse(nowNs))
+        cycle.readRequests.doWork(nowNs);
+        if (!cycle.pageReader.hasArrived())
         {
             return null;
         }

@@ -1,13 +1,14 @@
 package io.belay.node.config;
 
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.node.Settings;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-
-import io.belay.kv.wire.NodeAddresses;
-import io.belay.kv.wire.StoreStreams;
-import io.belay.node.Settings;
 
 /**
  * Reads and validates the {@code belay.kv.*} settings. A node also validates them, because it shares its configuration file with
@@ -30,7 +31,7 @@ public final class KvKeys
     private final List<NodeAddresses> nodes = new ArrayList<>();
 
     /** The settings of one store. */
-    public record Store(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs)
+    public record Store(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs, int format)
     {
     }
 
@@ -39,8 +40,8 @@ public final class KvKeys
     {
         this.settings = settings;
         settings.text(DIRECTORY, "");
-        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval").flatMap((key) -> settings.between(PREFIX, key).stream())
-            .distinct().sorted().forEach(this::readStore);
+        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval", ".format")
+            .flatMap((key) -> settings.between(PREFIX, key).stream()).distinct().sorted().forEach(this::readStore);
         Stream.of(".id", ".clients", ADDRESS).flatMap((key) -> settings.between(NODES, key).stream()).distinct().sorted()
             .forEach(this::readNode);
     }
@@ -74,7 +75,9 @@ public final class KvKeys
         stores.add(new Store(name, market,
             settings.sizeBytes(PREFIX + name + ".size", "1g", SIZE_MIN, SIZE_MAX),
             settings.durationNs(PREFIX + name + ".history", "30m", SECOND_NS, YEAR_NS),
-            settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS)));
+            settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS),
+            settings.count(
+                PREFIX + name + ".format", Integer.toString(StoreFormat.NEWEST), StoreFormat.OLDEST, StoreFormat.NEWEST)));
     }
 
     private void readNode(final String node)

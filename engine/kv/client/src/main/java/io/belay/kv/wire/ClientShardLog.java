@@ -21,9 +21,10 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     private final Executor connector;
     private CompletableFuture<Opened> opening;
     private Opened opened;
-    private Listener listener = (sequence, txid) -> { };
+    private Listener listener = (sequence, txid, w) -> { };
     private long failedNs = System.nanoTime() - RETRY_NS;
     private String lastError = "";
+    private int lengthMax;
 
     /** The client settings and the market for the next connection attempt. */
     public record Target(BelayClient.Context context, String market)
@@ -55,6 +56,7 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
             try
             {
                 opened = opening.join();
+                lengthMax = opened.client.frameLengthMax();
                 lastError = "";
             }
             catch (final CompletionException ex)
@@ -91,7 +93,8 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     private void onOutcome(final Outcome outcome)
     {
         lastError = outcome.isDurable() ? "" : "an append failed with " + outcome;
-        listener.onOutcome(outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : outcome.isRefused() ? REFUSED : 0);
+        listener.onOutcome(
+            outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : outcome.isRefused() ? REFUSED : 0, outcome.w());
     }
 
     @Override
@@ -125,7 +128,9 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     @Override
     public int lengthMax()
     {
-        return opened.client.frameLengthMax();
+        lengthMax = null == opened ? lengthMax : opened.client.frameLengthMax();
+
+        return lengthMax;
     }
 
     @Override

@@ -52,6 +52,12 @@ public final class Keys
         return one.capacity() - other.capacity();
     }
 
+    /** Returns whether a key is in a range. An empty end means that the range has none. */
+    public static boolean isInRange(final DirectBuffer key, final DirectBuffer from, final DirectBuffer to)
+    {
+        return compare(key, from) >= 0 && (0 == to.capacity() || compare(key, to) < 0);
+    }
+
     /** Copies the entire buffer into a new array. */
     public static byte[] copy(final DirectBuffer buffer)
     {

@@ -13,8 +13,11 @@ public interface ShardLog
     @FunctionalInterface
     interface Listener
     {
-        /** @param txid the txid of the frame, {@link #REFUSED}, or 0 if the outcome is unknown. */
-        void onOutcome(long sequence, long txid);
+        /**
+         * @param txid the txid of the frame, {@link #REFUSED}, or 0 if the outcome is unknown.
+         * @param w    the number of nodes that have fsynced the frame, if it is durable.
+         */
+        void onOutcome(long sequence, long txid, int w);
     }
 
     /** Starts connecting if necessary, and returns whether appends can be attempted. */
@@ -26,7 +29,7 @@ public interface ShardLog
     /** Delivers the available outcomes to the listener. */
     void poll(Listener listener);
 
-    /** Returns the maximum length of a frame. The log must be open. */
+    /** Returns the maximum length of a frame. The log must have been open at some time. */
     int lengthMax();
 
     /** Returns why the last append or connection attempt failed, or an empty string if it succeeded. */

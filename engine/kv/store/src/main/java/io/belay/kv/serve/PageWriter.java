@@ -1,5 +1,6 @@
 package io.belay.kv.serve;
 
+import io.belay.kv.state.ChangeCursor;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Keys;
@@ -14,15 +15,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Encodes one page in response to a read request, with a bounded amount of work. */
+/** Encodes one page in response to a read or a watch, with a bounded amount of work. */
 final class PageWriter
 {
     /** The maximum number of lookups for one page. It counts keys, with or without a value, and the old versions traversed. */
-    private static final int VISITS_MAX = 2048;
+    static final int VISITS_MAX = 2048;
     private static final int ROW_BYTES = KvPageEncoder.ItemsEncoder.sbeBlockLength();
     private static final int ROW_LENGTH = 5;
 
     private final VersionedStore store;
+    private final ChangeCursor changes;
     private final VersionedStore.Visitor onKey = this::onKey;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvPageEncoder page = new KvPageEncoder();
@@ -32,6 +34,7 @@ final class PageWriter
     private final UnsafeBuffer resume = new UnsafeBuffer(new byte[Keys.BOUND_LENGTH_MAX]);
     private final long[] rows = new long[VISITS_MAX * ROW_LENGTH];
     private KvReadDecoder read;
+    private boolean isKeysOnly;
     private long at;
     private int count;
     private int length;
@@ -42,6 +45,7 @@ final class PageWriter
     PageWriter(final VersionedStore store)
     {
         this.store = store;
+        changes = new ChangeCursor(store);
     }
 
     /** Encodes an error response and returns its length. */
@@ -56,6 +60,7 @@ final class PageWriter
     {
         begin();
         read = request.sbeRewind();
+        isKeysOnly = BooleanType.T == read.keysOnly();
         at = timestamp;
         read.wrapFrom(from);
         read.wrapTo(to);
@@ -65,14 +70,79 @@ final class PageWriter
         }
         else if (Keys.isKey(from))
         {
-            final DirectBuffer version = store.get(from, at);
-            if (ReadKind.NEWEST == read.kind() ? null != version : Version.isAlive(version, at))
+            final DirectBuffer version = ReadKind.NEWEST == read.kind() ? lastWritten() : store.get(from, at);
+            if (ReadKind.NEWEST == read.kind() ? null != version : store.isAlive(version, at))
             {
                 add(from, version, read.valueOffset());
             }
         }
 
         return encode(target, read.ticket(), KvCode.DONE, at);
+    }
+
+    /** Returns the version that a client has last written, which excludes the tombstone of an expiry. */
+    private DirectBuffer lastWritten()
+    {
+        final DirectBuffer version = store.get(from, at);
+
+        return null != version && Version.isExpiryTombstone(version) ? store.get(from, Version.timestamp(version) - 1) : version;
+    }
+
+    /**
+     * Encodes the changes after a watch's position, which must not be ahead of the store's clock. Returns the length of the page,
+     * or 0 if the watch is up to date and may wait.
+     */
+    int writeChanges(final MutableDirectBuffer target, final PendingRead watch, final boolean mayWait)
+    {
+        if (!changes.isRetainedAfter(watch.timestamp, watch.lastKey))
+        {
+            return refuse(target, watch.ticket, KvCode.COMPACTED, store.state().changesAfter());
+        }
+
+        begin();
+        isKeysOnly = watch.isKeysOnly;
+        for (boolean isAtChange = changes.seekAfter(watch.timestamp, watch.lastKey); isAtChange; isAtChange = changes.next())
+        {
+            final DirectBuffer key = changes.key();
+            final DirectBuffer version = Keys.isInRange(key, watch.from, watch.to) ? changes.version() : null;
+            if (isFullBefore(key, version))
+            {
+                resumeLength = changes.timestamp() == at ? resumeLength : 0;
+                return encode(target, watch.ticket, KvCode.DONE, at);
+            }
+
+            if (null != version)
+            {
+                add(key, version, 0);
+            }
+
+            at = changes.timestamp();
+            resume.putBytes(0, key, 0, key.capacity());
+            resumeLength = key.capacity();
+        }
+
+        resumeLength = 0;
+
+        return 0 == count && mayWait ? 0 : encode(target, watch.ticket, KvCode.DONE, store.state().clock());
+    }
+
+    /** Returns the number of lookups for the last page. */
+    int visitCount()
+    {
+        return visitCount + (int)(store.historyVisitCount() - historyVisitsBefore);
+    }
+
+    /**
+     * Counts a visit, and returns whether the page must end before it.
+     *
+     * @param version the version to add, or null if the key is skipped.
+     */
+    private boolean isFullBefore(final DirectBuffer key, final DirectBuffer version)
+    {
+        final boolean isLimitReached = visitCount > 0 && visitCount() >= VISITS_MAX;
+        visitCount++;
+
+        return isLimitReached || (null != version && count > 0 && key.capacity() + valueLength(version) > remainingBytes());
     }
 
     private void begin()
@@ -86,11 +156,8 @@ final class PageWriter
 
     private boolean onKey(final DirectBuffer key, final DirectBuffer version)
     {
-        final boolean isAlive = Version.isAlive(version, at);
-        final boolean isLimitReached = visitCount > 0 &&
-            visitCount + store.historyVisitCount() - historyVisitsBefore >= VISITS_MAX;
-        visitCount++;
-        if (isLimitReached || (isAlive && count > 0 && key.capacity() + valueLength(version) > remainingBytes()))
+        final boolean isAlive = store.isAlive(version, at);
+        if (isFullBefore(key, isAlive ? version : null))
         {
             resume.putBytes(0, key, 0, key.capacity());
             resume.putByte(key.capacity(), (byte)0);
@@ -114,12 +181,12 @@ final class PageWriter
 
     private int valueLength(final DirectBuffer version)
     {
-        return BooleanType.T == read.keysOnly() ? 0 : version.capacity() - Version.HEAD_LENGTH;
+        return isKeysOnly && !Version.isTombstone(version) ? 0 : version.capacity() - Version.HEAD_LENGTH;
     }
 
     private void add(final DirectBuffer key, final DirectBuffer version, final long valueOffset)
     {
-        if (BooleanType.F == read.keysOnly() && 0 == valueOffset)
+        if (!isKeysOnly && 0 == valueOffset)
         {
             store.verify(key, version);
         }
@@ -132,7 +199,7 @@ final class PageWriter
         length += key.capacity() + partLength;
         final int row = count++ * ROW_LENGTH;
         rows[row] = Version.timestamp(version);
-        rows[row + 1] = Version.expiry(version);
+        rows[row + 1] = store.ttlClock().expiryTimestamp(version);
         rows[row + 2] = valueLength;
         rows[row + 3] = partLength;
         rows[row + 4] = key.capacity();

@@ -1,30 +1,37 @@
 package io.belay.kv.serve;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.FrameHandler;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
+import io.belay.kv.Statistic;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.UnknownFormatException;
 import io.belay.kv.state.UnusableLogException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.ShardLog;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import org.agrona.CloseHelper;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The duty cycle of a store replica: it reads the log, applies commands, responds to clients and commits. It reads no clock,
  * never sleeps and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
  */
-public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseable
+public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
 {
     /** Returned by {@link #doWork} if more work is expected at once. */
     static final long BUSY = -1;
@@ -37,9 +44,6 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
     private static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long after the last frame the short sleeps continue. */
     private static final long SHORT_SLEEP_PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
-    /** The fill level at which a warning is logged, and the level below which the warning is rearmed. */
-    private static final int FULL_PERCENT = 90;
-    private static final int REARM_PERCENT = 75;
 
     private final StoreConfig config;
     private final Identity identity;
@@ -48,20 +52,23 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
     private final Applier applier;
     private final StoreMaintenance storeMaintenance;
     private final StoreServer server;
+    private final StoreHealth health;
+    private final CommandStatistics commandStatistics = new CommandStatistics();
     private final FrameHandler onFrame = this::onFrame;
     private NodeFollower reader;
     private String readerProblem = "";
     private boolean hasCaughtUp;
     private boolean isOwner;
-    private boolean isFullLogged;
+    private int announcedFormat;
+    private int committedFormat;
     private long committedTxid;
-    private long foreignCount;
     private long snapshotBarrier;
     private long nowNs;
     private long committedNs;
     private long periodicTasksNs;
     private long readerNs;
     private long framesNs;
+    private long atHeadNs;
 
     /**
      * Identifies a replica.
@@ -139,7 +146,10 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
         storeMaintenance = new StoreMaintenance(config, store, applier, log, identity.session(), startNs);
         server = new StoreServer(store, storeMaintenance, host, this, startNs);
         committedTxid = store.state().txid();
-        foreignCount = store.state().foreignCount();
+        health = new StoreHealth(config, store.state(), storeMaintenance.time(), host::log);
+        announcedFormat = store.state().format();
+        committedFormat = announcedFormat;
+        atHeadNs = startNs;
         committedNs = startNs;
         periodicTasksNs = startNs - PERIODIC_TASKS_NS;
         readerNs = startNs - READER_RETRY_NS;
@@ -156,6 +166,7 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
     public long doWork(final long timeNs, final long nowMs) throws IOException
     {
         nowNs = timeNs;
+        storeMaintenance.beginCycle(hasCaughtUp, nowNs, nowMs);
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
         host.wakeClients();
@@ -164,8 +175,14 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
             host.letOthersRun();
         }
 
+        if (announcedFormat != store.state().format())
+        {
+            announcedFormat = store.state().format();
+            server.announceStatus();
+        }
+
         final boolean hasWaitingClients = server.respond(nowNs);
-        storeMaintenance.doWork(isOwner, nowNs, nowMs);
+        storeMaintenance.doWork(isOwner);
         if (nowNs - periodicTasksNs >= PERIODIC_TASKS_NS)
         {
             periodicTasksNs = nowNs;
@@ -173,7 +190,7 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
         }
 
         framesNs = frameCount > 0 ? nowNs : framesNs;
-        if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount)
+        if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount || server.isBusy())
         {
             return BUSY;
         }
@@ -212,6 +229,7 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
             final int count = reader.poll(onFrame, FRAMES_MAX);
             final boolean isAtHead = reader.isAtHead();
             hasCaughtUp = isAtHead || (hasCaughtUp && !reader.isUnconfirmed());
+            atHeadNs = isAtHead ? nowNs : atHeadNs;
             isOwner = isAtOwner && (isOwner || isAtHead);
             if (!readerProblem.isEmpty() && (isAtHead || count > 0))
             {
@@ -223,16 +241,33 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
         }
         catch (final ReaderException | UnusableLogException ex)
         {
-            CloseHelper.quietClose(reader);
-            reader = null;
-            readerNs = nowNs;
-            isOwner = false;
+            closeReader();
             readerProblem = host.onUnreadable(ex, store.state().txid());
-            // The replica's data is valid, but becomes increasingly stale until the log is readable again.
-            hasCaughtUp = false;
 
             return 0;
         }
+        catch (final UnknownFormatException ex)
+        {
+            closeReader();
+            final String problem = "has stopped after txid " + store.state().txid() + ", because " + ex.getMessage();
+            if (!problem.equals(readerProblem))
+            {
+                host.log(problem);
+            }
+
+            readerProblem = problem;
+
+            return 0;
+        }
+    }
+
+    private void closeReader()
+    {
+        CloseHelper.quietClose(reader);
+        reader = null;
+        readerNs = nowNs;
+        isOwner = false;
+        hasCaughtUp = false; // The replica's data is valid, but becomes increasingly stale until the log is readable again.
     }
 
     private void onFrame(final CommittedFrame frame)
@@ -250,24 +285,15 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
         host.onResult(result);
         server.onResult(result);
         storeMaintenance.onResult(result);
+        if (hasCaughtUp)
+        {
+            commandStatistics.onResult(result);
+        }
     }
 
     private void runPeriodicTasks(final long nowMs)
     {
-        if (store.state().foreignCount() > 2 * foreignCount) // Log at exponentially growing intervals.
-        {
-            foreignCount = store.state().foreignCount();
-            host.log("skipping frames that are not store commands, " + foreignCount + " so far: another program is appending " +
-                "to market '" + config.market() + "'");
-        }
-
-        final boolean wasFull = isFullLogged;
-        isFullLogged = isReady() && isFilled(wasFull ? REARM_PERCENT : FULL_PERCENT);
-        if (isFullLogged && !wasFull)
-        {
-            host.log(describeFullness());
-        }
-
+        health.logChanges(isReady());
         final boolean isSnapshotDue = host.isSnapshotDue(isOwner && isReady(), nowNs, nowMs);
         snapshotBarrier = !isSnapshotDue ? 0 : 0 == snapshotBarrier ? storeMaintenance.requestReadBarrier() : snapshotBarrier;
         if (!host.mayCommit())
@@ -280,7 +306,8 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
             commit();
             host.storeSnapshot();
         }
-        else if (committedTxid != store.state().txid() && nowNs - committedNs >= LmdbStore.COMMIT_NS)
+        else if (committedFormat != store.state().format() ||
+            (committedTxid != store.state().txid() && nowNs - committedNs >= LmdbStore.COMMIT_NS))
         {
             commit();
         }
@@ -289,6 +316,7 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
     private void commit()
     {
         store.commit();
+        committedFormat = store.state().format();
         committedTxid = store.state().txid();
         committedNs = nowNs;
     }
@@ -301,6 +329,55 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
     public boolean isReady()
     {
         return hasCaughtUp && store.state().txid() > 0;
+    }
+
+    @Override
+    public long leasedPosition()
+    {
+        return null == reader ? NodeFollower.NO_LEASE : reader.leasedPosition();
+    }
+
+    @Override
+    public boolean hasConsumed(final long position)
+    {
+        return null != reader && reader.hasConsumed(position);
+    }
+
+    @Override
+    public void describe(final KvReplicaInfoEncoder info)
+    {
+        info.instance(identity.session()).now(storeMaintenance.time().presentTimestamp()).format((short)store.state().format())
+            .newestFormat((short)StoreFormat.NEWEST);
+    }
+
+    @Override
+    public void describe(final KvStatisticsEncoder statistics)
+    {
+        final KvStatisticsEncoder.ValuesEncoder values = statistics.valuesCount(Statistic.values().length);
+        Stream.of(Statistic.values()).forEach((statistic) -> values.next().value(valueOf(statistic)));
+        commandStatistics.encodePrefixes(statistics);
+    }
+
+    private long valueOf(final Statistic statistic)
+    {
+        return switch (statistic)
+        {
+            case FORMAT -> store.state().format();
+            case NEWEST_FORMAT -> StoreFormat.NEWEST;
+            case LIVE_BYTES -> store.state().liveBytes();
+            case HISTORY_MS -> health.historyMs();
+            case EFFECTIVE_HISTORY_MS -> health.effectiveHistoryMs();
+            case LAG_MS -> TimeUnit.NANOSECONDS.toMillis(nowNs - atHeadNs);
+            case CLOCK_AHEAD_MS -> health.clockAheadMs();
+            case PINS -> store.state().pinCount();
+            case OLDEST_PIN_AGE_MS -> health.ageMs(applier.compactor().oldestPin());
+            case CLIENTS -> server.sessionCount();
+            case WATCHES -> server.reads().waitingWatchCount();
+            case FAILED_APPENDS -> storeMaintenance.failedAppendCount();
+            case LEASE_HITS -> server.reads().leaseHitCount();
+            case LEASE_MISSES -> server.reads().leaseMissCount();
+            default -> commandStatistics.count(statistic);
+        };
     }
 
     @Override
@@ -341,27 +418,8 @@ public final class ReplicaCycle implements StoreServer.StatusSource, AutoCloseab
                 "', which 'belay kv serve' appends on the owner's machine: start it there, and check 'belay status'";
         }
 
-        if (store.state().capacity() > config.capacity())
-        {
-            return "has a smaller file than the owner's replica: raise belay.kv." + config.name() + ".size";
-        }
-
-        final String snapshotError = host.snapshotProblem();
-
-        return !isFilled(FULL_PERCENT) ? snapshotError : describeFullness() +
-            (snapshotError.isEmpty() ? "" : ". It also " + snapshotError);
-    }
-
-    private boolean isFilled(final int percent)
-    {
-        return 0 != store.state().capacity() && store.state().used() >= store.state().capacity() / 100 * percent;
-    }
-
-    private String describeFullness()
-    {
-        return "is " + 100 * store.state().used() / store.state().capacity() + " % full. It rejects puts that do not fit, and " +
-            "above 112 % it compacts its oldest history early: raise belay.kv." + config.name() +
-            ".size, shorten its history, or compact it";
+        return Stream.concat(health.describeProblems(), Stream.of(host.snapshotProblem())).filter((text) -> !text.isEmpty())
+            .collect(Collectors.joining(". It also "));
     }
 
     @Override

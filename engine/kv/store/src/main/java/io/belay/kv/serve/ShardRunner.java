@@ -236,6 +236,16 @@ final class ShardRunner
             replica.listen();
             onStarted();
             onHealthy();
+            while (!isStopRequested && !store.state().isUpgraded())
+            {
+                replica.doWork();
+            }
+
+            if (store.state().isUpgraded())
+            {
+                directory.lockOutOldRelease();
+            }
+
             while (!isStopRequested)
             {
                 replica.doWork();

@@ -1,50 +1,73 @@
 package io.belay.kv.serve;
 
-import java.util.concurrent.TimeUnit;
-
 import io.belay.client.Market;
 import io.belay.clock.Hlc;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.Compactor;
+import io.belay.kv.state.ShardState;
+import io.belay.kv.state.TtlClock;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.ShardLog;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvFormatEncoder;
+import io.belay.sbe.kv.KvTimeEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.UpkeepKind;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+import java.util.concurrent.TimeUnit;
 
 /**
  * Appends a replica's own maintenance frames, one at a time. Each of them is a read barrier (a <i>tick</i> in the wire format):
- * once it is applied, the replica has everything that was committed before it was sent. The replica on the owner's node also sets
- * the capacity, runs compaction, and advances the store's clock when a key expires.
+ * once it is applied, the replica has everything that was committed before it was sent. The replica on the owner's node also
+ * creates the store, sets its capacity, runs compaction, and advances its clocks so that keys expire. Another replica advances
+ * the clocks only if that one has failed to do so.
  */
 public final class StoreMaintenance
 {
-    /** A lost frame is not reported, so another is sent after this time. A duplicate is harmless. */
+    /** A lost frame is not always reported, so another is sent after this time. A duplicate is harmless. */
     private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int FRAME_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KvUpkeepEncoder.BLOCK_LENGTH;
+    /** Limits the rate of frames that serve only to expire keys. */
+    private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The interval between KvTime frames while the TTL clock is paused. It is below {@link TtlClock#PAUSED_MARGIN}. */
+    private static final long PAUSED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(150);
+    /** How long a replica on another node leaves an expiry to the owner's replica. */
+    private static final long STANDBY_DELAY_MS = 1_000;
     private static final int COMPACTIONS_PER_HISTORY = 8;
-    private static final ShardLog.Listener IGNORE_OUTCOMES = (sequence, txid) -> { };
 
     private final StoreConfig config;
     private final VersionedStore store;
-    private final Applier applier;
+    private final ShardState state;
+    private final Compactor compactor;
+    private final TtlClockEstimate time;
     private final ShardLog log;
     private final long session;
-    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[FRAME_LENGTH]);
+    private final ShardLog.Listener onOutcome = this::onOutcome;
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final KvUpkeepEncoder encoder = new KvUpkeepEncoder();
+    private final KvUpkeepEncoder upkeepEncoder = new KvUpkeepEncoder();
+    private final KvFormatEncoder formatEncoder = new KvFormatEncoder();
+    private final KvTimeEncoder timeEncoder = new KvTimeEncoder();
+    private boolean isOwner;
+    private boolean wasPaused;
     private long requested;
     private long sent;
     private long applied;
+    private long nowNs;
     private long sentNs;
+    private long timeSentNs;
     private long checkedNs;
-    private long roundNs;
-    private long clockOfLastRound;
-    private long compactionLimit;
-    private long compactionTicket;
+    /** The ticket from which on a KvTime frame corrects the TTL clock after a possible jump, or 0 if none is needed. */
+    private long correctionTicket;
+    /** The cutoff of the round of compaction in progress, or 0. */
+    private long compactionCutoff;
+    private boolean hasPinEnded;
+    private long failedAppendCount;
 
     /** @param session a session id that no client uses. */
     public StoreMaintenance(
@@ -57,11 +80,30 @@ public final class StoreMaintenance
     {
         this.config = config;
         this.store = store;
-        this.applier = applier;
         this.log = log;
         this.session = session;
+        state = store.state();
+        compactor = applier.compactor();
+        time = new TtlClockEstimate(store);
         checkedNs = nowNs;
-        roundNs = nowNs;
+        sentNs = nowNs;
+        timeSentNs = nowNs;
+    }
+
+    /**
+     * Begins a duty cycle. The clocks must have been read after the last frame was applied.
+     *
+     * @param hasCaughtUp whether the replica has reached the end of its node's log.
+     */
+    public void beginCycle(final boolean hasCaughtUp, final long timeNs, final long timeMs)
+    {
+        nowNs = timeNs;
+        time.observe(hasCaughtUp, timeNs, timeMs);
+    }
+
+    TtlClockEstimate time()
+    {
+        return time;
     }
 
     /**
@@ -83,26 +125,30 @@ public final class StoreMaintenance
         if (session == result.session())
         {
             applied = Math.max(applied, Math.min(sent, result.ticket()));
-            compactionLimit = compactionTicket == result.ticket() && result.count() < Applier.SWEEP_MAX ? 0 : compactionLimit;
+            correctionTicket = applied >= correctionTicket ? 0 : correctionTicket;
         }
+    }
+
+    private void onOutcome(final long sequence, final long txid, final int w)
+    {
+        failedAppendCount += txid > 0 ? 0 : 1;
     }
 
     /**
      * Appends the next maintenance frame if one is due.
      *
-     * @param isOwner whether the replica's node owns the shard and the replica has caught up with it.
-     * @param nowMs   the wall-clock time, used only to decide when to advance the store's clock.
+     * @param isOwnerNow whether the replica's node owns the shard and the replica has caught up with it.
      */
-    public void doWork(final boolean isOwner, final long nowNs, final long nowMs)
+    public void doWork(final boolean isOwnerNow)
     {
-        log.poll(IGNORE_OUTCOMES);
-        assert applied <= sent &&
-            requested <= sent + 1 : "read barriers: " + applied + " applied, " + sent + " sent, " + requested +
-            " requested";
+        log.poll(onOutcome);
+        assert applied <= sent && requested <= sent + 1 :
+            "read barriers: " + applied + " applied, " + sent + " sent, " + requested + " requested";
+        checkForJump(isOwnerNow);
         if (nowNs - checkedNs >= CHECK_INTERVAL_NS)
         {
             checkedNs = nowNs;
-            scheduleWork(isOwner, nowNs, nowMs);
+            scheduleCompaction();
         }
 
         if (applied < sent && nowNs - sentNs < RETRY_INTERVAL_NS)
@@ -110,58 +156,147 @@ public final class StoreMaintenance
             return;
         }
 
-        if (isOwner && config.capacity() != store.state().capacity())
+        if (isOwner && 0 == state.txid() && config.format() > StoreFormat.OLDEST)
         {
-            send(UpkeepKind.CAPACITY, config.capacity(), nowNs);
+            send(formatEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).capacity(config.capacity())
+                .format((short)config.format()).creates(BooleanType.T).limit());
         }
-        else if (isOwner && 0 != compactionLimit)
+        else if (0 != correctionTicket || (isOwner && isTimeDue()))
         {
-            send(UpkeepKind.COMPACT, compactionLimit, nowNs);
-            compactionTicket = sent;
+            sendTime();
         }
-        else if (applied < requested)
+        else if (isOwner && config.capacity() != state.capacity())
         {
-            send(UpkeepKind.TICK, 0, nowNs);
+            send(UpkeepKind.CAPACITY, config.capacity());
         }
-    }
-
-    private void scheduleWork(final boolean isOwner, final long nowNs, final long nowMs)
-    {
-        if (isOwner && log.open() && Hlc.millis(store.nextExpiry()) < nowMs)
+        else if (!sendCompaction() && (applied < requested || isExpiryDue()))
         {
-            requestReadBarrier();
-        }
-
-        if (nowNs - roundNs >= config.historyNs() / COMPACTIONS_PER_HISTORY)
-        {
-            // Use the store's clock from the previous round. An idle shard's clock is old, and a read at that timestamp must not
-            // be compacted as soon as the clock advances.
-            final long next = clockOfLastRound - Hlc.of(TimeUnit.NANOSECONDS.toMillis(config.historyNs()), 0);
-            final long due = isOwner ? applier.firstCompactable() : Version.NEVER;
-            compactionLimit = due <= Math.max(next, store.state().compacted()) ? Math.max(next, 1) : 0;
-            if (0 == compactionLimit && due <= store.state().clock() + 1)
-            {
-                requestReadBarrier(); // Advance the clock, or nothing in an idle shard would ever become old enough.
-            }
-
-            roundNs = nowNs;
-            clockOfLastRound = store.state().clock();
+            sendTick();
         }
     }
 
-    private void send(final UpkeepKind kind, final long number, final long nowNs)
+    /** Requests a KvTime frame if the next timestamp may jump or may have jumped, and a key could expire early because of it. */
+    private void checkForJump(final boolean isOwnerNow)
     {
-        encoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).number(number).kind(kind);
-        if (Market.TRY_LATER != log.append(frame, frame.capacity()))
+        final boolean isPaused = store.ttlClock().isPaused();
+        final boolean mayJump = !isOwner || time.hasWallClockStepped() || (isPaused && !wasPaused);
+        isOwner = isOwnerNow;
+        wasPaused = isPaused;
+        if (!isOwner)
+        {
+            correctionTicket = 0;
+        }
+        else if (mayJump && state.isUpgraded() && store.expiryIndex().hasTtl())
+        {
+            correctionTicket = sent + 1;
+        }
+    }
+
+    /** Returns whether the TTL clock should be paused, advanced while it is paused, or resumed. */
+    private boolean isTimeDue()
+    {
+        if (!state.isUpgraded() || nowNs - timeSentNs < PAUSED_INTERVAL_NS)
+        {
+            return false;
+        }
+
+        final long ahead = state.clock() - time.wallClock();
+
+        return store.ttlClock().isPaused() ? ahead <= 0 || store.expiryIndex().hasTtl() : ahead > 2 * TtlClock.AHEAD_MAX;
+    }
+
+    private boolean isExpiryDue()
+    {
+        if (!isOwner)
+        {
+            return state.isUpgraded() && nowNs - sentNs >= TimeUnit.MILLISECONDS.toNanos(STANDBY_DELAY_MS) &&
+                time.isLive() && time.isExpiryDue(Hlc.of(STANDBY_DELAY_MS, 0));
+        }
+
+        final boolean hasBacklog = Version.NEVER != store.expiryIndex().nextUpTo(store.ttlClock().now());
+
+        return hasBacklog || (nowNs - sentNs >= EXPIRY_INTERVAL_NS && time.isExpiryDue(0));
+    }
+
+    /** Begins a round of compaction once the oldest entry has outlived the history by an eighth, to save frames. */
+    private void scheduleCompaction()
+    {
+        // The log is opened in advance, so that the first read barrier does not have to wait for that.
+        if (!isOwner || !log.open())
+        {
+            compactionCutoff = 0;
+            hasPinEnded = false;
+
+            return;
+        }
+
+        final long present = Math.max(state.clock(), time.wallClock());
+        final long cutoff = present - config.historySpan();
+        hasPinEnded = compactor.hasOldestPinEnded(present);
+        if (0 == compactionCutoff && 0 != compactor.nextLimit(cutoff - config.historySpan() / COMPACTIONS_PER_HISTORY))
+        {
+            compactionCutoff = Math.max(1, cutoff);
+        }
+    }
+
+    private boolean sendCompaction()
+    {
+        final long limit = isOwner && 0 != compactionCutoff ? compactor.nextLimit(compactionCutoff) : 0;
+        compactionCutoff = 0 == limit ? 0 : compactionCutoff;
+        if (0 == limit && !hasPinEnded)
+        {
+            return false;
+        }
+
+        hasPinEnded = false;
+        send(UpkeepKind.COMPACT, limit);
+
+        return true;
+    }
+
+    private void sendTick()
+    {
+        if (store.ttlClock().isPaused())
+        {
+            sendTime();
+        }
+        else
+        {
+            send(UpkeepKind.TICK, 0);
+        }
+    }
+
+    private void sendTime()
+    {
+        timeSentNs = nowNs;
+        time.encode(timeEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1));
+        send(timeEncoder.limit());
+    }
+
+    private void send(final UpkeepKind kind, final long number)
+    {
+        send(upkeepEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).number(number).kind(kind)
+            .limit());
+    }
+
+    private void send(final int length)
+    {
+        if (Market.TRY_LATER != log.append(frame, length))
         {
             sent++;
             sentNs = nowNs;
         }
     }
 
-    /** Returns why maintenance frames cannot be appended, or an empty string. */
+    /** Returns why maintenance frames that are needed cannot be appended, or an empty string. */
     public String lastError()
     {
-        return applied < Math.max(requested, sent) || 0 == store.state().txid() ? log.lastError() : "";
+        return applied < requested || (isOwner && applied < sent) || 0 == state.txid() ? log.lastError() : "";
+    }
+
+    /** Returns the number of maintenance frames whose append was refused or has an unknown outcome. */
+    long failedAppendCount()
+    {
+        return failedAppendCount;
     }
 }

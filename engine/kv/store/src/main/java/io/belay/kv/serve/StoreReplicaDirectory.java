@@ -1,5 +1,23 @@
 package io.belay.kv.serve;
 
+import io.belay.journal.SnapshotException;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
+import io.belay.kv.lmdb.FrozenTables;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.lmdb.NativeCode;
+import io.belay.kv.lmdb.StoreFullException;
+import io.belay.kv.state.CorruptStoreException;
+import io.belay.kv.state.ShardState;
+import io.belay.kv.state.StoreStream;
+import io.belay.kv.state.Table;
+import io.belay.kv.state.UnknownFormatException;
+import io.belay.kv.state.VersionedStore;
+import io.belay.support.file.DurableFiles;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,22 +30,6 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-import io.belay.journal.SnapshotException;
-import io.belay.journal.SnapshotFiles;
-import io.belay.journal.StoredSnapshot;
-import io.belay.kv.lmdb.FrozenTables;
-import io.belay.kv.lmdb.LmdbStore;
-import io.belay.kv.lmdb.NativeCode;
-import io.belay.kv.lmdb.StoreFullException;
-import io.belay.kv.state.CorruptStoreException;
-import io.belay.kv.state.ShardState;
-import io.belay.kv.state.StoreStream;
-import io.belay.kv.state.Table;
-import io.belay.kv.state.VersionedStore;
-import io.belay.wire.MarketId;
-import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
-
 /**
  * Manages the directory of one replica. Its contents can be derived from the newest snapshot and the log, so a replica that is
  * unusable is rebuilt. Used by the store's thread.
@@ -39,6 +41,8 @@ final class StoreReplicaDirectory
      * process with it, or the process was killed.
      */
     static final String ATTEMPTS_FILE = "opening";
+    /** The temporary file of release 4599dc31. */
+    private static final String OLD_STREAM_FILE = "snapshot.tmp";
 
     private final Path directory;
     private final StoreConfig config;
@@ -63,7 +67,24 @@ final class StoreReplicaDirectory
     /** Returns the temporary file to which the store is serialised. */
     Path streamFile()
     {
-        return directory.resolve("snapshot.tmp");
+        return directory.resolve("snapshot.next");
+    }
+
+    /**
+     * Keeps release 4599dc31 from opening the replica. That release would take a newer format for corruption, rebuild the replica
+     * from the log while skipping the frames that it does not know, and then serve wrong data. The first thing that it does is to
+     * delete its temporary file, so it exits if that is a directory with something in it.
+     */
+    void lockOutOldRelease() throws IOException
+    {
+        final Path obstacle = directory.resolve(OLD_STREAM_FILE);
+        if (!Files.exists(obstacle.resolve("README")))
+        {
+            Files.writeString(Files.createDirectories(obstacle).resolve("README"), "This store has a format that Belay 0.2 " +
+                "cannot serve. This directory makes that version exit. Do not delete it; install version 0.3 or later.\n");
+            DurableFiles.fsync(obstacle);
+            DurableFiles.fsync(directory);
+        }
     }
 
     /**
@@ -73,6 +94,11 @@ final class StoreReplicaDirectory
     LmdbStore open() throws IOException
     {
         Files.deleteIfExists(streamFile());
+        if (Files.isRegularFile(directory.resolve(OLD_STREAM_FILE)))
+        {
+            Files.delete(directory.resolve(OLD_STREAM_FILE));
+        }
+
         LmdbStore store;
         try
         {
@@ -138,6 +164,11 @@ final class StoreReplicaDirectory
 
             return store;
         }
+        catch (final UnknownFormatException ex)
+        {
+            CloseHelper.quietClose(store);
+            throw new IOException(directory + " cannot be opened: " + ex.getMessage(), ex);
+        }
         catch (final RuntimeException | InternalError ex)
         {
             CloseHelper.quietClose(store);
@@ -175,6 +206,10 @@ final class StoreReplicaDirectory
             logger.accept("restored the snapshot as of txid " + snapshot.txid());
 
             return store;
+        }
+        catch (final UnknownFormatException ex)
+        {
+            throw new IOException("the snapshot as of txid " + snapshot.txid() + " cannot be restored: " + ex.getMessage(), ex);
         }
         catch (final SnapshotException | CorruptStoreException | NoSuchFileException ex)
         {

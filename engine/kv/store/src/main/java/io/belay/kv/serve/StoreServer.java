@@ -1,26 +1,25 @@
 package io.belay.kv.serve;
 
-import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
-
-import io.belay.clock.Hlc;
+import io.belay.fanout.NodeFollower;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.ShardState;
 import io.belay.kv.state.VersionedStore;
-import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvHelloDecoder;
 import io.belay.sbe.kv.KvReadDecoder;
+import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvResultEncoder;
+import io.belay.sbe.kv.KvStatisticsEncoder;
+import io.belay.sbe.kv.KvStatisticsRequestDecoder;
 import io.belay.sbe.kv.KvStatusEncoder;
+import io.belay.sbe.kv.KvWatchDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
-import io.belay.sbe.kv.ReadMode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
-import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -30,10 +29,13 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
+
 /**
- * Manages the client sessions of one replica: sends status messages and command results, and serves reads. It never waits for a
- * client. A result or page that meets back pressure is dropped, because clients retry until they have a response. This class does
- * not depend on Aeron or on the node.
+ * Manages the client sessions of one replica: sends status messages and command results, and passes reads to the
+ * {@link ReadService}. It never waits for a client. A result that meets back pressure is dropped, because clients retry until
+ * they have a response. This class does not depend on Aeron or on the node.
  */
 public final class StoreServer implements AutoCloseable
 {
@@ -45,15 +47,13 @@ public final class StoreServer implements AutoCloseable
     /** A session expires if its client has sent nothing for this long and is not subscribed to the responses. */
     private static final long SESSION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long FUTURE_MAX = Hlc.of(5_000, 0);
 
     private final VersionedStore store;
-    private final StoreMaintenance storeMaintenance;
     private final ResponseStreamFactory responseStreamFactory;
-    private final StatusSource statusSource;
-    private final PageWriter pages;
+    private final Replica replica;
+    private final ReadService reads;
     private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, SESSION_TIMEOUT_NS);
-    /** The sessions that are waiting for a status or a page. */
+    /** The sessions that are waiting for a status or a page, unless they wait only for changes. */
     private final ArrayList<ClientSession> pendingSessions = new ArrayList<>();
     private final MessageHandler onLocal =
         (buffer, offset, length, sourceId) -> onMessage(buffer, offset, length, sourceId, true);
@@ -62,10 +62,14 @@ public final class StoreServer implements AutoCloseable
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvHelloDecoder hello = new KvHelloDecoder();
     private final KvReadDecoder read = new KvReadDecoder();
+    private final KvWatchDecoder watch = new KvWatchDecoder();
+    private final KvStatisticsRequestDecoder statisticsRequest = new KvStatisticsRequestDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final KvAnswerEncoder answerEncoder = new KvAnswerEncoder();
+    private final KvResultEncoder resultEncoder = new KvResultEncoder();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
     private final UnsafeBuffer state = new UnsafeBuffer(new byte[ShardState.LENGTH]);
+    private boolean isBusy;
     private long nowNs;
     private long sweptNs;
 
@@ -77,68 +81,35 @@ public final class StoreServer implements AutoCloseable
         OutboundStream open(String endpoint, int streamId);
     }
 
-    /** Provides the status of the replica. */
-    public interface StatusSource
+    /** What the server needs to know about its replica. */
+    public interface Replica
     {
         /**
          * Returns whether the replica has caught up with its node. Until then it could return older data than before a restart.
          */
         boolean isReady();
 
+        /** See {@link NodeFollower#leasedPosition}. */
+        long leasedPosition();
+
+        /** See {@link NodeFollower#hasConsumed}. */
+        boolean hasConsumed(long position);
+
         /** Encodes the remaining fields of a status message, after the state. */
         void describe(KvStatusEncoder status);
-    }
 
-    private final class ClientSession extends ServerSession
-    {
-        private final int streamId;
-        private final int sourceId;
-        private final boolean isLocal;
-        private final ExpandableArrayBuffer read = new ExpandableArrayBuffer();
-        private boolean wantsResults;
-        private boolean isStatusPending;
-        private boolean isPagePending;
-        private long ticket;
-        /** The read barrier that the pending read is waiting for, or 0 if it has not requested one. */
-        private long readBarrier;
+        void describe(KvReplicaInfoEncoder info);
 
-        ClientSession(final OutboundStream responses, final int streamId, final int sourceId, final boolean isLocal)
-        {
-            super(responses);
-            this.streamId = streamId;
-            this.sourceId = sourceId;
-            this.isLocal = isLocal;
-        }
-
-        /** Checks the source of a request. The session id alone proves nothing, because every reader of the market can see it. */
-        boolean isFrom(final int source, final boolean isLocalSource)
-        {
-            return sourceId == source && isLocal == isLocalSource;
-        }
-
-        /** An idle client sends nothing, so its session lasts as long as it is subscribed. */
-        @Override
-        protected boolean isExpired(final long timeNs, final boolean isTimedOut)
-        {
-            if (isTimedOut)
-            {
-                pendingSessions.remove(this); // A client that was still waiting would have repeated its request.
-                isStatusPending = false;
-                isPagePending = false;
-            }
-
-            return isTimedOut && !replies().isConnected();
-        }
+        void describe(KvStatisticsEncoder statistics);
     }
 
     public StoreServer(final VersionedStore store, final StoreMaintenance storeMaintenance,
-        final ResponseStreamFactory responseStreamFactory, final StatusSource statusSource, final long nowNs)
+        final ResponseStreamFactory responseStreamFactory, final Replica replica, final long nowNs)
     {
         this.store = store;
-        this.storeMaintenance = storeMaintenance;
         this.responseStreamFactory = responseStreamFactory;
-        this.statusSource = statusSource;
-        pages = new PageWriter(store);
+        this.replica = replica;
+        reads = new ReadService(store, storeMaintenance, replica, this::list, nowNs);
         sweptNs = nowNs;
     }
 
@@ -156,10 +127,26 @@ public final class StoreServer implements AutoCloseable
         if (KvHelloDecoder.TEMPLATE_ID == template)
         {
             onHello(hello.wrapAndApplyHeader(buffer, offset, header), sourceId, isLocal);
+            return true;
         }
-        else if (KvReadDecoder.TEMPLATE_ID == template && length <= READ_LENGTH_MAX)
+
+        final ClientSession session = switch (length <= READ_LENGTH_MAX ? template : 0)
         {
-            onRead(buffer, offset, length, sourceId, isLocal);
+            case KvReadDecoder.TEMPLATE_ID -> sessions.find(read.wrapAndApplyHeader(buffer, offset, header).session());
+            case KvWatchDecoder.TEMPLATE_ID -> sessions.find(watch.wrapAndApplyHeader(buffer, offset, header).session());
+            case KvStatisticsRequestDecoder.TEMPLATE_ID ->
+                sessions.find(statisticsRequest.wrapAndApplyHeader(buffer, offset, header).session());
+            default -> null;
+        };
+        if (null != session && session.isFrom(sourceId, isLocal))
+        {
+            session.onReceived(nowNs);
+            switch (template)
+            {
+                case KvReadDecoder.TEMPLATE_ID -> reads.onRead(session, buffer, offset, length, nowNs);
+                case KvWatchDecoder.TEMPLATE_ID -> reads.onWatch(session, buffer, offset, length, nowNs);
+                default -> session.areStatisticsPending = true;
+            }
         }
 
         return true;
@@ -174,51 +161,71 @@ public final class StoreServer implements AutoCloseable
             return; // Rejected, or the client knows this replica by two addresses, or another client uses its session id.
         }
 
-        markPending(session);
+        session.onReceived(nowNs);
         session.wantsResults = BooleanType.T == request.follows();
         session.isStatusPending = true;
+        list(session);
     }
 
     private ClientSession open(final KvHelloDecoder request, final int sourceId, final boolean isLocal)
     {
-        return sessions.open(request.session(), request.endpoint(), isLocal, nowNs,
-            (endpoint) -> new ClientSession(responseStreamFactory.open(endpoint, request.streamId()), request.streamId(),
-            sourceId, isLocal));
+        return sessions.open(request.session(), request.endpoint(), isLocal, nowNs, (endpoint) -> new ClientSession(
+            responseStreamFactory.open(endpoint, request.streamId()), request.streamId(), sourceId, isLocal, this::onTimeout));
     }
 
-    private void onRead(final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
+    private void list(final ClientSession session)
     {
-        final ClientSession session = sessions.find(read.wrapAndApplyHeader(buffer, offset, header).session());
-        if (null != session && session.isFrom(sourceId, isLocal) &&
-            read.skipFrom() <= Keys.BOUND_LENGTH_MAX && read.toLength() <= Keys.BOUND_LENGTH_MAX)
+        if (!session.isListed)
         {
-            markPending(session);
-            // A repeated linearizable read keeps its barrier. A read of a future timestamp needs a new one, to advance the clock.
-            session.readBarrier = session.ticket == read.ticket() && ReadMode.CURRENT == read.mode() ? session.readBarrier : 0;
-            session.ticket = read.ticket();
-            session.read.putBytes(0, buffer, offset, length);
-            session.isPagePending = true;
+            session.isListed = true;
+            pendingSessions.add(session);
         }
     }
 
-    private void markPending(final ClientSession session)
+    private void onTimeout(final ClientSession session)
     {
-        session.onReceived(nowNs);
-        if (!session.isStatusPending && !session.isPagePending)
+        reads.discard(session);
+        session.isStatusPending = false;
+        if (session.isListed)
         {
-            pendingSessions.add(session);
+            session.isListed = false;
+            pendingSessions.remove(session);
+        }
+    }
+
+    /** Sends every client a status, so that busy clients learn of a new format too. */
+    void announceStatus()
+    {
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            sessions.get(i).isStatusPending = true;
+            list(sessions.get(i));
         }
     }
 
     public void onResult(final CommandResult result)
     {
         final ClientSession session = sessions.find(result.session());
-        if (null != session && session.wantsResults)
+        if (null == session || !session.wantsResults)
         {
-            answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(result.ticket()).start(result.start())
-                .timestamp(result.timestamp()).count(result.count()).code(result.code())
-                .putKey(result.key(), 0, result.key().capacity());
-            send(session, answerEncoder.limit());
+            return;
+        }
+
+        final DirectBuffer key = result.key();
+        if (result.isTransaction())
+        {
+            final DirectBuffer sums = result.sums();
+            send(session, resultEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(result.ticket()).start(result.start())
+                .timestamp(result.timestamp()).count(result.count()).attempt(result.attempt()).code(result.code())
+                .putKey(key, 0, key.capacity()).putSums(sums, 0, sums.capacity()).limit());
+        }
+        else
+        {
+            // A KvCommand can get a newer code only by reusing the id of a KvTransaction that was rejected.
+            final short code = result.code().value();
+            send(session, answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(result.ticket()).start(result.start())
+                .timestamp(result.timestamp()).count(result.count())
+                .code(code <= KvCode.FUTURE.value() ? KvCode.get(code) : KvCode.CONFLICT).putKey(key, 0, key.capacity()).limit());
         }
     }
 
@@ -227,21 +234,24 @@ public final class StoreServer implements AutoCloseable
         return session.replies().offer(out, 0, length);
     }
 
-    /** Sends the pending responses that are ready, and returns whether any client is still waiting. */
+    /** Sends the pending responses that are ready, and returns whether any client is still waiting for more than a change. */
     public boolean respond(final long timeNs)
     {
         nowNs = timeNs;
+        isBusy = false;
+        reads.beginTurns(nowNs);
         for (int i = pendingSessions.size() - 1; i >= 0; i--)
         {
             final ClientSession session = pendingSessions.get(i);
             if (session.replies().isConnected())
             {
-                session.isStatusPending = session.isStatusPending && !send(session, status());
-                session.isPagePending = session.isPagePending && !(statusSource.isReady() && tryServeRead(session));
+                session.isStatusPending = session.isStatusPending && !sendStatus(session);
+                isBusy |= replica.isReady() && reads.serve(session);
             }
 
-            if (!session.isStatusPending && !session.isPagePending)
+            if (!session.isStatusPending && session.queue.isEmpty())
             {
+                session.isListed = false;
                 ArrayListUtil.fastUnorderedRemove(pendingSessions, i);
             }
         }
@@ -255,49 +265,39 @@ public final class StoreServer implements AutoCloseable
         return !pendingSessions.isEmpty();
     }
 
-    private int status()
+    /** Returns whether the last call of {@link #respond} has left responses that could be sent at once. */
+    boolean isBusy()
     {
-        final KvStatusEncoder status = new KvStatusEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
-        store.state().encode(state);
-        statusSource.describe(status.ready(statusSource.isReady() ? BooleanType.T : BooleanType.F)
-            .putState(state, 0, state.capacity()));
-
-        return status.limit();
+        return isBusy;
     }
 
-    private boolean tryServeRead(final ClientSession session)
+    /** The status comes last, because it completes the others. A client of release 4599dc31 ignores those. */
+    private boolean sendStatus(final ClientSession session)
     {
-        final ReadMode mode = read.wrapAndApplyHeader(session.read, 0, header).mode();
-        final long clock = store.state().clock();
-        final boolean isAhead = read.timestamp() > clock;
-        if (ReadMode.CURRENT == mode || (ReadMode.AT == mode && isAhead))
+        if (session.areStatisticsPending)
         {
-            session.readBarrier = 0 == session.readBarrier ? storeMaintenance.requestReadBarrier() : session.readBarrier;
-            if (!storeMaintenance.hasPassed(session.readBarrier))
-            {
-                return false;
-            }
+            final KvStatisticsEncoder statistics = new KvStatisticsEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
+            replica.describe(statistics);
+            session.areStatisticsPending = !send(session, statistics.limit());
         }
 
-        final long at = ReadMode.AT == mode ? read.timestamp() : clock;
-        if (at < store.state().compacted())
-        {
-            send(session, pages.refuse(out, read.ticket(), KvCode.COMPACTED, store.state().compacted()));
-        }
-        else if (at - clock > FUTURE_MAX)
-        {
-            send(session, pages.refuse(out, read.ticket(), KvCode.FUTURE, clock));
-        }
-        else if (isAhead)
+        final KvReplicaInfoEncoder info = new KvReplicaInfoEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
+        replica.describe(info);
+        if (session.areStatisticsPending || !send(session, info.limit()))
         {
             return false;
         }
-        else
-        {
-            send(session, pages.write(out, read, at));
-        }
 
-        return true;
+        final KvStatusEncoder status = new KvStatusEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
+        store.state().encode(state);
+        replica.describe(status.ready(replica.isReady() ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity()));
+
+        return send(session, status.limit());
+    }
+
+    ReadService reads()
+    {
+        return reads;
     }
 
     public int sessionCount()

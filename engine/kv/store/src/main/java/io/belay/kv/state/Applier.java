@@ -1,41 +1,55 @@
 package io.belay.kv.state;
 
-import java.util.function.Consumer;
-
+import io.belay.clock.Hlc;
 import io.belay.fanout.CommittedFrame;
 import io.belay.kv.wire.CommandBundle;
-import io.belay.sbe.kv.KvCode;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvFormatDecoder;
+import io.belay.sbe.kv.KvPinDecoder;
+import io.belay.sbe.kv.KvTimeDecoder;
+import io.belay.sbe.kv.KvTransactionDecoder;
 import io.belay.sbe.kv.KvUpkeepDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
+import java.util.function.Consumer;
+
 /**
  * Applies the committed frames of a shard in order. Every decision depends only on the frames, so all replicas decide alike,
  * including one that replays frames after a crash. The caller flushes and commits the store between frames.
+ * <p>
+ * Until a KvFormat frame upgrades the store, the other frames of format 4 are skipped, as release 4599dc31 skips them.
  */
 public final class Applier
 {
-    /** The maximum number of entries removed per compaction frame. */
-    public static final int SWEEP_MAX = 1000;
+    /** A KvCommand does not say when it was sent. At a failover, its timestamp is assumed to be at most this far ahead. */
+    private static final long FAILOVER_JUMP_MAX = Hlc.of(5_000, 0);
 
     private final VersionedStore store;
     private final ShardState state;
+    private final TtlClock ttlClock;
     private final Consumer<CommandResult> listener;
     private final CommandResult result = new CommandResult();
     private final CommandOps commandOps = new CommandOps();
     private final CommandBundle commandBundle = new CommandBundle();
     private final TransactionValidator transactionValidator;
+    private final CommandWriter commandWriter;
     private final CommandDeduplicationTable deduplication;
+    private final PinTable pins;
+    private final Compactor compactor;
+    private final KeyExpirer keyExpirer;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final KvUpkeepDecoder maintenanceDecoder = new KvUpkeepDecoder();
-    private final ScratchBuffer foundKey = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
-    private final VersionedStore.Visitor toNextAlive = this::toNextAlive;
-    private DirectBuffer found;
+    private final KvUpkeepDecoder maintenanceFrame = new KvUpkeepDecoder();
+    private final KvFormatDecoder formatFrame = new KvFormatDecoder();
+    private final KvPinDecoder pinFrame = new KvPinDecoder();
+    private final KvTimeDecoder timeFrame = new KvTimeDecoder();
     private long conflictCount;
 
     /** @param listener receives the result of each command and maintenance frame after it is applied. */
@@ -44,14 +58,20 @@ public final class Applier
         this.store = store;
         this.listener = listener;
         state = store.state();
+        ttlClock = store.ttlClock();
         transactionValidator = new TransactionValidator(store, result);
+        commandWriter = new CommandWriter(store, commandOps);
         deduplication = new CommandDeduplicationTable(store);
+        pins = new PinTable(store);
+        compactor = new Compactor(store, deduplication, pins);
+        keyExpirer = new KeyExpirer(store);
     }
 
     /**
      * Applies the next frame.
      *
-     * @throws UnusableLogException if frames are missing before this one, or the market's first frame is not a store command.
+     * @throws UnusableLogException   if frames are missing before this one, or the market's first frame is not a store command.
+     * @throws UnknownFormatException if the frame sets a format that this version does not support.
      */
     public void apply(final CommittedFrame frame)
     {
@@ -71,22 +91,29 @@ public final class Applier
         if (txid != state.txid + 1)
         {
             throw new UnusableLogException(false,
-                "the replica has applied txid " + state.txid + ", but the next txid at its node " +
-                "is " + txid);
+                "the replica has applied txid " + state.txid + ", but the next txid at its node is " + txid);
         }
 
-        if (0 == state.txid && 0 == validTemplateId(buffer, offset, length, hlc))
+        final boolean isBundle = commandBundle.decode(buffer, offset, length);
+        final int template = isBundle ? 0 : decode(buffer, offset, length, hlc);
+        if (0 == state.txid && 0 == template)
         {
             throw new UnusableLogException(true, "the first frame of the market is not a store command");
+        }
+
+        if (KvFormatDecoder.TEMPLATE_ID == template && setsFormat() && formatFrame.format() > StoreFormat.NEWEST)
+        {
+            throw new UnknownFormatException(formatFrame.format());
         }
 
         state.epoch = epoch;
         state.position = position;
         state.txid = txid;
         state.hlc = hlc;
-        if (!commandBundle.decode(buffer, offset, length))
+        keyExpirer.beginFrame();
+        if (!isBundle)
         {
-            onMessage(buffer, offset, length);
+            onMessage(template);
 
             return;
         }
@@ -94,27 +121,59 @@ public final class Applier
         for (int i = 0; i < commandBundle.count(); i++)
         {
             final DirectBuffer part = commandBundle.part(i);
-            onMessage(part, 0, part.capacity());
+            final int partTemplate = decode(part, 0, part.capacity(), hlc);
+            onMessage(KvFormatDecoder.TEMPLATE_ID == partTemplate ? 0 : partTemplate);
         }
     }
 
-    /**
-     * Returns the template id of a valid command or maintenance frame, or 0. For a command, also wraps {@link #commandOps} around
-     * it.
-     */
-    private int validTemplateId(final DirectBuffer buffer, final int offset, final int length, final long timestamp)
+    /** Wraps the decoder of a message that is valid in the store's format and returns its template id, or else returns 0. */
+    private int decode(final DirectBuffer buffer, final int offset, final int length, final long hlc)
     {
         final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
-        final boolean isCommand = KvCommandDecoder.TEMPLATE_ID == template && commandOps.wrap(buffer, offset) &&
-            commandOps.command.start() >= 0 && commandOps.command.start() < timestamp;
+        final boolean isValid = switch (template)
+        {
+            case KvCommandDecoder.TEMPLATE_ID -> commandOps.wrapCommand(buffer, offset) && commandOps.start < nextTimestamp(hlc);
+            case KvTransactionDecoder.TEMPLATE_ID -> state.isUpgraded() && commandOps.wrapTransaction(buffer, offset);
+            case KvUpkeepDecoder.TEMPLATE_ID ->
+            {
+                maintenanceFrame.wrapAndApplyHeader(buffer, offset, header);
+                yield true;
+            }
+            case KvFormatDecoder.TEMPLATE_ID ->
+            {
+                formatFrame.wrapAndApplyHeader(buffer, offset, header);
+                yield state.isUpgraded() || setsFormat();
+            }
+            case KvPinDecoder.TEMPLATE_ID -> state.isUpgraded() &&
+                isTimestamp(pinFrame.wrapAndApplyHeader(buffer, offset, header).timestamp()) &&
+                pinFrame.durationMs() <= StoreFormat.PIN_MS_MAX;
+            case KvTimeDecoder.TEMPLATE_ID -> state.isUpgraded() &&
+                isTimestamp(timeFrame.wrapAndApplyHeader(buffer, offset, header).ttlClock()) &&
+                isTimestamp(timeFrame.wallClock());
+            default -> false;
+        };
 
-        return isCommand || KvUpkeepDecoder.TEMPLATE_ID == template ? template : 0;
+        return isValid ? template : 0;
     }
 
-    private void onMessage(final DirectBuffer buffer, final int offset, final int length)
+    private static boolean isTimestamp(final long number)
     {
-        final long timestamp = Math.max(state.hlc, state.clock + 1);
-        final int template = validTemplateId(buffer, offset, length, timestamp);
+        return number > 0 && number <= StoreFormat.TIMESTAMP_MAX;
+    }
+
+    /** A frame that creates a store must not upgrade one that another replica has created in the meantime. */
+    private boolean setsFormat()
+    {
+        return formatFrame.format() > state.format && (BooleanType.F == formatFrame.creates() || 0 == state.clock);
+    }
+
+    private long nextTimestamp(final long hlc)
+    {
+        return Math.max(hlc, state.clock + 1);
+    }
+
+    private void onMessage(final int template)
+    {
         if (0 == template)
         {
             state.foreignCount++;
@@ -123,132 +182,144 @@ public final class Applier
             return;
         }
 
-        state.clock = timestamp;
-        if (KvCommandDecoder.TEMPLATE_ID == template)
+        final boolean setsFormat = KvFormatDecoder.TEMPLATE_ID == template && setsFormat();
+        final long usedBefore = compactor.usedBefore();
+        advanceClock(template);
+        boolean hasWritten = state.isUpgraded();
+        switch (template)
         {
-            onCommand(commandOps.command);
+            case KvUpkeepDecoder.TEMPLATE_ID -> onMaintenance();
+            case KvFormatDecoder.TEMPLATE_ID -> onFormat(setsFormat);
+            case KvTimeDecoder.TEMPLATE_ID -> result.reset(timeFrame.session(), timeFrame.ticket(), state.clock);
+            case KvPinDecoder.TEMPLATE_ID ->
+            {
+                result.reset(pinFrame.session(), pinFrame.ticket(), state.clock);
+                result.code = pins.apply(pinFrame);
+            }
+            default -> hasWritten |= onCommand();
         }
-        else
+
+        if (hasWritten)
         {
-            onMaintenance(maintenanceDecoder.wrapAndApplyHeader(buffer, offset, header));
+            compactor.makeRoom(usedBefore);
         }
 
         assert state.compacted <= state.clock : "compaction limit " + state.compacted + " is above the clock, " + state.clock;
         listener.accept(result);
     }
 
-    private void onCommand(final KvCommandDecoder command)
+    /** Advances the store's clock to the message's commit timestamp, and expires the keys that are due by then. */
+    private void advanceClock(final int template)
     {
-        result.reset(command.session(), command.ticket(), command.start(), state.clock);
-        if (deduplication.lookUp(command, result))
+        final long previous = state.clock;
+        final long timestamp = nextTimestamp(state.hlc);
+        if (KvTimeDecoder.TEMPLATE_ID == template)
         {
-            return;
+            ttlClock.set(timeFrame, timestamp);
+        }
+        else if (state.isUpgraded())
+        {
+            ttlClock.checkForJump(timestamp, sentTimestamp(template, timestamp));
         }
 
-        if (command.start() < state.compacted)
+        state.clock = timestamp;
+        if (state.isUpgraded())
         {
-            // The limit never decreases, so a retry gets the same result without a deduplication entry.
-            result.code = KvCode.COMPACTED;
-            return;
+            keyExpirer.run(previous);
+        }
+    }
+
+    /** Returns a timestamp that had been reached when a message was sent. Only a KvTransaction states it. */
+    private long sentTimestamp(final int template, final long timestamp)
+    {
+        if (KvTransactionDecoder.TEMPLATE_ID == template)
+        {
+            return commandOps.sent;
         }
 
-        // The usage matters only above the capacity, and in that case the check has made it exact.
-        final long usedBefore = store.isAbove(state.capacity) ? state.used : 0;
+        return !ttlClock.isNewEpoch() ? timestamp : KvCommandDecoder.TEMPLATE_ID == template ? timestamp - FAILOVER_JUMP_MAX : 0;
+    }
+
+    /** Returns whether the command was decided now, and its result was stored. */
+    private boolean onCommand()
+    {
+        result.reset(commandOps, state.clock);
+        result.isDuplicate = deduplication.lookUp(commandOps, result);
+        if (result.isDuplicate)
+        {
+            return false;
+        }
+
+        // These rejections are not stored. The compaction limit never decreases, and the other two concern only this attempt.
+        result.code = commandOps.start < state.compacted ? ResultCode.COMPACTED : commandOps.start >= state.clock ?
+            ResultCode.FUTURE : !deduplication.isInOrder(commandOps) ? ResultCode.OUT_OF_ORDER : ResultCode.DONE;
+        if (ResultCode.DONE != result.code)
+        {
+            return false;
+        }
+
         transactionValidator.validate(commandOps);
-        conflictCount += KvCode.CONFLICT == result.code ? 1 : 0;
-        for (commandOps.rewind(); KvCode.DONE == result.code && commandOps.next();)
+        conflictCount += ResultCode.CONFLICT == result.code ? 1 : 0;
+        if (ResultCode.DONE == result.code)
         {
-            result.count += write();
+            commandWriter.write(result);
         }
 
-        deduplication.save(command, result);
-        compactIfOverCapacity(usedBefore);
+        deduplication.save(commandOps, result);
+
+        return true;
     }
 
-    private int write()
+    private void onMaintenance()
     {
-        return switch (commandOps.kind())
+        result.reset(maintenanceFrame.session(), maintenanceFrame.ticket(), state.clock);
+        if (UpkeepKind.CAPACITY == maintenanceFrame.kind())
         {
-            case PUT ->
-            {
-                store.put(commandOps.key, commandOps.value, state.clock, commandOps.expiry(state.clock));
-                yield 1;
-            }
-            case EXPIRE -> store.expire(commandOps.key, state.clock, commandOps.expiry(state.clock)) ? 1 : 0;
-            case DELETE -> store.delete(commandOps.key, state.clock) ? 1 : 0;
-            case DELETE_RANGE -> deleteRange();
-            default -> 0;
-        };
-    }
-
-    private int deleteRange()
-    {
-        int count = 0;
-        for (DirectBuffer key = nextAlive(commandOps.key); null != key; key = nextAlive(key))
-        {
-            store.delete(key, state.clock);
-            count++;
+            setCapacity(maintenanceFrame.number());
         }
-
-        return count;
-    }
-
-    private DirectBuffer nextAlive(final DirectBuffer from)
-    {
-        found = null;
-        store.scan(from, commandOps.value, false, state.clock, toNextAlive);
-
-        return found;
-    }
-
-    private boolean toNextAlive(final DirectBuffer key, final DirectBuffer version)
-    {
-        found = Version.isAlive(version, state.clock) ? foundKey.copy(0, key) : null;
-        return null == found;
-    }
-
-    /**
-     * Compacts early if the store is more than an eighth above its capacity, freeing as much as the command has added. Deletes
-     * and rejected commands use space even in a full store. If they could fill the file, the replica would never reach the frame
-     * that frees space.
-     */
-    private void compactIfOverCapacity(final long usedBefore)
-    {
-        final long usedMax = Math.max(usedBefore, state.capacity + state.capacity / 8);
-        while (0 != state.capacity && store.isAbove(usedMax) && firstCompactable() <= state.clock)
+        else if (UpkeepKind.COMPACT == maintenanceFrame.kind())
         {
-            state.compacted = Math.max(state.compacted, firstCompactable());
-            sweep();
-        }
-    }
-
-    private void onMaintenance(final KvUpkeepDecoder frame)
-    {
-        result.reset(frame.session(), frame.ticket(), 0, state.clock);
-        if (UpkeepKind.CAPACITY == frame.kind() && frame.number() > 0)
-        {
-            state.capacity = Math.min(frame.number(), Long.MAX_VALUE / 2);
-        }
-        else if (UpkeepKind.COMPACT == frame.kind())
-        {
-            state.compacted = Math.max(state.compacted, Math.min(frame.number(), state.clock));
+            result.count = compactor.compact(maintenanceFrame.number());
             result.timestamp = state.compacted;
-            while (result.count < SWEEP_MAX && sweep())
-            {
-                result.count++;
-            }
         }
     }
 
-    private boolean sweep()
+    private void setCapacity(final long bytes)
     {
-        return deduplication.sweep() || store.sweep();
+        state.capacity = bytes > 0 ? Math.min(bytes, Long.MAX_VALUE / 2) : state.capacity;
     }
 
-    /** Returns the lowest compaction limit that would remove an entry, or {@link Version#NEVER} if there is none. */
-    public long firstCompactable()
+    /** Switches to format 4. No entry is rewritten, but all keys are read once. */
+    private void onFormat(final boolean setsFormat)
     {
-        return Math.min(store.firstCompactable(), deduplication.firstCompactable());
+        result.reset(formatFrame.session(), formatFrame.ticket(), state.clock);
+        if (!setsFormat)
+        {
+            return;
+        }
+
+        store.flush();
+        result.count = 1;
+        setCapacity(BooleanType.T == formatFrame.creates() ? formatFrame.capacity() : 0);
+        state.format = formatFrame.format();
+        // Format 3 does not store the following fields, so their values so far differ between replicas.
+        state.upgradedAt = state.clock;
+        state.changesAfter = 1 == state.txid ? 0 : state.clock;
+        state.clockEpoch = state.epoch;
+        state.shortenedTo = 0;
+        state.lastTtlStart = 0;
+        state.lastTtlTimestamp = 0;
+        state.liveBytes = 0;
+        store.scan(ScratchBuffer.EMPTY, ScratchBuffer.EMPTY, false, state.clock, (key, version) ->
+        {
+            state.liveBytes += store.liveCost(key, version);
+            return true;
+        });
+    }
+
+    public Compactor compactor()
+    {
+        return compactor;
     }
 
     /** Returns the number of conflicts since this object was created. */

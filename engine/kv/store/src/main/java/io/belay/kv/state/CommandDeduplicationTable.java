@@ -2,12 +2,11 @@ package io.belay.kv.state;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import java.nio.ByteOrder;
-
-import io.belay.sbe.kv.KvCode;
-import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.ResultCode;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteOrder;
 
 /**
  * The deduplication table. It stores the result of each command, including rejections, under the command's id until the
@@ -19,11 +18,13 @@ final class CommandDeduplicationTable
     private static final int TIMESTAMP_OFFSET = 1;
     private static final int COUNT_OFFSET = TIMESTAMP_OFFSET + Long.BYTES;
     private static final int KEY_OFFSET = COUNT_OFFSET + Integer.BYTES;
+    /** Set in the code of a result that has sums. They follow the key, and the entry ends with the key's length. */
+    private static final int SUMS_FLAG = 0x80;
 
     private final VersionedStore store;
     private final ScratchBuffer id = new ScratchBuffer(ID_LENGTH);
-    private final ScratchBuffer value = new ScratchBuffer(KEY_OFFSET + ScratchBuffer.KEY_BYTES);
-    private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
+    private final ScratchBuffer value = new ScratchBuffer(KEY_OFFSET + ScratchBuffer.KEY_BYTES + CommandResult.SUMS_BYTES);
+    private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
 
     CommandDeduplicationTable(final VersionedStore store)
     {
@@ -33,42 +34,97 @@ final class CommandDeduplicationTable
     /**
      * The start timestamp comes first in the id, so that results are inserted near one end of the table and removed at the other.
      */
-    private DirectBuffer idOf(final KvCommandDecoder command)
+    private DirectBuffer idOf(final long start, final long client, final long sequence)
     {
-        id.buffer.putLong(0, command.start(), ByteOrder.BIG_ENDIAN);
-        id.buffer.putLong(Long.BYTES, command.client(), ByteOrder.BIG_ENDIAN);
-        id.buffer.putLong(2 * Long.BYTES, command.sequence(), ByteOrder.BIG_ENDIAN);
+        id.buffer.putLong(0, start, ByteOrder.BIG_ENDIAN);
+        id.buffer.putLong(Long.BYTES, client, ByteOrder.BIG_ENDIAN);
+        id.buffer.putLong(2 * Long.BYTES, sequence, ByteOrder.BIG_ENDIAN);
 
         return id.first(ID_LENGTH);
     }
 
     /** Returns whether the command is a duplicate, and if so loads its original result. */
-    boolean lookUp(final KvCommandDecoder command, final CommandResult result)
+    boolean lookUp(final CommandOps command, final CommandResult result)
     {
-        final DirectBuffer stored = store.tables().get(Table.ANSWERS, idOf(command));
-        if (null != stored)
+        final DirectBuffer stored = store.tables().get(Table.ANSWERS, idOf(command.start, command.client, command.sequence));
+        if (null == stored)
         {
-            key.wrap(stored, KEY_OFFSET, stored.capacity() - KEY_OFFSET);
-            result.refuse(KvCode.get(stored.getByte(0)), key);
-            result.timestamp = stored.getLong(TIMESTAMP_OFFSET, LITTLE_ENDIAN);
-            result.count = stored.getInt(COUNT_OFFSET, LITTLE_ENDIAN);
+            return false;
         }
 
-        return null != stored;
+        final int code = Byte.toUnsignedInt(stored.getByte(0));
+        final boolean hasSums = 0 != (code & SUMS_FLAG);
+        final int end = stored.capacity() - (hasSums ? Short.BYTES : 0);
+        final int keyLength = hasSums ? stored.getShort(end, LITTLE_ENDIAN) : end - KEY_OFFSET;
+        part.wrap(stored, KEY_OFFSET, keyLength);
+        result.refuse(ResultCode.get((short)(code & ~SUMS_FLAG)), part);
+        result.timestamp = stored.getLong(TIMESTAMP_OFFSET, LITTLE_ENDIAN);
+        result.count = stored.getInt(COUNT_OFFSET, LITTLE_ENDIAN);
+        for (int offset = KEY_OFFSET + keyLength; offset < end; offset += Long.BYTES)
+        {
+            result.addSum(stored.getLong(offset, LITTLE_ENDIAN));
+        }
+
+        return true;
     }
 
-    void save(final KvCommandDecoder command, final CommandResult result)
+    /** Returns whether the command has no predecessor, or one that is known to have been decided. */
+    boolean isInOrder(final CommandOps command)
     {
-        value.buffer.putByte(0, (byte)result.code.value());
+        return 0 == command.previousSequence ||
+            null != store.tables().get(Table.ANSWERS, idOf(command.previousStart, command.client, command.previousSequence));
+    }
+
+    void save(final CommandOps command, final CommandResult result)
+    {
+        final boolean hasSums = result.sums().capacity() > 0;
+        value.buffer.putByte(0, (byte)(result.code.value() | (hasSums ? SUMS_FLAG : 0)));
         value.buffer.putLong(TIMESTAMP_OFFSET, result.timestamp, LITTLE_ENDIAN);
         value.buffer.putInt(COUNT_OFFSET, result.count, LITTLE_ENDIAN);
-        store.insert(Table.ANSWERS, idOf(command), value.copy(KEY_OFFSET, result.key()));
+        int length = value.copy(KEY_OFFSET, result.key()).capacity();
+        if (hasSums)
+        {
+            length = value.copy(length, result.sums()).capacity();
+            value.buffer.putShort(length, (short)result.key().capacity(), LITTLE_ENDIAN);
+            length += Short.BYTES;
+        }
+
+        store.insert(Table.ANSWERS, idOf(command.start, command.client, command.sequence), value.first(length));
+    }
+
+    /**
+     * Returns a compaction limit that removes the results decided by the cutoff, at least for one compaction frame, and none that
+     * was decided later.
+     *
+     * @param wanted the limit that the other tables need.
+     */
+    long compactionLimit(final long wanted, final long cutoff)
+    {
+        final Tables.Cursor cursor = store.tables().cursor(Table.ANSWERS);
+        long limit = wanted;
+        long previousStart = 0;
+        int count = 0;
+        for (boolean isAtResult = cursor.first(); isAtResult; isAtResult = cursor.next())
+        {
+            final long start = cursor.key().getLong(0, ByteOrder.BIG_ENDIAN);
+            final long decided = cursor.value().getLong(TIMESTAMP_OFFSET, LITTLE_ENDIAN);
+            if (decided > cutoff || (count >= Compactor.SWEEP_MAX && start > previousStart))
+            {
+                return Math.min(limit, start);
+            }
+
+            limit = Math.max(limit, decided);
+            previousStart = start;
+            count++;
+        }
+
+        return limit;
     }
 
     /** Returns the lowest compaction limit that would remove a result, or {@link Version#NEVER} if the table is empty. */
     long firstCompactable()
     {
-        final long start = store.firstCompactable(Table.ANSWERS);
+        final long start = store.firstTimestamp(Table.ANSWERS);
 
         return Version.NEVER == start ? start : start + 1;
     }

@@ -1,96 +1,181 @@
 package io.belay.kv.state;
 
-import java.time.Duration;
-
-import io.belay.clock.Hlc;
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvTransactionDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
-import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.Operation;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A rewindable iterator over the reads and writes of a command. */
+import java.time.Duration;
+
+/** Decodes a KvCommand or a KvTransaction, and iterates over its reads and writes. */
 final class CommandOps
 {
     private static final long TTL_MS_MAX = Duration.ofDays(36_500).toMillis();
 
-    final KvCommandDecoder command = new KvCommandDecoder();
     final UnsafeBuffer key = new UnsafeBuffer(0, 0);
-    /** The value of a put, or the end of a range. */
+    /** The value of a put, the end of a range, or the bounds of an add. */
     final UnsafeBuffer value = new UnsafeBuffer(0, 0);
+    boolean isTransaction;
+    long session;
+    long ticket;
+    long client;
+    long sequence;
+    long start;
+    /** This and the next three fields are 0 for a KvCommand. */
+    long sent;
+    long previousStart;
+    long previousSequence;
+    int attempt;
+    int addCount;
+    private final KvCommandDecoder command = new KvCommandDecoder();
+    private final KvTransactionDecoder transaction = new KvTransactionDecoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
-    private KvCommandDecoder.OpsDecoder row;
+    private KvCommandDecoder.OpsDecoder commandRow;
+    private KvTransactionDecoder.OpsDecoder transactionRow;
+    private Operation kind;
+    private long number;
     private int offset;
 
     /** Wraps a KvCommand whose encoding has been checked, and returns whether its operations are valid. */
-    boolean wrap(final DirectBuffer buffer, final int frameOffset)
+    boolean wrapCommand(final DirectBuffer buffer, final int frameOffset)
     {
+        isTransaction = false;
+        session = command.wrapAndApplyHeader(buffer, frameOffset, header).session();
+        ticket = command.ticket();
+        client = command.client();
+        sequence = command.sequence();
+        start = command.start();
+        sent = 0;
+        previousStart = 0;
+        previousSequence = 0;
+        attempt = 0;
         long length = 0;
-        for (row = command.wrapAndApplyHeader(buffer, frameOffset, header).ops(); row.hasNext();)
+        for (commandRow = command.ops(); commandRow.hasNext();)
         {
-            length += row.next().keyLength() + row.valueLength();
+            length += commandRow.next().keyLength() + commandRow.valueLength();
         }
 
         command.wrapBytes(bytes);
-        boolean isValid = length == bytes.capacity();
+
+        return isValid(length);
+    }
+
+    /** Like {@link #wrapCommand}, for a KvTransaction. */
+    boolean wrapTransaction(final DirectBuffer buffer, final int frameOffset)
+    {
+        isTransaction = true;
+        session = transaction.wrapAndApplyHeader(buffer, frameOffset, header).session();
+        ticket = transaction.ticket();
+        client = transaction.client();
+        sequence = transaction.sequence();
+        start = transaction.start();
+        sent = transaction.sent();
+        previousStart = transaction.previousStart();
+        previousSequence = transaction.previousSequence();
+        attempt = transaction.attempt();
+        long length = 0;
+        for (transactionRow = transaction.ops(); transactionRow.hasNext();)
+        {
+            length += transactionRow.next().keyLength() + transactionRow.valueLength();
+        }
+
+        transaction.wrapBytes(bytes);
+
+        return isValid(length);
+    }
+
+    private boolean isValid(final long length)
+    {
+        boolean isValid = length == bytes.capacity() && start >= 0;
+        addCount = 0;
         for (rewind(); isValid && next();)
         {
             isValid = isOpValid();
+            addCount += Operation.ADD == kind ? 1 : 0;
         }
 
-        return isValid;
+        return isValid && addCount <= StoreFormat.ADDS_MAX;
     }
 
     private boolean isOpValid()
     {
-        return switch (kind())
+        return switch (kind)
         {
             case READ_RANGE, DELETE_RANGE -> Math.max(key.capacity(), value.capacity()) <= Keys.BOUND_LENGTH_MAX;
-            case PUT, EXPIRE -> Keys.isKey(key) && number() >= 0 && number() <= TTL_MS_MAX;
+            case PUT, EXPIRE -> Keys.isKey(key) && number >= 0 && number <= TTL_MS_MAX;
+            case PUT_UNTIL, EXPIRE_AT -> Keys.isKey(key) && number > 0 && number <= StoreFormat.TIMESTAMP_MAX;
+            case ADD -> Keys.isKey(key) && StoreFormat.BOUNDS_LENGTH == value.capacity();
             default -> Keys.isKey(key);
         };
     }
 
     void rewind()
     {
-        row = command.sbeRewind().ops();
+        if (isTransaction)
+        {
+            transactionRow = transaction.sbeRewind().ops();
+        }
+        else
+        {
+            commandRow = command.sbeRewind().ops();
+        }
+
         offset = 0;
     }
 
     boolean next()
     {
-        if (!row.hasNext())
+        if (isTransaction ? !transactionRow.hasNext() : !commandRow.hasNext())
         {
             return false;
         }
 
-        key.wrap(bytes, offset, row.next().keyLength());
-        value.wrap(bytes, offset + key.capacity(), (int)row.valueLength());
-        offset += key.capacity() + value.capacity();
+        if (isTransaction)
+        {
+            transactionRow.next();
+            load(transactionRow.kind(), transactionRow.number(), transactionRow.keyLength(), (int)transactionRow.valueLength());
+        }
+        else
+        {
+            commandRow.next();
+            load(Operation.get(commandRow.kindRaw()), commandRow.number(), commandRow.keyLength(), (int)commandRow.valueLength());
+        }
 
         return true;
     }
 
-    int count()
+    private void load(final Operation newKind, final long newNumber, final int keyLength, final int valueLength)
     {
-        return row.count();
+        kind = newKind;
+        number = newNumber;
+        key.wrap(bytes, offset, keyLength);
+        value.wrap(bytes, offset + keyLength, valueLength);
+        offset += keyLength + valueLength;
     }
 
-    OpKind kind()
+    int count()
     {
-        return row.kind();
+        return isTransaction ? transactionRow.count() : commandRow.count();
+    }
+
+    Operation kind()
+    {
+        return kind;
     }
 
     long number()
     {
-        return row.number();
+        return number;
     }
 
-    /** Returns the expiry of the current write if it commits at the timestamp. */
-    long expiry(final long timestamp)
+    /** Returns whether the current operation sets an absolute expiry that has passed, which makes it a delete. */
+    boolean hasPastExpiry(final TtlClock ttlClock)
     {
-        return 0 == number() ? Version.NEVER : timestamp + Hlc.of(number(), 0);
+        return (Operation.PUT_UNTIL == kind || Operation.EXPIRE_AT == kind) && ttlClock.fromTimestamp(number) <= ttlClock.now();
     }
 }

@@ -1,35 +1,74 @@
 package io.belay.kv.state;
 
-import io.belay.sbe.kv.KvCode;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.ResultCode;
 import org.agrona.DirectBuffer;
 
 /** The result of a command or maintenance frame, and the session to send it to. The object is reused for the next result. */
 public final class CommandResult
 {
+    static final int SUMS_BYTES = StoreFormat.ADDS_MAX * Long.BYTES;
+
     long session;
     long ticket;
     long start;
     long timestamp;
     int count;
-    KvCode code = KvCode.DONE;
+    int attempt;
+    ResultCode code = ResultCode.DONE;
+    boolean isCommand;
+    boolean isTransaction;
+    boolean isDuplicate;
+    boolean isRangeConflict;
     private final ScratchBuffer keyBuffer = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
+    private final ScratchBuffer sumsBuffer = new ScratchBuffer(SUMS_BYTES);
     private DirectBuffer key = keyBuffer.first(0);
+    private int sumCount;
 
-    void reset(final long newSession, final long newTicket, final long newStart, final long at)
+    void reset(final long newSession, final long newTicket, final long at)
     {
         session = newSession;
         ticket = newTicket;
-        start = newStart;
+        start = 0;
         timestamp = at;
         count = 0;
-        code = KvCode.DONE;
+        attempt = 0;
+        code = ResultCode.DONE;
+        isCommand = false;
+        isTransaction = false;
+        isDuplicate = false;
+        isRangeConflict = false;
         key = keyBuffer.first(0);
+        sumCount = 0;
     }
 
-    void refuse(final KvCode reason, final DirectBuffer failedKey)
+    void reset(final CommandOps command, final long at)
+    {
+        reset(command.session, command.ticket, at);
+        start = command.start;
+        attempt = command.attempt;
+        isCommand = true;
+        isTransaction = command.isTransaction;
+    }
+
+    /** Rejects the command, and discards the sums so far. */
+    void refuse(final ResultCode reason, final DirectBuffer failedKey)
     {
         code = reason;
         key = keyBuffer.copy(0, failedKey);
+        sumCount = 0;
+    }
+
+    void addSum(final long sum)
+    {
+        sumsBuffer.buffer.putLong(Long.BYTES * sumCount++, sum, LITTLE_ENDIAN);
+    }
+
+    long sum(final int index)
+    {
+        return sumsBuffer.buffer.getLong(Long.BYTES * index, LITTLE_ENDIAN);
     }
 
     public long session()
@@ -57,13 +96,48 @@ public final class CommandResult
         return count;
     }
 
-    public KvCode code()
+    public int attempt()
+    {
+        return attempt;
+    }
+
+    public ResultCode code()
     {
         return code;
+    }
+
+    /** Returns whether the frame was a KvCommand or a KvTransaction. */
+    public boolean isCommand()
+    {
+        return isCommand;
+    }
+
+    /** Returns whether the frame was a KvTransaction, whose response is a KvResult instead of a KvAnswer. */
+    public boolean isTransaction()
+    {
+        return isTransaction;
+    }
+
+    /** Returns whether an earlier attempt was decided, and this result is a copy of its result. */
+    public boolean isDuplicate()
+    {
+        return isDuplicate;
+    }
+
+    /** Returns whether a conflict was found in a range that was read, rather than at a single key. */
+    public boolean isRangeConflict()
+    {
+        return isRangeConflict;
     }
 
     public DirectBuffer key()
     {
         return key;
+    }
+
+    /** Returns the sums of the command's adds, as little-endian int64. For a rejected add, it is the value before that add. */
+    public DirectBuffer sums()
+    {
+        return sumsBuffer.first(Long.BYTES * sumCount);
     }
 }

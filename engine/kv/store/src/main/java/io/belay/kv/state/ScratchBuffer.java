@@ -13,6 +13,7 @@ final class ScratchBuffer
     static final int KEY_BYTES = 512;
     /** Enough for any stored version, because a frame is at most 1 MiB. */
     static final int VALUE_BYTES = (1 << 20) + Version.HEAD_LENGTH;
+    static final DirectBuffer EMPTY = new ScratchBuffer(1).first(0);
 
     final UnsafeBuffer buffer;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);

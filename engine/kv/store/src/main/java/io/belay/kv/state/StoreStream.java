@@ -28,8 +28,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class StoreStream
 {
-    private static final byte[] MAGIC = ("BELAYKV" + ShardState.FORMAT_VERSION).getBytes(US_ASCII);
+    /** The magic without its last character, which is the digit of the format. */
+    private static final byte[] MAGIC = "BELAYKV".getBytes(US_ASCII);
     private static final int END = 0xFF;
+    /** Leaves room for the state of later formats, so that they can be recognized. */
+    private static final int STATE_BYTES_MAX = 4096;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Table> IN_ORDER = Stream.of(Table.values()).sorted(Comparator.comparingInt(Table::number)).toList();
 
@@ -37,7 +40,11 @@ public final class StoreStream
     {
     }
 
-    /** Returns the state stored in the tables, or an initial state if there is none. */
+    /**
+     * Returns the state stored in the tables, or an initial state if there is none.
+     *
+     * @throws UnknownFormatException if a newer version has written the tables.
+     */
     public static ShardState stateOf(final Tables tables, final long marketId)
     {
         final Tables.Cursor cursor = tables.cursor(Table.STATE);
@@ -54,12 +61,10 @@ public final class StoreStream
 
     private static ShardState stateIn(final DirectBuffer key, final DirectBuffer value, final long marketId)
     {
-        final ShardState state = ShardState.FORMAT_VERSION == key.getByte(0) ? ShardState.decode(value) : null;
+        final ShardState state = ShardState.decode(key.getByte(0), value);
         if (null == state || marketId != state.marketId)
         {
-            throw new CorruptStoreException(
-                null == state ? "the state entry is corrupt or has another format version" :
-                "the data belongs to another market");
+            throw new CorruptStoreException(null == state ? "the state entry is corrupt" : "the data belongs to another market");
         }
 
         return state;
@@ -85,6 +90,7 @@ public final class StoreStream
     {
         final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
         out.write(MAGIC);
+        out.write('0' + stateOf(tables, marketId).format);
         final ShardState state = walk(tables, marketId, out);
         out.write(END);
         out.flush();
@@ -164,12 +170,19 @@ public final class StoreStream
         final DataInputStream in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         if (!Arrays.equals(MAGIC, in.readNBytes(MAGIC.length)))
         {
-            throw new CorruptStoreException("the file is not a store snapshot, or has another format version");
+            throw new CorruptStoreException("the file is not a store snapshot");
         }
 
         try
         {
-            return readEntries(in, marketId, target);
+            final int format = in.readUnsignedByte() - '0';
+            final ShardState state = readEntries(in, marketId, target);
+            if (format != state.format)
+            {
+                throw new CorruptStoreException("the snapshot's magic does not match the format of its state");
+            }
+
+            return state;
         }
         catch (final EOFException ex)
         {
@@ -182,8 +195,7 @@ public final class StoreStream
     {
         final ShardState sum = new ShardState();
         final ScratchBuffer keyBuffer = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
-        final ScratchBuffer valueBuffer =
-            new ScratchBuffer(null == target ? ShardState.STORED_LENGTH : ScratchBuffer.VALUE_BYTES);
+        final ScratchBuffer valueBuffer = new ScratchBuffer(null == target ? STATE_BYTES_MAX : ScratchBuffer.VALUE_BYTES);
         final byte[] bytes = new byte[valueBuffer.buffer.capacity() + ScratchBuffer.KEY_BYTES];
         final ScratchBuffer lastKeyBuffer = new ScratchBuffer(1 + ScratchBuffer.KEY_BYTES);
         final ScratchBuffer sortKeyBuffer = new ScratchBuffer(1 + ScratchBuffer.KEY_BYTES);
@@ -194,7 +206,8 @@ public final class StoreStream
             final int keyLength = in.readUnsignedShort();
             final int valueLength = in.readInt();
             requireLengths(keyLength, valueLength);
-            if (number >= IN_ORDER.size() || (null == state) != (0 == number) || valueLength > valueBuffer.buffer.capacity())
+            final int lastNumber = null != state && state.isUpgraded() ? IN_ORDER.size() - 1 : Table.ANSWERS.number();
+            if (number > lastNumber || (null == state) != (0 == number) || valueLength > valueBuffer.buffer.capacity())
             {
                 throw new CorruptStoreException("an entry of table " + number + " is invalid at this position");
             }

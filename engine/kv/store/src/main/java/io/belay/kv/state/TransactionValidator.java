@@ -1,6 +1,8 @@
 package io.belay.kv.state;
 
-import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.Operation;
+import io.belay.sbe.kv.ResultCode;
+import org.agrona.AsciiEncoding;
 import org.agrona.DirectBuffer;
 
 /**
@@ -16,13 +18,17 @@ final class TransactionValidator
     private static final long REPLACED_BYTES_MAX = 16 << 20;
     /** The bytes that a write adds beyond its key and value: the version header, the history key, and part of the result. */
     private static final int WRITE_OVERHEAD = 128;
+    /** A tombstone uses more than 64 bytes, so only ranges that overlap several times can exceed one visit per 16 bytes. */
+    private static final int BYTES_PER_TOMBSTONE_VISIT = 16;
 
     private final VersionedStore store;
     private final ShardState state;
     private final CommandResult result;
+    private final AddEvaluator addEvaluator;
     private final VersionedStore.Visitor onRead = this::onRead;
     private final VersionedStore.Visitor onDeleted = this::onDeleted;
     private long remainingKeys;
+    private long remainingTombstones;
     private long remainingBytes;
 
     TransactionValidator(final VersionedStore store, final CommandResult result)
@@ -30,17 +36,25 @@ final class TransactionValidator
         this.store = store;
         this.result = result;
         state = store.state();
+        addEvaluator = new AddEvaluator(store, result);
+    }
+
+    /** Returns the limit for the {@link #replacementCost} of one command's writes. */
+    static long replacedBytesMax(final ShardState state)
+    {
+        return Math.max(REPLACED_BYTES_MIN, Math.min(REPLACED_BYTES_MAX, state.capacity / 8));
     }
 
     /** Leaves the result as DONE if the command may be applied, and otherwise sets the reason for rejecting it. */
     void validate(final CommandOps commandOps)
     {
         remainingKeys = KEYS_MAX;
-        remainingBytes = Math.max(REPLACED_BYTES_MIN, Math.min(REPLACED_BYTES_MAX, state.capacity / 8));
+        remainingTombstones = Math.max(KEYS_MAX, state.capacity / BYTES_PER_TOMBSTONE_VISIT);
+        remainingBytes = replacedBytesMax(state);
         long added = 0;
         int putCount = 0;
         int putLengthMax = 0;
-        for (commandOps.rewind(); KvCode.DONE == result.code && commandOps.next();)
+        for (commandOps.rewind(); ResultCode.DONE == result.code && commandOps.next();)
         {
             switch (commandOps.kind())
             {
@@ -53,33 +67,90 @@ final class TransactionValidator
                         store.scan(commandOps.key, commandOps.value, false, result.timestamp, onDeleted);
                     }
                 }
-                case PUT ->
+                case PUT, PUT_KEEPING_TTL, PUT_UNTIL, ADD ->
                 {
+                    final int length = Operation.ADD == commandOps.kind() ? AddEvaluator.TEXT_LENGTH_MAX :
+                        commandOps.value.capacity();
                     putCount++;
-                    putLengthMax = Math.max(putLengthMax, commandOps.value.capacity());
-                    added += ShardState.cost(2 * commandOps.key.capacity(), commandOps.value.capacity() + WRITE_OVERHEAD);
+                    putLengthMax = Math.max(putLengthMax, length);
+                    added += ShardState.cost(2 * commandOps.key.capacity(), length + WRITE_OVERHEAD);
                     if (commandOps.count() > 1) // A single value cannot exceed the limit, so a lone put skips this lookup.
                     {
                         replace(commandOps.key, 0);
                     }
                 }
-                case EXPIRE -> added += replace(commandOps.key, putLengthMax);
+                case EXPIRE, EXPIRE_AT -> added += replace(commandOps.key, putLengthMax);
                 default -> replace(commandOps.key, 0);
             }
         }
 
-        if (KvCode.DONE == result.code && added > 0 && 0 != state.capacity && store.isAbove(state.capacity - added))
+        if (ResultCode.DONE == result.code && commandOps.addCount > 0)
         {
-            result.code = KvCode.FULL;
+            addEvaluator.evaluate(commandOps);
         }
+
+        if (ResultCode.DONE == result.code && added > 0 && 0 != state.capacity && isFull(commandOps, added))
+        {
+            result.refuse(ResultCode.FULL, ScratchBuffer.EMPTY);
+        }
+    }
+
+    /**
+     * Returns whether there is no space for the command. From format 4 only keys with a value count, and a command that enlarges
+     * none of them is always accepted.
+     *
+     * @param added an upper bound on the bytes that the command adds, which was found without looking up its keys.
+     */
+    private boolean isFull(final CommandOps commandOps, final long added)
+    {
+        if (!state.isUpgraded())
+        {
+            return store.isAbove(state.capacity - added);
+        }
+
+        final long growth = store.isLiveAbove(state.capacity - added) ? liveGrowth(commandOps) : 0;
+
+        return growth > 0 && state.liveBytes + growth > state.capacity;
+    }
+
+    /** Sums the growth of the keys that the command enlarges. Shrinking is not credited, because a key may occur twice. */
+    private long liveGrowth(final CommandOps commandOps)
+    {
+        long growth = 0;
+        int addIndex = 0;
+        for (commandOps.rewind(); commandOps.next();)
+        {
+            final Operation kind = commandOps.kind();
+            final boolean isExpire = Operation.EXPIRE == kind || Operation.EXPIRE_AT == kind;
+            final boolean keepsTtl = Operation.ADD == kind || Operation.PUT_KEEPING_TTL == kind;
+            final boolean isPut = keepsTtl || Operation.PUT == kind || Operation.PUT_UNTIL == kind;
+            final DirectBuffer version = isPut || isExpire ? store.get(commandOps.key, result.timestamp) : null;
+            final boolean isAlive = store.isAlive(version, result.timestamp);
+            if ((isPut || isAlive) && !commandOps.hasPastExpiry(store.ttlClock()))
+            {
+                final int length = isExpire ? version.capacity() : Version.HEAD_LENGTH +
+                    (Operation.ADD == kind ? textLength(result.sum(addIndex++)) : commandOps.value.capacity());
+                final boolean hasTtl = keepsTtl ? isAlive && Version.NEVER != Version.expiry(version) : 0 != commandOps.number();
+                growth += Math.max(0,
+                    ShardState.liveCost(commandOps.key.capacity(), length, hasTtl) - store.liveCost(commandOps.key, version));
+            }
+        }
+
+        return growth;
+    }
+
+    private static int textLength(final long number)
+    {
+        return Long.MIN_VALUE == number ? AddEvaluator.TEXT_LENGTH_MAX :
+            AsciiEncoding.digitCount(Math.abs(number)) + (number < 0 ? 1 : 0);
     }
 
     private void expect(final DirectBuffer key, final long timestamp)
     {
         final DirectBuffer version = store.get(key, result.timestamp);
-        if (timestamp != (Version.isAlive(version, result.timestamp) ? Version.timestamp(version) : 0))
+        if (timestamp != (store.isAlive(version, result.timestamp) ? Version.timestamp(version) : 0))
         {
-            result.refuse(KvCode.CONFLICT, key);
+            result.refuse(ResultCode.CONFLICT, key);
         }
     }
 
@@ -87,18 +158,29 @@ final class TransactionValidator
     private boolean onRead(final DirectBuffer key, final DirectBuffer version)
     {
         if (Version.timestamp(version) > result.start ||
-            Version.isAlive(version, result.start) != Version.isAlive(version, result.timestamp))
+            store.isAlive(version, result.start) != store.isAlive(version, result.timestamp))
         {
-            result.refuse(KvCode.CONFLICT, key);
+            result.refuse(ResultCode.CONFLICT, key);
+            result.isRangeConflict = true;
+
             return false;
         }
 
-        return charge(key, 1, 0);
+        return chargeVisit(key, version, 0);
+    }
+
+    /** Charges a key that was found in a range. From format 4, keys without a value do not count towards {@link #KEYS_MAX}. */
+    private boolean chargeVisit(final DirectBuffer key, final DirectBuffer version, final long bytes)
+    {
+        final boolean isExempt = state.isUpgraded() && !store.isAlive(version, result.timestamp);
+        remainingTombstones -= isExempt ? 1 : 0;
+
+        return charge(key, isExempt ? 0 : 1, bytes);
     }
 
     private boolean onDeleted(final DirectBuffer key, final DirectBuffer version)
     {
-        return charge(key, 1, Version.isAlive(version, result.timestamp) ? costOf(key, version.capacity()) : 0);
+        return chargeVisit(key, version, store.isAlive(version, result.timestamp) ? replacementCost(key, version.capacity()) : 0);
     }
 
     /** Charges the replacement of a key's current version against the limits, and returns the bytes charged. */
@@ -106,13 +188,13 @@ final class TransactionValidator
     {
         final DirectBuffer version = store.get(key, result.timestamp);
         final int length = Math.max(lengthMin, null == version ? 0 : version.capacity());
-        final long bytes = 0 == length ? 0 : costOf(key, length);
+        final long bytes = 0 == length ? 0 : replacementCost(key, length);
         charge(key, 0, bytes);
 
         return bytes;
     }
 
-    private static long costOf(final DirectBuffer key, final int versionLength)
+    static long replacementCost(final DirectBuffer key, final int versionLength)
     {
         return ShardState.cost(3 * key.capacity(), versionLength);
     }
@@ -121,11 +203,11 @@ final class TransactionValidator
     {
         remainingKeys -= keys;
         remainingBytes -= bytes;
-        if (remainingKeys < 0 || remainingBytes < 0)
+        if (remainingKeys < 0 || remainingTombstones < 0 || remainingBytes < 0)
         {
-            result.refuse(KvCode.TOO_LARGE, key);
+            result.refuse(ResultCode.TOO_LARGE, key);
         }
 
-        return KvCode.DONE == result.code;
+        return ResultCode.DONE == result.code;
     }
 }

@@ -8,7 +8,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * The layout of a stored version: int64 timestamp, int64 expiry, its run in the {@link VersionHistory} (int64 start and two int8
  * heights), an int32 checksum of key and value, an int32 hash of all preceding fields, and the value. A tombstone is a version
- * whose expiry equals its timestamp.
+ * whose expiry equals its timestamp. Its value is empty if the key was deleted, and one byte if the key has expired.
  */
 public final class Version
 {
@@ -36,15 +36,6 @@ public final class Version
     public static long expiry(final DirectBuffer version)
     {
         return version.getLong(Long.BYTES, LITTLE_ENDIAN);
-    }
-
-    /**
-     * Returns whether a key has a value at a timestamp, given its newest version up to that timestamp or null. An expired version
-     * still hides older ones.
-     */
-    public static boolean isAlive(final DirectBuffer version, final long at)
-    {
-        return null != version && at < expiry(version);
     }
 
     /** Writes the header's hash. Must be called after all other header fields are written. */
@@ -79,8 +70,14 @@ public final class Version
         return (int)(mixed >>> Integer.SIZE);
     }
 
-    static boolean isTombstone(final DirectBuffer version)
+    public static boolean isTombstone(final DirectBuffer version)
     {
         return expiry(version) == timestamp(version);
+    }
+
+    /** Returns whether the version is a tombstone that the store has written because the key's TTL had ended. */
+    public static boolean isExpiryTombstone(final DirectBuffer version)
+    {
+        return isTombstone(version) && version.capacity() > HEAD_LENGTH;
     }
 }

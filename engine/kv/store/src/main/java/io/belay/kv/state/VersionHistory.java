@@ -56,8 +56,8 @@ final class VersionHistory
     private DirectBuffer before(final DirectBuffer key, final long timestamp)
     {
         visitCount++;
-        final DirectBuffer version =
-            Version.checked(store.tables().get(Table.HISTORY, historyKey.timestampedKey(timestamp, key)));
+        final DirectBuffer stored = store.tables().get(Table.HISTORY, historyKey.timestampedKey(timestamp, key));
+        final DirectBuffer version = null == stored || 0 == stored.capacity() ? null : Version.checked(stored);
         if (null != version && Math.max(start(version), Version.timestamp(version)) >= timestamp)
         {
             throw new CorruptStoreException("a version is not older than its successor");
@@ -77,6 +77,11 @@ final class VersionHistory
         if (null == replaced)
         {
             putRun(next, timestamp, 1, 0);
+            if (store.state().isUpgraded())
+            {
+                store.insert(Table.HISTORY, historyKey.timestampedKey(timestamp, key), ScratchBuffer.EMPTY);
+            }
+
             return;
         }
 
@@ -122,8 +127,10 @@ final class VersionHistory
         final boolean isDue = oldest.first() && oldest.key().getLong(0, ByteOrder.BIG_ENDIAN) <= store.state().compacted;
         if (isDue)
         {
+            final ShardState state = store.state();
+            state.oldVersions -= 0 == oldest.value().capacity() ? 0 : 1;
+            state.changesAfter = Math.max(state.changesAfter, oldest.key().getLong(0, ByteOrder.BIG_ENDIAN));
             store.remove(Table.HISTORY, historyKey.copy(0, oldest.key()), oldest.value());
-            store.state().oldVersions--;
         }
 
         return isDue;

@@ -2,12 +2,13 @@ package io.belay.kv.state;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import java.nio.ByteOrder;
-
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.wire.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteOrder;
 
 /** A multi-version (MVCC) key-value store on top of ordered tables. A key or version always occupies its entire buffer. */
 public final class VersionedStore
@@ -17,14 +18,14 @@ public final class VersionedStore
     private final OrderedStore tables;
     private final ShardState state;
     private final VersionHistory versionHistory;
+    private final ExpiryIndex expiryIndex;
+    private final TtlClock ttlClock;
     private final Crc32c crc = new Crc32c();
     private final PutBuffer putBuffer = new PutBuffer(this::write);
     private final ScratchBuffer key = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
-    private final ScratchBuffer expiryKey = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
     private final ScratchBuffer oldVersion = new ScratchBuffer(ScratchBuffer.VALUE_BYTES);
     private final ScratchBuffer newVersion = new ScratchBuffer(ScratchBuffer.VALUE_BYTES);
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
-    private final DirectBuffer emptyBuffer = new ScratchBuffer(1).first(0);
 
     /** Receives the keys of a scan. */
     @FunctionalInterface
@@ -37,13 +38,26 @@ public final class VersionedStore
     /**
      * Resumes from the state stored in the tables.
      *
-     * @throws CorruptStoreException if the tables belong to another market or have another format version.
+     * @throws CorruptStoreException if the tables belong to another market.
+     * @throws UnknownFormatException if a newer version has written them.
      */
     public VersionedStore(final OrderedStore tables, final long marketId)
     {
         this.tables = tables;
         state = StoreStream.stateOf(tables, marketId);
         versionHistory = new VersionHistory(this);
+        expiryIndex = new ExpiryIndex(this);
+        ttlClock = new TtlClock(state, expiryIndex);
+    }
+
+    public TtlClock ttlClock()
+    {
+        return ttlClock;
+    }
+
+    public ExpiryIndex expiryIndex()
+    {
+        return expiryIndex;
     }
 
     /** Returns the state. Its counts and digest exclude buffered puts until {@link #flush} is called. */
@@ -81,15 +95,40 @@ public final class VersionedStore
         return state.used > bytes;
     }
 
+    /** Like {@link #isAbove}, for the bytes of keys that have a value. */
+    boolean isLiveAbove(final long bytes)
+    {
+        if (state.liveBytes + putBuffer.costMax() > bytes)
+        {
+            flush();
+        }
+
+        return state.liveBytes > bytes;
+    }
+
+    /**
+     * Returns whether a key has a value at a timestamp, given its newest version up to that timestamp or null. In format 3 a
+     * version ends at its expiry. From format 4 it ends only when it is replaced, by a tombstone if it expires.
+     */
+    public boolean isAlive(final DirectBuffer version, final long at)
+    {
+        return null != version && !Version.isTombstone(version) && Math.min(at, state.upgradedAt) < Version.expiry(version);
+    }
+
     /**
      * Commits the tables together with the state, which includes the log position. A crash thus leaves the store as of one frame.
      */
     public void commit()
     {
         flush();
-        state.encode(newVersion.buffer);
-        key.buffer.putByte(0, ShardState.FORMAT_VERSION);
-        tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(ShardState.appendChecksum(newVersion.buffer)));
+        if (state.isUpgraded())
+        {
+            key.buffer.putByte(0, (byte)StoreFormat.OLDEST);
+            tables.delete(Table.STATE, key.first(STATE_KEY_LENGTH));
+        }
+
+        key.buffer.putByte(0, (byte)state.format);
+        tables.put(Table.STATE, key.first(STATE_KEY_LENGTH), newVersion.first(state.store(newVersion.buffer)));
         tables.commit();
     }
 
@@ -157,9 +196,10 @@ public final class VersionedStore
         }
     }
 
-    /** Buffers a put. For this and the other writes, the timestamp must not be lower than that of any existing version. */
+    /** Buffers a put. For this and the other writes, the timestamp must not be lower than that of the key's newest version. */
     void put(final DirectBuffer userKey, final DirectBuffer value, final long timestamp, final long expiry)
     {
+        expiryIndex.onPut(timestamp, expiry);
         putBuffer.add(userKey, value, timestamp, expiry);
     }
 
@@ -182,10 +222,15 @@ public final class VersionedStore
         Version.putHash(newVersion.buffer);
         insert(Table.CURRENT, tableKey, version);
         state.keys += Version.isTombstone(version) ? 0 : 1;
-        if (Version.NEVER != expiry)
-        {
-            insert(Table.EXPIRIES, expiryKey.timestampedKey(expiry, tableKey), emptyBuffer);
-        }
+        state.liveBytes += liveCost(tableKey, version);
+        expiryIndex.add(tableKey, version);
+    }
+
+    /** Returns what a key's newest version contributes to the live bytes. */
+    long liveCost(final DirectBuffer userKey, final DirectBuffer version)
+    {
+        return !isAlive(version, state.clock) ? 0 :
+            ShardState.liveCost(userKey.capacity(), version.capacity(), Version.NEVER != Version.expiry(version));
     }
 
     /** Removes a version that is about to be overwritten from the accounting and the expiry index. */
@@ -193,17 +238,15 @@ public final class VersionedStore
     {
         state.count(-1, Table.CURRENT, tableKey, version);
         state.keys -= Version.isTombstone(version) ? 0 : 1;
-        if (Version.NEVER != Version.expiry(version))
-        {
-            remove(Table.EXPIRIES, expiryKey.timestampedKey(Version.expiry(version), tableKey), emptyBuffer);
-        }
+        state.liveBytes -= liveCost(tableKey, version);
+        expiryIndex.remove(tableKey, version);
     }
 
     /** Writes a new version with another expiry if the key has a value, and returns whether it had one. */
     boolean expire(final DirectBuffer userKey, final long timestamp, final long expiry)
     {
         final DirectBuffer current = get(userKey, timestamp);
-        if (!Version.isAlive(current, timestamp))
+        if (!isAlive(current, timestamp))
         {
             return false;
         }
@@ -222,10 +265,11 @@ public final class VersionedStore
     /** Returns the lowest compaction limit that would remove a version, or {@link Version#NEVER} if there is none. */
     long firstCompactable()
     {
-        return Math.min(firstCompactable(Table.HISTORY), firstCompactable(Table.EXPIRIES));
+        return Math.min(firstTimestamp(Table.HISTORY), expiryIndex.firstCompactable());
     }
 
-    long firstCompactable(final Table table)
+    /** Returns the timestamp that begins the first key of a table, or {@link Version#NEVER} if the table is empty. */
+    long firstTimestamp(final Table table)
     {
         flush();
         final Tables.Cursor cursor = tables.cursor(table);
@@ -233,14 +277,15 @@ public final class VersionedStore
         return cursor.first() ? cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
     }
 
-    /** Returns when the next key expires, or {@link Version#NEVER} if no key will. */
-    public long nextExpiry()
+    /** Returns the highest timestamp up to a limit that begins a key of a table, or 0 if there is none. */
+    long lastTimestamp(final Table table, final long limit)
     {
         flush();
-        final Tables.Cursor cursor = tables.cursor(Table.EXPIRIES);
+        final Tables.Cursor cursor = tables.cursor(table);
+        final boolean isAtKey =
+            cursor.seek(key.timestampedKey(limit + 1, ScratchBuffer.EMPTY)) ? cursor.previous() : cursor.last();
 
-        return cursor.seek(expiryKey.timestampedKey(state.clock + 1, emptyBuffer)) ?
-            cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
+        return isAtKey ? cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : 0;
     }
 
     /**
@@ -250,29 +295,7 @@ public final class VersionedStore
     boolean sweep()
     {
         flush();
-        return versionHistory.sweep() || sweepExpired();
-    }
-
-    private boolean sweepExpired()
-    {
-        if (firstCompactable(Table.EXPIRIES) > state.compacted)
-        {
-            return false;
-        }
-
-        final DirectBuffer indexKey = expiryKey.copy(0, tables.cursor(Table.EXPIRIES).key());
-        remove(Table.EXPIRIES, indexKey, emptyBuffer);
-        part.wrap(indexKey, Long.BYTES, indexKey.capacity() - Long.BYTES);
-        final DirectBuffer version = Version.checked(tables.get(Table.CURRENT, part));
-        if (null == version)
-        {
-            throw new CorruptStoreException("the expiry index refers to a missing version");
-        }
-
-        state.keys -= Version.isTombstone(version) ? 0 : 1;
-        remove(Table.CURRENT, part, version);
-
-        return true;
+        return versionHistory.sweep() || expiryIndex.sweep();
     }
 
     OrderedStore tables()

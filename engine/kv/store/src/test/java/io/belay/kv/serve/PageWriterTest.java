@@ -4,15 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-
 import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.Table;
@@ -21,15 +12,24 @@ import io.belay.kv.state.TestShard;
 import io.belay.kv.state.Version;
 import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.BooleanType;
-import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvReadDecoder;
 import io.belay.sbe.kv.KvReadEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.wire.FuzzRun;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 class PageWriterTest
 {
@@ -182,7 +182,7 @@ class PageWriterTest
             final TestCommand command = new TestCommand();
             all.forEach(command::put);
             shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0));
-            assertEquals(KvCode.DONE, shard.apply(command).code());
+            assertEquals(ResultCode.DONE, shard.apply(command).code());
 
             assertEquals(List.copyOf(all.entrySet()), items(ReadKind.SCAN, BooleanType.F));
             assertEquals(List.copyOf(all.descendingMap().entrySet()), items(ReadKind.REVERSE_SCAN, BooleanType.F));

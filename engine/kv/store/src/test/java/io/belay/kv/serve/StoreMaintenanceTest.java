@@ -5,25 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.TestCommand;
+import io.belay.kv.state.TestShard;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.UpkeepKind;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.belay.kv.state.MemoryStore;
-import io.belay.kv.state.TestCommand;
-import io.belay.kv.state.TestShard;
-import io.belay.sbe.kv.OpKind;
-import io.belay.sbe.kv.UpkeepKind;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 class StoreMaintenanceTest
 {
     private static final long HISTORY_MS = 8_000;
     private static final StoreConfig CONFIG =
-        new StoreConfig("stock", "stock", 64 << 20, TimeUnit.MILLISECONDS.toNanos(HISTORY_MS), 1);
+        new StoreConfig("stock", "stock", 64 << 20, TimeUnit.MILLISECONDS.toNanos(HISTORY_MS), 1, StoreFormat.OLDEST);
 
     private final TestShard shard = new TestShard(new MemoryStore());
     private final TestLog log = new TestLog();
@@ -41,7 +42,8 @@ class StoreMaintenanceTest
     {
         nowNs += TimeUnit.MILLISECONDS.toNanos(ms);
         shard.passMs(ms);
-        storeMaintenance.doWork(isOwner, nowNs, shard.nowMs());
+        storeMaintenance.beginCycle(true, nowNs, shard.nowMs());
+        storeMaintenance.doWork(isOwner);
     }
 
     private List<UpkeepKind> run(final long ms)
@@ -149,7 +151,7 @@ class StoreMaintenanceTest
         run(10 * HISTORY_MS);
         shard.put("a", "1");
 
-        run(HISTORY_MS / 8);
+        run(HISTORY_MS);
         assertTrue(shard.state.compacted() <= old);
         run(HISTORY_MS / 2);
         assertTrue(shard.state.compacted() > old);

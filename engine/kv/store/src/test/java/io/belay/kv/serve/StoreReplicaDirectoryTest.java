@@ -7,6 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.belay.kv.lmdb.FrozenTables;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.lmdb.StoreFullException;
+import io.belay.kv.state.TestCommand;
+import io.belay.kv.state.TestShard;
+import io.belay.sbe.kv.ResultCode;
+import io.belay.sbe.kv.UpkeepKind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -19,20 +33,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-
-import io.belay.kv.lmdb.FrozenTables;
-import io.belay.kv.lmdb.LmdbStore;
-import io.belay.kv.lmdb.StoreFullException;
-import io.belay.kv.state.TestCommand;
-import io.belay.kv.state.TestShard;
-import io.belay.sbe.kv.KvCode;
-import io.belay.sbe.kv.UpkeepKind;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A copy of the least size, which is fed as {@link ReplicaCycle} does and packed anew as {@link ShardRunner} does. */
 class StoreReplicaDirectoryTest
@@ -211,7 +211,7 @@ class StoreReplicaDirectoryTest
         return response;
     }
 
-    private KvCode apply(final TestCommand command) throws IOException
+    private ResultCode apply(final TestCommand command) throws IOException
     {
         return apply(command.frame(shard.state.txid() + 1, shard.state.clock())).code();
     }
@@ -219,7 +219,7 @@ class StoreReplicaDirectoryTest
     private void compact() throws IOException
     {
         final long limit = shard.state.clock();
-        while (shard.applier.firstCompactable() <= limit)
+        while (shard.applier.compactor().firstCompactable() <= limit)
         {
             apply(TestCommand.upkeep(UpkeepKind.COMPACT, limit));
         }
@@ -234,7 +234,7 @@ class StoreReplicaDirectoryTest
                 .flatMap((place) -> IntStream.range(0, Math.max(1, batch / 20)).mapToObj((i) -> place + i)).toList();
             final TestCommand command = new TestCommand();
             keys.forEach((key) -> command.put(key, values.get()));
-            if (KvCode.FULL == apply(command))
+            if (ResultCode.FULL == apply(command))
             {
                 return batches;
             }
@@ -249,7 +249,7 @@ class StoreReplicaDirectoryTest
         {
             final TestCommand command = new TestCommand();
             keys.forEach(command::delete);
-            assertEquals(KvCode.DONE, apply(command));
+            assertEquals(ResultCode.DONE, apply(command));
         }
     }
 
@@ -270,7 +270,7 @@ class StoreReplicaDirectoryTest
         {
             final TestCommand command = new TestCommand();
             keys.forEach((key) -> command.put(key, random.nextBoolean() ? value : ""));
-            if (KvCode.FULL == apply(command))
+            if (ResultCode.FULL == apply(command))
             {
                 compact();
             }
@@ -306,7 +306,7 @@ class StoreReplicaDirectoryTest
                 command.put("k" + (1_000_000 + i) + round, value);
             }
 
-            assertEquals(KvCode.DONE, apply(command));
+            assertEquals(ResultCode.DONE, apply(command));
         }
 
         assertEquals(value, shard.get("k10000001"));
@@ -324,7 +324,7 @@ class StoreReplicaDirectoryTest
             final TestCommand command = new TestCommand();
             IntStream.range(10, 60).forEach((k) -> command.put("k" + (10_000 + emptied.size()) + "/" + k, value));
             IntStream.range(10, 60).forEach((k) -> command.put("k" + (10_000 + emptied.size()) + "/" + k, ""));
-            assertEquals(KvCode.DONE, apply(command));
+            assertEquals(ResultCode.DONE, apply(command));
             emptied.add("k" + (10_000 + i) + "/" + 10);
         }
 

@@ -4,25 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-
 import io.belay.clock.Hlc;
+import io.belay.fanout.NodeFollower;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvHelloEncoder;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.KvStatusDecoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.UpkeepKind;
@@ -41,7 +40,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class StoreServerTest implements StoreServer.StatusSource
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+class StoreServerTest implements StoreServer.Replica
 {
     private static final String CHANNEL = "memory";
     private static final int REQUESTS = 1;
@@ -63,6 +68,8 @@ class StoreServerTest implements StoreServer.StatusSource
     private boolean isReady = true;
     private boolean isLocal = true;
     private boolean isAwaited;
+    private long leasedPosition = NodeFollower.NO_LEASE;
+    private long consumedPosition;
     private long first;
     private long nowNs;
 
@@ -78,6 +85,31 @@ class StoreServerTest implements StoreServer.StatusSource
         status.conflicts(0).snapshotTxid(0).owner(BooleanType.F).node("alpha").market("stock").trouble("").nodes("");
     }
 
+    @Override
+    public void describe(final KvReplicaInfoEncoder info)
+    {
+        info.instance(1).now(0).format((short)shard.state.format()).newestFormat((short)StoreFormat.NEWEST);
+    }
+
+    @Override
+    public void describe(final KvStatisticsEncoder statistics)
+    {
+        statistics.valuesCount(0);
+        new CommandStatistics().encodePrefixes(statistics);
+    }
+
+    @Override
+    public long leasedPosition()
+    {
+        return leasedPosition;
+    }
+
+    @Override
+    public boolean hasConsumed(final long position)
+    {
+        return consumedPosition >= position;
+    }
+
     @BeforeEach
     void begin()
     {
@@ -91,9 +123,10 @@ class StoreServerTest implements StoreServer.StatusSource
 
     private void work()
     {
+        storeMaintenance.beginCycle(true, nowNs, shard.nowMs());
         server.poll(heard, isLocal, nowNs);
         isAwaited = server.respond(nowNs);
-        storeMaintenance.doWork(false, nowNs, shard.nowMs());
+        storeMaintenance.doWork(false);
     }
 
     /** Answers what the client hears. */
@@ -119,7 +152,7 @@ class StoreServerTest implements StoreServer.StatusSource
         {
             said.add("ready " + new KvStatusDecoder().wrapAndApplyHeader(buffer, offset, header).ready());
         }
-        else
+        else if (KvAnswerDecoder.TEMPLATE_ID == header.templateId())
         {
             final KvAnswerDecoder answer = new KvAnswerDecoder().wrapAndApplyHeader(buffer, offset, header);
             said.add(
@@ -301,20 +334,68 @@ class StoreServerTest implements StoreServer.StatusSource
     }
 
     @Test
-    void shouldLeavePagesOutForAClientThatDoesNotListen()
+    void shouldKeepTheRequestsOfAClientThatDoesNotReadUntilItDoes()
     {
         shard.put("a", "v".repeat(40_000));
         hello();
         final KvReadEncoder read = TestPage.read(ReadKind.GET, "a", "");
-        for (int i = 0; i < 30; i++)
+        for (int ticket = 1; ticket <= 30; ticket++)
         {
-            assertTrue(requests.offer(read.buffer(), 0, read.limit()));
+            assertTrue(requests.offer(read.ticket(ticket).buffer(), 0, read.limit()));
             work();
-            assertFalse(isAwaited);
         }
 
-        assertTrue(cycle().size() < 30);
-        assertEquals(1, ask(read).size());
+        int count = cycle().size();
+        assertTrue(count < 30);
+        for (int i = 0; i < 30 && isAwaited; i++)
+        {
+            nowNs += TimeUnit.MILLISECONDS.toNanos(50);
+            count += cycle().size();
+        }
+
+        assertEquals(30, count);
+    }
+
+    @Test
+    void shouldReadUnderALeaseOnceItsPositionIsConsumed()
+    {
+        hello();
+        leasedPosition = 5;
+        consumedPosition = 4;
+        assertEquals(List.of(), get(ReadMode.CURRENT, 0));
+
+        shard.put("a", "2");
+        leasedPosition = 6;
+        consumedPosition = 5;
+        assertEquals(List.of("DONE at 1 [a=2]"), cycle());
+        assertEquals(List.of(), log.commit(shard));
+        assertEquals(List.of(1L, 0L), List.of(server.reads().leaseHitCount(), server.reads().leaseMissCount()));
+    }
+
+    @Test
+    void shouldTakeABarrierWhenTheLeaseHasEndedBeforeItsPositionWasConsumed()
+    {
+        hello();
+        leasedPosition = 5;
+        assertEquals(List.of(), get(ReadMode.CURRENT, 0));
+
+        leasedPosition = NodeFollower.NO_LEASE;
+        assertEquals(List.of(), get(ReadMode.CURRENT, 0));
+        assertEquals(List.of("DONE at 1 [a=1]"), afterTick());
+        assertEquals(List.of(0L, 1L), List.of(server.reads().leaseHitCount(), server.reads().leaseMissCount()));
+    }
+
+    @Test
+    void shouldTakeABarrierInSpiteOfALeaseWhenAKeyIsDueToExpire()
+    {
+        shard.apply(new TestCommand().add(OpKind.PUT, "a", "2", 5));
+        hello();
+        leasedPosition = 0;
+        assertEquals(List.of("DONE at 1 [a=2]"), get(ReadMode.CURRENT, 0));
+
+        shard.passMs(6);
+        assertEquals(List.of(), get(ReadMode.CURRENT, 0));
+        assertEquals(List.of("DONE at " + Hlc.of(6, 0) + " []"), afterTick());
     }
 
     @Test

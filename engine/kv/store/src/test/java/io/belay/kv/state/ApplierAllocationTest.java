@@ -2,20 +2,20 @@ package io.belay.kv.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.util.List;
-
 import com.sun.management.ThreadMXBean;
 import io.belay.kv.lmdb.LmdbStore;
-import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
 
 class ApplierAllocationTest
 {
@@ -36,7 +36,7 @@ class ApplierAllocationTest
         try (LmdbStore file = LmdbStore.open(directory, 8 << 20, Runnable::run))
         {
             final VersionedStore store = new VersionedStore(file, TestShard.MARKET_ID);
-            final Applier applier = new Applier(store, (result) -> assertEquals(KvCode.DONE, result.code()));
+            final Applier applier = new Applier(store, (result) -> assertEquals(ResultCode.DONE, result.code()));
             final UnsafeBuffer capacity = new UnsafeBuffer(TestCommand.upkeep(UpkeepKind.CAPACITY, 2 << 20));
             applier.apply(1, 1, 1, TestShard.FIRST_HLC, capacity, 0, capacity.capacity());
             long least = Long.MAX_VALUE;

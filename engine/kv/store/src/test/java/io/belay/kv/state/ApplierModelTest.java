@@ -7,6 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.clock.Hlc;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ResultCode;
+import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.FuzzRun;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,18 +27,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
-
-import io.belay.clock.Hlc;
-import io.belay.kv.lmdb.LmdbStore;
-import io.belay.sbe.kv.KvCode;
-import io.belay.sbe.kv.OpKind;
-import io.belay.sbe.kv.UpkeepKind;
-import io.belay.wire.FuzzRun;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random frames go to a copy on the heap, to one in LMDB and to a model. The copies crash, each at its own times. */
 class ApplierModelTest
@@ -39,7 +39,7 @@ class ApplierModelTest
 
     @TempDir
     private Path directory;
-    private final Set<KvCode> codes = new HashSet<>();
+    private final Set<ResultCode> codes = new HashSet<>();
 
     private record Logged(DirectBuffer frame, long hlc, TestShard.Response response)
     {
@@ -59,8 +59,8 @@ class ApplierModelTest
             return false;
         });
 
-        assertTrue(codes.containsAll(Set.of(KvCode.DONE, KvCode.CONFLICT, KvCode.COMPACTED)), codes::toString);
-        assertEquals(capacity < 1 << 20, codes.contains(KvCode.FULL));
+        assertTrue(codes.containsAll(Set.of(ResultCode.DONE, ResultCode.CONFLICT, ResultCode.COMPACTED)), codes::toString);
+        assertEquals(capacity < 1 << 20, codes.contains(ResultCode.FULL));
     }
 
     private final class Run implements AutoCloseable
@@ -141,7 +141,7 @@ class ApplierModelTest
             final TestShard.Response response = apply(TestCommand.upkeep(UpkeepKind.COMPACT, wanted));
             limit = Math.max(limit, Math.min(wanted, clock));
             assertEquals(limit, response.timestamp());
-            if (Applier.SWEEP_MAX == response.count())
+            if (Compactor.SWEEP_MAX == response.count())
             {
                 read(limit);
                 compact(wanted);
@@ -159,10 +159,10 @@ class ApplierModelTest
 
             final TestShard.Response response = apply(command.frame(log.size(), start));
             final String conflict = model.conflict(command, start, clock);
-            final KvCode code = start < limit ? KvCode.COMPACTED : null != conflict ? KvCode.CONFLICT :
-                isTight && KvCode.FULL == response.code() ? KvCode.FULL : KvCode.DONE;
-            final int count = KvCode.DONE == code ? model.write(command, clock) : 0;
-            assertEquals(new TestShard.Response(code, clock, count, KvCode.CONFLICT == code ? conflict : ""), response);
+            final ResultCode code = start < limit ? ResultCode.COMPACTED : null != conflict ? ResultCode.CONFLICT :
+                isTight && ResultCode.FULL == response.code() ? ResultCode.FULL : ResultCode.DONE;
+            final int count = ResultCode.DONE == code ? model.write(command, clock) : 0;
+            assertEquals(new TestShard.Response(code, clock, count, ResultCode.CONFLICT == code ? conflict : ""), response);
             codes.add(code);
             commands.add(log.get(log.size() - 1));
             starts.add(start);
@@ -223,7 +223,7 @@ class ApplierModelTest
                 final int index = Math.max(0, commands.size() - 1 - random.nextInt(30));
                 final long digest = onHeap.state.digest;
                 final TestShard.Response response = apply(commands.get(index).frame.byteArray());
-                if (starts.get(index) >= limit || KvCode.COMPACTED != response.code())
+                if (starts.get(index) >= limit || ResultCode.COMPACTED != response.code())
                 {
                     assertEquals(commands.get(index).response, response);
                 }
@@ -280,7 +280,7 @@ class ApplierModelTest
             final List<String> found = new ArrayList<>();
             shard.store.scan(TestCommand.bytes(from), TestCommand.bytes(to), isReverse, at, (key, version) ->
             {
-                if (Version.isAlive(version, at))
+                if (shard.store.isAlive(version, at))
                 {
                     found.add(isReverse ? 0 : found.size(), TestCommand.text(key));
                     assertEquals(model.get(TestCommand.text(key), at), new TestModel.StoredValue(

@@ -8,17 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-
 import io.belay.clock.Hlc;
-import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.FuzzRun;
 import io.belay.wire.MessageCorruptor;
@@ -27,6 +19,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 class ApplierTest
 {
@@ -46,7 +46,7 @@ class ApplierTest
         {
             final TestCommand command = new TestCommand();
             IntStream.range(first, Math.min(count, first + 10_000)).forEach((i) -> command.put("k" + (1_000_000 + i), "v"));
-            assertEquals(KvCode.DONE, shard.apply(command).code());
+            assertEquals(ResultCode.DONE, shard.apply(command).code());
         }
     }
 
@@ -116,7 +116,7 @@ class ApplierTest
         assertEquals(frames.size(), shard.state.foreignCount());
         assertEquals(frames.size() + 1, shard.state.foreignTxid);
         assertEquals(List.of(clock, digest), List.of(shard.state.clock(), shard.state.digest()));
-        assertEquals(KvCode.DONE, shard.apply(sound).code());
+        assertEquals(ResultCode.DONE, shard.apply(sound).code());
     }
 
     @Test
@@ -129,7 +129,7 @@ class ApplierTest
         final TestShard.Response response =
             shard.apply(TestCommand.putting("a", "2").expect("a", first).expect("c", 0).expect("b", 0));
 
-        assertEquals(new TestShard.Response(KvCode.CONFLICT, shard.state.clock(), 0, "c"), response);
+        assertEquals(new TestShard.Response(ResultCode.CONFLICT, shard.state.clock(), 0, "c"), response);
         assertEquals("1", shard.get("a"));
         assertEquals(1, shard.applier.conflictCount());
     }
@@ -139,10 +139,10 @@ class ApplierTest
     {
         final long read = shard.put("a", "0");
 
-        assertEquals(List.of(KvCode.DONE, KvCode.CONFLICT, KvCode.CONFLICT), IntStream.rangeClosed(1, 3)
+        assertEquals(List.of(ResultCode.DONE, ResultCode.CONFLICT, ResultCode.CONFLICT), IntStream.rangeClosed(1, 3)
             .mapToObj((i) -> shard.apply(TestCommand.putting("a", "v" + i).expect("a", read).frame(10 + i, read)).code())
             .toList());
-        assertEquals(KvCode.DONE, shard.apply(TestCommand.putting("a", "blind").frame(20, read)).code());
+        assertEquals(ResultCode.DONE, shard.apply(TestCommand.putting("a", "blind").frame(20, read)).code());
     }
 
     @Test
@@ -157,7 +157,7 @@ class ApplierTest
             assertEquals(key, shard.apply(reading(key, "").frame(key.charAt(0), start)).key());
         }
 
-        assertEquals(KvCode.DONE, shard.apply(reading("a\0", "b").frame(9, start)).code());
+        assertEquals(ResultCode.DONE, shard.apply(reading("a\0", "b").frame(9, start)).code());
     }
 
     @Test
@@ -166,11 +166,11 @@ class ApplierTest
         shard.put("a", "old");
         final long expiry = shard.apply(new TestCommand().add(OpKind.PUT, "a", "new", 5)).timestamp() + Hlc.of(5, 0);
 
-        assertEquals(expiry, shard.store.nextExpiry());
+        assertEquals(expiry, shard.store.expiryIndex().next());
         assertEquals("new", shard.get("a", expiry - 1));
         assertNull(shard.get("a", expiry));
         assertEquals(0, shard.apply(new TestCommand().add(OpKind.EXPIRE, "a", "", 0).frame(9, 0), expiry).count());
-        assertEquals(Version.NEVER, shard.store.nextExpiry());
+        assertEquals(Version.NEVER, shard.store.expiryIndex().next());
     }
 
     @Test
@@ -187,7 +187,7 @@ class ApplierTest
         assertEquals(1, shard.applier.conflictCount());
 
         shard.upkeep(UpkeepKind.COMPACT, start + 1);
-        assertEquals(KvCode.COMPACTED, shard.apply(done).code());
+        assertEquals(ResultCode.COMPACTED, shard.apply(done).code());
         assertNull(shard.get("a"));
     }
 
@@ -205,7 +205,7 @@ class ApplierTest
         fill(1_200);
         final long limit = shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "k1000001", "", 0)).timestamp();
         final List<Integer> counts = new ArrayList<>();
-        while (shard.applier.firstCompactable() <= limit)
+        while (shard.applier.compactor().firstCompactable() <= limit)
         {
             counts.add(shard.upkeep(UpkeepKind.COMPACT, limit).count());
             shard.put("k1001199", "again");
@@ -224,11 +224,11 @@ class ApplierTest
         fill(TransactionValidator.KEYS_MAX / 10);
         final TestCommand command = new TestCommand();
         IntStream.range(0, 10).forEach((i) -> command.add(OpKind.READ_RANGE, "", "", 0));
-        assertEquals(KvCode.DONE, shard.apply(command).code());
+        assertEquals(ResultCode.DONE, shard.apply(command).code());
 
         final TestShard.Response response = shard.apply(command.add(OpKind.DELETE_RANGE, "k1000005", "", 0));
 
-        assertEquals(new TestShard.Response(KvCode.TOO_LARGE, shard.state.clock(), 0, "k1000005"), response);
+        assertEquals(new TestShard.Response(ResultCode.TOO_LARGE, shard.state.clock(), 0, "k1000005"), response);
         assertEquals("v", shard.get("k1000005"));
     }
 
@@ -238,7 +238,7 @@ class ApplierTest
         final String large = "v".repeat(1_000_000);
         List.of("a", "b", "c").forEach((key) -> shard.put(key, large));
 
-        assertEquals(KvCode.TOO_LARGE, shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0)).code());
+        assertEquals(ResultCode.TOO_LARGE, shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0)).code());
         assertEquals("c", shard.apply(TestCommand.putting("a", "").delete("b").add(OpKind.EXPIRE, "c", "", 1)).key());
         assertEquals(2, shard.apply(new TestCommand().delete("a").delete("b")).count());
     }
@@ -248,15 +248,15 @@ class ApplierTest
     {
         List.of("a", "b").forEach((key) -> shard.put(key, "v".repeat((1 << 20) - 100)));
 
-        assertEquals(KvCode.TOO_LARGE, shard.apply(TestCommand.putting("a", "").put("b", "")).code());
-        assertEquals(KvCode.DONE, shard.apply(TestCommand.putting("a", "")).code());
+        assertEquals(ResultCode.TOO_LARGE, shard.apply(TestCommand.putting("a", "").put("b", "")).code());
+        assertEquals(ResultCode.DONE, shard.apply(TestCommand.putting("a", "")).code());
     }
 
     private int fillUp(final long capacity)
     {
         shard.upkeep(UpkeepKind.CAPACITY, capacity);
         int count = 0;
-        while (KvCode.DONE == shard.apply(TestCommand.putting("k" + count, "v".repeat(20))).code())
+        while (ResultCode.DONE == shard.apply(TestCommand.putting("k" + count, "v".repeat(20))).code())
         {
             assertTrue(shard.state.used() <= capacity);
             count++;
@@ -270,9 +270,9 @@ class ApplierTest
     {
         fillUp(20_000);
 
-        assertEquals(KvCode.FULL, shard.apply(TestCommand.putting("new", "v".repeat(20)).delete("k0")).code());
+        assertEquals(ResultCode.FULL, shard.apply(TestCommand.putting("new", "v".repeat(20)).delete("k0")).code());
         assertNotNull(shard.get("k0"));
-        assertEquals(KvCode.DONE, shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "k", "k2", 0)).code());
+        assertEquals(ResultCode.DONE, shard.apply(new TestCommand().add(OpKind.DELETE_RANGE, "k", "k2", 0)).code());
         shard.upkeep(UpkeepKind.COMPACT, Long.MAX_VALUE);
         shard.put("new", "v");
     }
@@ -354,7 +354,7 @@ class ApplierTest
 
             fuzzed.upkeep(UpkeepKind.CAPACITY, 1 << 20);
             fuzzed.upkeep(UpkeepKind.COMPACT, Long.MAX_VALUE);
-            assertEquals(KvCode.DONE, fuzzed.apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0)).code());
+            assertEquals(ResultCode.DONE, fuzzed.apply(new TestCommand().add(OpKind.DELETE_RANGE, "", "", 0)).code());
             fuzzed.upkeep(UpkeepKind.COMPACT, Long.MAX_VALUE);
             assertEquals(List.of(0L, 0L, 0L), List.of(fuzzed.state.used(), fuzzed.state.digest(), fuzzed.state.keys));
 

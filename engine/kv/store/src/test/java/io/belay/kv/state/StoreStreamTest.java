@@ -5,6 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.FuzzRun;
+import io.belay.wire.MessageCorruptor;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,15 +24,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-
-import io.belay.kv.lmdb.LmdbStore;
-import io.belay.sbe.kv.OpKind;
-import io.belay.sbe.kv.UpkeepKind;
-import io.belay.wire.FuzzRun;
-import io.belay.wire.MessageCorruptor;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class StoreStreamTest
 {
@@ -89,7 +90,7 @@ class StoreStreamTest
     void shouldRefuseTablesOfAnotherForm()
     {
         tables.put(Table.STATE, TestCommand.bytes("\0"),
-            tables.get(Table.STATE, TestCommand.bytes(Character.toString(ShardState.FORMAT_VERSION))));
+            tables.get(Table.STATE, TestCommand.bytes(Character.toString(StoreFormat.OLDEST))));
 
         assertThrows(CorruptStoreException.class, () -> new TestShard(tables));
     }

@@ -2,16 +2,16 @@ package io.belay.kv.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.function.Consumer;
-
 import io.belay.clock.Hlc;
-import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvStateDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.function.Consumer;
 
 /** A store with its applier, which a test gives frames. */
 public final class TestShard
@@ -27,7 +27,7 @@ public final class TestShard
     private long hlc;
 
     /** A verdict that stays. */
-    public record Response(KvCode code, long timestamp, int count, String key)
+    public record Response(ResultCode code, long timestamp, int count, String key)
     {
     }
 
@@ -98,7 +98,7 @@ public final class TestShard
     public long put(final String key, final String value)
     {
         final Response answer = apply(TestCommand.putting(key, value));
-        assertEquals(KvCode.DONE, answer.code());
+        assertEquals(ResultCode.DONE, answer.code());
 
         return answer.timestamp();
     }
@@ -108,7 +108,7 @@ public final class TestShard
     {
         final DirectBuffer version = store.get(TestCommand.bytes(key), at);
 
-        return Version.isAlive(version, at) ? TestCommand.text(version).substring(Version.HEAD_LENGTH) : null;
+        return store.isAlive(version, at) ? TestCommand.text(version).substring(Version.HEAD_LENGTH) : null;
     }
 
     public String get(final String key)

@@ -85,7 +85,7 @@ class VersionHistoryTest
         {
             write(keptCount + 1 + 5 * round);
             final int first = timestamps.size() - 1 - keptCount;
-            while (shard.applier.firstCompactable() <= timestamps.get(first))
+            while (shard.applier.compactor().firstCompactable() <= timestamps.get(first))
             {
                 shard.upkeep(UpkeepKind.COMPACT, timestamps.get(first));
             }

@@ -1,0 +1,120 @@
+package io.belay.kv;
+
+import io.belay.kv.wire.StoreFormat;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the timestamp of a {@link View} readable: compaction stays below it until the pin is closed or expires. Create it with
+ * {@link View#pin}.
+ * <pre>{@code
+ * View view = store.current();
+ * try (Pin pin = view.pin(Duration.ofMinutes(5)))
+ * {
+ *     writeReport(view); // May take longer than the store's history.
+ * }
+ * }</pre>
+ * <p>
+ * A pin is in the store's log, so it survives failovers. Reads through its view renew it, and it expires if its duration passes
+ * without one, for example because the process has died. Live data comes first: a store that runs out of space overrides pins,
+ * and reads then fail with {@link Result#COMPACTED}. Not thread-safe.
+ */
+public final class Pin implements AutoCloseable
+{
+    private final Connection connection;
+    private final long id;
+    private final long timestamp;
+    private final long durationMs;
+    private long renewedNs;
+    private boolean isClosed;
+
+    /** Does not set the pin yet. The caller holds the connection's lock. */
+    Pin(final Connection connection, final long timestamp, final long durationMs)
+    {
+        this.connection = connection;
+        this.timestamp = timestamp;
+        this.durationMs = durationMs;
+        id = connection.nextPinId();
+        renewedNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(durationMs);
+    }
+
+    /**
+     * Returns the pinned timestamp.
+     *
+     * @return the timestamp of the view when it was pinned.
+     */
+    public long timestamp()
+    {
+        return timestamp;
+    }
+
+    /**
+     * Makes the pin last for its whole duration from now on, and blocks until that is durable. A pin that has expired is set
+     * again if compaction has not passed it.
+     *
+     * @throws StoreException with {@link Result#COMPACTED} if the timestamp is no longer readable, or with the result of any
+     *         other failure.
+     * @throws IllegalStateException if the pin is closed.
+     */
+    public void renew()
+    {
+        if (isClosed)
+        {
+            throw new IllegalStateException("this pin is closed");
+        }
+
+        final long startNs = System.nanoTime();
+        final Answer answer = connection.call(() -> connection.submitPin(id, timestamp, durationMs));
+        if (Result.COMPACTED == answer.result() || Result.TOO_LARGE == answer.result())
+        {
+            throw new StoreException(answer.result(), "the timestamp " + Timestamps.text(timestamp) + " cannot be pinned, " +
+                (Result.COMPACTED == answer.result() ? "because compaction has passed it: pin a newer view" :
+                "because the store has " + StoreFormat.PINS_MAX + " pins already: close some, or wait until they expire"));
+        }
+
+        if (!answer.isDone())
+        {
+            throw connection.toException(answer);
+        }
+
+        renewedNs = startNs;
+    }
+
+    /** Renews the pin without waiting, once a third of its duration has passed. The caller holds the connection's lock. */
+    void renewIfDue()
+    {
+        final long nowNs = System.nanoTime();
+        if (!isClosed && nowNs - renewedNs >= TimeUnit.MILLISECONDS.toNanos(durationMs) / 3 &&
+            connection.trySendPin(id, timestamp, durationMs))
+        {
+            renewedNs = nowNs;
+        }
+    }
+
+    /** Releases the pin without waiting. The caller holds the connection's lock. */
+    void closeInBackground()
+    {
+        isClosed = true;
+        connection.trySendPin(id, timestamp, 0);
+    }
+
+    /** Releases the pin, and blocks until that is durable. If the store cannot be reached, the pin just expires. Idempotent. */
+    @Override
+    public void close()
+    {
+        if (isClosed)
+        {
+            return;
+        }
+
+        isClosed = true;
+        try
+        {
+            connection.call(() -> connection.submitPin(id, timestamp, 0));
+        }
+        catch (final StoreException | IllegalStateException ignore)
+        {
+            // The store is unreachable or closed. An exception would hide the result of the work that the pin has protected.
+        }
+    }
+}

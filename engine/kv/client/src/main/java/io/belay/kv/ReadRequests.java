@@ -1,0 +1,119 @@
+package io.belay.kv;
+
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/** Sends the read requests of a client to the selected replica until their pages arrive. It reads no clock. */
+final class ReadRequests
+{
+    /** Requests are repeated, because a replica forgets them when it restarts and drops them when it has too many. */
+    private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long RETRY_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final ReplicaSelector replicas;
+    private final Long2ObjectHashMap<PageReader> byTicket = new Long2ObjectHashMap<>();
+    private final ArrayDeque<PageReader> unsent = new ArrayDeque<>();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final KvPageDecoder page = new KvPageDecoder();
+    private StoreReplicaConnection lastReplica;
+    private long lastInstance;
+    private long lastTicket;
+    private long checkedNs;
+
+    ReadRequests(final ReplicaSelector replicas)
+    {
+        this.replicas = replicas;
+    }
+
+    long session()
+    {
+        return replicas.session;
+    }
+
+    long highestTimestamp()
+    {
+        return replicas.highestTimestamp();
+    }
+
+    void observeTimestamp(final long timestamp)
+    {
+        replicas.observeTimestamp(timestamp);
+    }
+
+    /** Registers a new request of a reader in place of its previous one, and returns the ticket. */
+    long add(final PageReader reader)
+    {
+        cancel(reader);
+        byTicket.put(++lastTicket, reader);
+        enqueue(reader);
+
+        return lastTicket;
+    }
+
+    /** Stops sending a reader's request, and ignores its page. */
+    void cancel(final PageReader reader)
+    {
+        byTicket.remove(reader.ticket());
+    }
+
+    private void enqueue(final PageReader reader)
+    {
+        if (!reader.isQueued)
+        {
+            reader.isQueued = true;
+            unsent.addLast(reader);
+        }
+    }
+
+    void doWork(final long nowNs)
+    {
+        final StoreReplicaConnection replica = replicas.selected();
+        if (null == replica)
+        {
+            return;
+        }
+
+        final boolean isNewReplica = replica != lastReplica || replica.instance() != lastInstance;
+        lastReplica = replica;
+        lastInstance = replica.instance();
+        if (isNewReplica || nowNs - checkedNs >= RETRY_CHECK_NS)
+        {
+            checkedNs = nowNs;
+            for (final PageReader reader : byTicket.values())
+            {
+                if (isNewReplica || nowNs - reader.retryNs >= 0)
+                {
+                    enqueue(reader);
+                }
+            }
+        }
+
+        while (!unsent.isEmpty() && send(unsent.peekFirst(), replica, nowNs))
+        {
+            unsent.removeFirst().isQueued = false;
+        }
+    }
+
+    private boolean send(final PageReader reader, final StoreReplicaConnection replica, final long nowNs)
+    {
+        reader.retryNs = nowNs + reader.waitNs() + RETRY_INTERVAL_NS;
+
+        return !byTicket.containsKey(reader.ticket()) || reader.offerRequest(replica.requests);
+    }
+
+    /** Passes a page to the reader that has requested it. The caller has validated the message's encoding. */
+    void onPage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final PageReader reader = byTicket.get(page.wrapAndApplyHeader(buffer, offset, header).ticket());
+        if (null != reader && reader.accept(buffer, offset, length))
+        {
+            cancel(reader);
+            reader.onArrival.run();
+        }
+    }
+}

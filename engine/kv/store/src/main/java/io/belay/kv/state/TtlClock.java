@@ -1,0 +1,128 @@
+package io.belay.kv.state;
+
+import io.belay.clock.Hlc;
+import io.belay.sbe.kv.KvTimeDecoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * The replicated clock against which TTLs are measured. It never runs faster than real time, although commit timestamps do: they
+ * jump ahead at a failover and when the owner's wall clock is set forward, and stand still until the wall clock has caught up.
+ * <p>
+ * Normally the clock is the commit timestamp minus a constant offset. It is <i>paused</i> whenever the timestamps may have
+ * jumped or are standing still. It is then advanced only by KvTime frames, which a replica derives from its monotonic clock,
+ * until one of them shows that the timestamps follow the wall clock again. In format 3 the clock equals the commit timestamp.
+ */
+public final class TtlClock
+{
+    /** Added to a TTL that begins while the clock is paused. Other TTLs are extended if KvTime frames are further apart. */
+    public static final long PAUSED_MARGIN = Hlc.of(250, 0);
+    /** Timestamps count as standing still if they are further ahead of the wall clock than this. */
+    public static final long AHEAD_MAX = Hlc.of(50, 0);
+
+    /** A command's timestamp counts as a jump if it is this much later than the time at which its client sent it. */
+    private static final long JUMP_MIN = Hlc.of(1_000, 0);
+
+    private final ShardState state;
+    private final ExpiryIndex expiryIndex;
+
+    TtlClock(final ShardState state, final ExpiryIndex expiryIndex)
+    {
+        this.state = state;
+        this.expiryIndex = expiryIndex;
+    }
+
+    /** Returns the value of the clock at the last applied frame. */
+    public long now()
+    {
+        return isPaused() ? state.ttlPausedAt : state.clock - state.ttlOffset;
+    }
+
+    public boolean isPaused()
+    {
+        return 0 != state.ttlPausedAt;
+    }
+
+    /** Returns the wall-clock time minus the TTL clock. */
+    public long offset()
+    {
+        return state.ttlOffset;
+    }
+
+    /** Returns the timestamp of the last KvTime frame. */
+    public long setAt()
+    {
+        return state.ttlSetAt;
+    }
+
+    /** Returns the value of the clock from which the newest TTL counts. */
+    public long lastTtlStart()
+    {
+        return state.lastTtlStart;
+    }
+
+    /** Returns the commit timestamp of the newest TTL. */
+    public long lastTtlTimestamp()
+    {
+        return state.lastTtlTimestamp;
+    }
+
+    /** Returns whether a frame of the current epoch has not been applied yet, so that the next timestamp may jump. */
+    boolean isNewEpoch()
+    {
+        return state.epoch != state.clockEpoch;
+    }
+
+    /**
+     * Pauses the clock if the next commit timestamp may have jumped. Must be called before the store's clock is advanced.
+     *
+     * @param sent a timestamp that is known to have been reached in real time.
+     */
+    void checkForJump(final long timestamp, final long sent)
+    {
+        final long reached = Math.max(state.clock, Math.min(sent, timestamp));
+        if (!isPaused() && (isNewEpoch() || timestamp - reached > JUMP_MIN) && expiryIndex.hasTtl())
+        {
+            state.ttlPausedAt = reached - state.ttlOffset;
+        }
+
+        state.clockEpoch = state.epoch;
+    }
+
+    /** Applies a KvTime frame. Must be called before the store's clock is advanced to the frame's timestamp. */
+    void set(final KvTimeDecoder frame, final long timestamp)
+    {
+        // A TTL that the sender has not seen may have begun just now, so none of it may be used up.
+        final long claimed = state.lastTtlTimestamp > frame.basis() ? Math.min(frame.ttlClock(), state.lastTtlStart) :
+            frame.ttlClock();
+        final long value = Math.max(now(), claimed);
+        final boolean isStandingStill = timestamp - frame.wallClock() > AHEAD_MAX;
+        state.ttlPausedAt = isStandingStill ? value : 0;
+        state.ttlOffset = (isStandingStill ? frame.wallClock() : timestamp) - value;
+        state.ttlSetAt = timestamp;
+        state.clockEpoch = state.epoch;
+    }
+
+    /** Starts a TTL in the current command, and returns its expiry. */
+    long startTtl(final long ttlMs)
+    {
+        state.lastTtlStart = isPaused() ? now() + PAUSED_MARGIN : now();
+        state.lastTtlTimestamp = state.clock;
+
+        return state.lastTtlStart + Hlc.of(ttlMs, 0);
+    }
+
+    /** Converts a wall-clock timestamp to a value of this clock. */
+    long fromTimestamp(final long timestamp)
+    {
+        return timestamp - state.ttlOffset;
+    }
+
+    /** Returns the expiry of a version as clients see it: a wall-clock timestamp, or the timestamp itself for a tombstone. */
+    public long expiryTimestamp(final DirectBuffer version)
+    {
+        final long expiry = Version.expiry(version);
+
+        return Version.NEVER == expiry || expiry <= state.upgradedAt || Version.isTombstone(version) ? expiry :
+            Math.max(expiry + state.ttlOffset, Version.timestamp(version) + 1);
+    }
+}
