@@ -100,6 +100,7 @@
                 <argument>${project.basedir}/src/main/resources/belay/belay-group.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-files.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-kv.xml</argument>
+                <argument>${project.basedir}/src/main/resources/belay/belay-lease.xml</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
             </configuration>

@@ -11,6 +11,9 @@ public final class Features
     /** AppendBatch and OutcomeRange, between client and node. */
     public static final long APPEND_BATCH = 1L << 1;
 
+    /** ReadLeaseRequest and ReadLeaseGrant, between owner and replica. */
+    public static final long READ_LEASE = 1L << 2;
+
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
     /** A client's probe: the name in an OpenMarket for market 0. Released nodes respond that they have no such market. */

@@ -23,7 +23,7 @@ final class MessageLayouts
     static
     {
         Arrays.fill(NEWEST_VERSIONS, NO_SCHEMA);
-        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files", "kv"))
+        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files", "kv", "lease"))
         {
             define(Ir.ofThisBuild(schema));
         }

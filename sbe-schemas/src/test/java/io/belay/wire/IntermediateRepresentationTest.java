@@ -14,6 +14,7 @@ import io.belay.sbe.files.PullRequestDecoder;
 import io.belay.sbe.group.RightRequestDecoder;
 import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.lease.ReadLeaseRequestDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
 import io.belay.sbe.wal.WalFrameDecoder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class IntermediateRepresentationTest
         "reader, io.belay.sbe.reader, " + ReadRequestDecoder.SCHEMA_ID + ", " + ReadRequestDecoder.SCHEMA_VERSION,
         "files, io.belay.sbe.files, " + PullRequestDecoder.SCHEMA_ID + ", " + PullRequestDecoder.SCHEMA_VERSION,
         "kv, io.belay.sbe.kv, " + KvCommandDecoder.SCHEMA_ID + ", " + KvCommandDecoder.SCHEMA_VERSION,
+        "lease, io.belay.sbe.lease, " + ReadLeaseRequestDecoder.SCHEMA_ID + ", " + ReadLeaseRequestDecoder.SCHEMA_VERSION,
         "group, io.belay.sbe.group, " + RightRequestDecoder.SCHEMA_ID + ", " + RightRequestDecoder.SCHEMA_VERSION
     })
     void shouldShipTheIntermediateRepresentationOfTheSameSchema(

@@ -45,6 +45,8 @@ class LayoutTest
         Map.entry("wal/WalFrameHeld", 0xA03C),
         Map.entry("wal/WalBatch", 0xA03D),
         Map.entry("wal/FeatureHeartbeat", 0xA03E),
+        Map.entry("lease/ReadLeaseRequest", 0xA0D0),
+        Map.entry("lease/ReadLeaseGrant", 0xA0D1),
         Map.entry("wal/Heartbeat", 0xA033),
         Map.entry("wal/ReplicaHeartbeat", 0xA034),
         Map.entry("journal/CycleHeader", 0xA040),

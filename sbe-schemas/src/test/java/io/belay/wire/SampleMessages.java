@@ -36,6 +36,7 @@ public final class SampleMessages
         new FileSamples(this).addAll();
         new KvSamples(this).addAll();
         new BatchSamples(this).addAll();
+        new LeaseSamples(this).addAll();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.replica.AckPublisher;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
+import io.belay.sbe.lease.ReadLeaseGrantDecoder;
 import io.belay.sbe.wal.FeatureHeartbeatDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.sbe.wal.ReplicaHeartbeatDecoder;
@@ -35,6 +36,8 @@ final class AckAdapter implements MessageHandler
     private final ReplicaStateDecoder state = new ReplicaStateDecoder();
     private final ReplicaHeartbeatDecoder heartbeat = new ReplicaHeartbeatDecoder();
     private final FeatureHeartbeatDecoder features = new FeatureHeartbeatDecoder();
+    private final io.belay.sbe.lease.MessageHeaderDecoder leaseHeader = new io.belay.sbe.lease.MessageHeaderDecoder();
+    private final ReadLeaseGrantDecoder leaseGrant = new ReadLeaseGrantDecoder();
     private final ReplicaStatus status = new ReplicaStatus();
     private long standbyEarlyAckCount;
 
@@ -83,6 +86,7 @@ final class AckAdapter implements MessageHandler
             case ReplicaStateDecoder.TEMPLATE_ID -> onState(buffer, offset);
             case ReplicaHeartbeatDecoder.TEMPLATE_ID -> onHeartbeat(buffer, offset);
             case FeatureHeartbeatDecoder.TEMPLATE_ID -> onFeatureHeartbeat(buffer, offset);
+            case ReadLeaseGrantDecoder.TEMPLATE_ID -> onReadLeaseGrant(buffer, offset);
             case Entry.WAL_FRAME, Entry.EPOCH_START, Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE,
                 Entry.CLIENT_SESSION ->
             {
@@ -163,5 +167,16 @@ final class AckAdapter implements MessageHandler
         links.onReplicaHeartbeat(
             features.replicaNodeId(), features.replicaInstance(), features.ownerInstance(), features.features(),
             clock.nanoTime());
+    }
+
+    private void onReadLeaseGrant(final DirectBuffer buffer, final int offset)
+    {
+        leaseGrant.wrapAndApplyHeader(buffer, offset, leaseHeader);
+        final OwnerMarket market = markets.get(leaseGrant.marketId());
+        if (null != market && null != market.lease())
+        {
+            market.lease().onGrant(leaseGrant.epoch(), leaseGrant.sendTimeNs(), leaseGrant.sendTimeMs(), leaseGrant.journalId(),
+                leaseGrant.session());
+        }
     }
 }

@@ -17,6 +17,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The replica side of a node: polls the entries that owners send, stores them, fsyncs once per poll, and acknowledges them. The
@@ -101,6 +102,16 @@ public final class JournalAgent implements Agent
     public ReplicaView addMarket(final MarketDefinition market)
     {
         return new ReplicaView(core.add(market.marketId(), market.name(), market.ownerNodeId()));
+    }
+
+    /** See {@link ReplicaCore#keepLeasePromises}. Must be called before the agent starts. */
+    void keepLeasePromises(final long marketId, final NanoClock clock, final boolean isGranting, final long replicaTimeoutNs)
+    {
+        core.keepLeasePromises(marketId, clock, isGranting, replicaTimeoutNs);
+        if (isGranting)
+        {
+            acks.announceReadLeases();
+        }
     }
 
     /**

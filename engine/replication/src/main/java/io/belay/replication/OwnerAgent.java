@@ -8,6 +8,7 @@ import java.util.function.IntFunction;
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.Journal;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.ReadLease;
 import io.belay.replication.client.ClientRequests;
 import io.belay.replication.client.ClientSessions;
 import io.belay.replication.feed.CatchUp;
@@ -35,6 +36,7 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -198,6 +200,12 @@ public final class OwnerAgent implements Agent
         clients.add(definition.marketId(), market.clients);
 
         return new OwnerView(market);
+    }
+
+    /** Enables the read lease of a market that has been added. Must be called before the agent starts. */
+    void enableReadLease(final long marketId, final ReadLease published, final EpochClock wallClock)
+    {
+        markets.get(marketId).enableReadLease(node, published, wallClock);
     }
 
     /** Adds a stream of acknowledgements from replicas. Must be called before the agent starts. The agent closes the stream. */

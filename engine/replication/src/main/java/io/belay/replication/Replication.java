@@ -7,6 +7,7 @@ import java.util.function.LongConsumer;
 
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.Journal;
+import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
 import io.belay.replication.log.Arbiter;
@@ -162,6 +163,30 @@ public final class Replication
         markets.add(market);
 
         return new Views(owner, replica);
+    }
+
+    /**
+     * Sets up read leases for a market that has been added. Must be called before {@link #open}, and also if leases are disabled
+     * for a market that may have had them before the node was restarted.
+     * <p>
+     * Leases stay disabled if the market's failover timeout is below twice {@link ReadLease#PROMISE_NS}, because a promise could
+     * then delay a failover.
+     *
+     * @param market    the definition of the market.
+     * @param isEnabled whether this node requests leases as the owner, and grants them as a replica.
+     * @param published the memory in which the lease is published to local readers.
+     * @param wallClock the wall clock that those readers use.
+     */
+    public void readLeases(
+        final MarketDefinition market, final boolean isEnabled, final ReadLease published, final EpochClock wallClock)
+    {
+        final boolean failsOverQuickly = 0 != market.failoverAfterNs() && market.failoverAfterNs() < 2 * ReadLease.PROMISE_NS;
+        final boolean isUsed = isEnabled && !failsOverQuickly;
+        journalAgent.keepLeasePromises(market.marketId(), nanoClock, isUsed, config.replicaTimeoutNs());
+        if (isUsed)
+        {
+            ownerAgent.enableReadLease(market.marketId(), published, wallClock);
+        }
     }
 
     /**

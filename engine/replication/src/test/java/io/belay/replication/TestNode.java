@@ -13,6 +13,7 @@ import io.belay.fanout.ReadPosition;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.MemoryJournal;
+import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotConfig;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.Command;
@@ -21,6 +22,7 @@ import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One of {@link TestNodes}: its two agents, its journal, and a client beside it.
@@ -29,6 +31,8 @@ public final class TestNode
 {
     public final int nodeId;
     public final List<String> errors = new ArrayList<>();
+    /** For each market that has a store, whether the next process has read leases enabled. */
+    public final Map<String, Boolean> leaseReads = new LinkedHashMap<>();
     public MemoryJournal journal;
     public TestOperator client;
     /** The journal's agent waits for its disk, and hears nobody. */
@@ -41,6 +45,7 @@ public final class TestNode
     private final Map<Integer, Pipe> snapshotPipes = new LinkedHashMap<>();
     private final List<Runnable> graves = new ArrayList<>();
     private final Map<String, OwnerView> views = new LinkedHashMap<>();
+    private final Map<String, ReadLease> leases = new LinkedHashMap<>();
     private long nextInstance;
     private Replication replication;
     private OwnerAgent owner;
@@ -91,6 +96,12 @@ public final class TestNode
             views.put(
                 market.name(),
                 replication.addMarket(market.keptAs(journal.markets().getOrCreate(market.marketId()))).owner());
+            if (leaseReads.containsKey(market.name()))
+            {
+                final ReadLease lease = new ReadLease(new UnsafeBuffer(new byte[ReadLease.LENGTH]), 0);
+                leases.put(market.name(), lease);
+                replication.readLeases(market, leaseReads.get(market.name()), lease, () -> nodes.nowNs / 1_000_000);
+            }
         }
 
         replication.open();
@@ -282,6 +293,13 @@ public final class TestNode
         frames.follow(new JournalLog(journal, replication::watermarks, () -> nodes.nowNs / TestCluster.HEARTBEAT_NS, 1));
 
         return frames;
+    }
+
+    /** Returns what a reader of the latest process gets for a market in {@link #leaseReads}. */
+    public long leasedPosition(final String market)
+    {
+        return leases.get(market).leasedPosition(
+            replication.watermarks(MarketId.of(market))::committedPosition, () -> nodes.nowNs, () -> nodes.nowNs / 1_000_000);
     }
 
     public OwnerView view(final String market)

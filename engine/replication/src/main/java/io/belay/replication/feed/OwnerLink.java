@@ -3,6 +3,7 @@ package io.belay.replication.feed;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.EntryPublisher;
 
 /**
@@ -21,6 +22,8 @@ public final class OwnerLink
     String unresponsiveMessage;
     /** Whether the last heartbeat was back pressured and must be retried. */
     boolean isHeartbeatPending;
+    /** Whether the standby has announced read leases since the last periodic heartbeat. */
+    boolean hasAnnouncedLeases;
 
     private volatile boolean hasAnnouncedStop;
     private long announcedStopNs;
@@ -47,6 +50,15 @@ public final class OwnerLink
     public boolean isAlive()
     {
         return alive;
+    }
+
+    /**
+     * Returns whether read leases may be requested on this stream. Each announcement counts for one heartbeat only, because an
+     * unresponsive standby may return as a release that does not know the request.
+     */
+    public boolean acceptsLeaseRequests()
+    {
+        return MarketDefinition.NOBODY == standbyNodeId || hasAnnouncedLeases;
     }
 
     /** Returns whether the peer has announced a graceful shutdown, so that its absence is expected. Thread-safe. */

@@ -76,6 +76,7 @@ public final class OwnerLinks
                 continue;
             }
 
+            link.hasAnnouncedLeases = false;
             heartbeat(link);
             if (link.expire(nowNs, node.config().replicaTimeoutNs()))
             {
@@ -132,6 +133,7 @@ public final class OwnerLinks
         }
 
         link.entries.allowBatches(Features.has(features, Features.WAL_BATCH));
+        link.hasAnnouncedLeases = Features.has(features, Features.READ_LEASE);
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);
         if (isNew)

@@ -178,7 +178,7 @@ public final class Quorum
     }
 
     /** Returns the slot with the given session, or null. */
-    private ReplicaSlot ofSession(final long session)
+    public ReplicaSlot ofSession(final long session)
     {
         return 0 == session ? null : session == local.session ? local :
             null != standby && session == standby.slot().session ? standby.slot() : null;

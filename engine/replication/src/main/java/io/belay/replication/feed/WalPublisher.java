@@ -4,6 +4,7 @@ import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
+import io.belay.sbe.lease.ReadLeaseRequestEncoder;
 import io.belay.sbe.wal.BooleanType;
 import io.belay.sbe.wal.Claim;
 import io.belay.sbe.wal.HeartbeatEncoder;
@@ -33,6 +34,8 @@ public final class WalPublisher
     private final MatchEncoder match = new MatchEncoder();
     private final TailRequestEncoder tailRequest = new TailRequestEncoder();
     private final HeartbeatEncoder heartbeat = new HeartbeatEncoder();
+    private final io.belay.sbe.lease.MessageHeaderEncoder leaseHeader = new io.belay.sbe.lease.MessageHeaderEncoder();
+    private final ReadLeaseRequestEncoder leaseRequest = new ReadLeaseRequestEncoder();
     private HeartbeatEncoder.MarketsEncoder heartbeatMarkets;
 
     public WalPublisher(final OwnerNode node, final OutboundStream stream)
@@ -124,6 +127,17 @@ public final class WalPublisher
             .replicaNodeId(slot.nodeId);
 
         return stream.offer(staging, 0, tailRequest.limit());
+    }
+
+    /** Requests a read lease from all replicas that receive the stream. The request is dropped under back pressure. */
+    public void readLeaseRequest(final long marketId, final long epoch, final long sendTimeNs, final long sendTimeMs)
+    {
+        leaseRequest.wrapAndApplyHeader(staging, 0, leaseHeader)
+            .marketId(marketId)
+            .epoch(epoch)
+            .sendTimeNs(sendTimeNs)
+            .sendTimeMs(sendTimeMs);
+        stream.offer(staging, 0, leaseRequest.limit());
     }
 
     /**

@@ -41,6 +41,7 @@ public final class SharedMarketStates
         private volatile int replicaNodeId = MarketDefinition.NOBODY;
         private volatile long committedTxid;
         private volatile long ownerSnapshotTriggers;
+        private volatile long surrenderedLeaseEpoch = Epoch.NONE;
         private volatile SnapshotHead deletedEntriesSummary;
         private volatile int followedNodeId = MarketDefinition.NOBODY;
         private volatile long fenceEpoch = Epoch.NONE;
@@ -88,6 +89,12 @@ public final class SharedMarketStates
         public SnapshotHead deletedEntriesSummary()
         {
             return deletedEntriesSummary;
+        }
+
+        /** Returns the last epoch whose read lease this process has given up for good, or {@link Epoch#NONE}. */
+        public long surrenderedLeaseEpoch()
+        {
+            return surrenderedLeaseEpoch;
         }
 
         /** Returns the owner that the local journal follows. */
@@ -217,6 +224,12 @@ public final class SharedMarketStates
             {
                 isOwned = value;
                 watermarks.commit(0);
+            }
+
+            /** Records that the read lease of an epoch has been revoked, and will not be requested again. */
+            public void surrenderLease(final long epoch)
+            {
+                surrenderedLeaseEpoch = epoch;
             }
 
             public void setReplicaNodeId(final int nodeId)

@@ -3,6 +3,7 @@ package io.belay.replication.replica;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.replication.FrameSink;
+import io.belay.sbe.lease.ReadLeaseGrantEncoder;
 import io.belay.sbe.wal.BooleanType;
 import io.belay.sbe.wal.FeatureHeartbeatEncoder;
 import io.belay.sbe.wal.MessageHeaderEncoder;
@@ -43,7 +44,10 @@ public final class AckPublisher implements ReplicaOutput
     private final ReplicaStateEncoder status = new ReplicaStateEncoder();
     private final ReplicaHeartbeatEncoder heartbeat = new ReplicaHeartbeatEncoder();
     private final FeatureHeartbeatEncoder featureHeartbeat = new FeatureHeartbeatEncoder();
+    private final io.belay.sbe.lease.MessageHeaderEncoder leaseHeader = new io.belay.sbe.lease.MessageHeaderEncoder();
+    private final ReadLeaseGrantEncoder leaseGrant = new ReadLeaseGrantEncoder();
     private long localEarlyAckCount;
+    private long features = Features.WAL_BATCH;
 
     /** A node that owns markets, and the batch of acks that is being built for it. */
     private static final class Owner
@@ -291,7 +295,7 @@ public final class AckPublisher implements ReplicaOutput
                 .journalId(journalId)
                 .ownerInstance(ownerInstance)
                 .replicaNodeId(nodeId)
-                .features(Features.WAL_BATCH);
+                .features(features);
 
             return owner.stream.offer(staging, 0, featureHeartbeat.limit());
         }
@@ -303,5 +307,28 @@ public final class AckPublisher implements ReplicaOutput
             .replicaNodeId(nodeId);
 
         return owner.stream.offer(staging, 0, heartbeat.limit());
+    }
+
+    /** Announces to owners that this replica grants read leases, for at least one market. */
+    public void announceReadLeases()
+    {
+        features |= Features.READ_LEASE;
+    }
+
+    @Override
+    public void readLeaseGrant(final ReplicaMarket market, final long journalId, final long sendTimeNs, final long sendTimeMs)
+    {
+        final Owner owner = owners.get(market.ownerNodeId);
+        if (null != owner)
+        {
+            leaseGrant.wrapAndApplyHeader(staging, 0, leaseHeader)
+                .marketId(market.marketId)
+                .epoch(market.sessionEpoch)
+                .sendTimeNs(sendTimeNs)
+                .sendTimeMs(sendTimeMs)
+                .journalId(journalId)
+                .session(market.session);
+            owner.stream.offer(staging, 0, leaseGrant.limit());
+        }
     }
 }

@@ -21,6 +21,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
@@ -91,6 +92,18 @@ public final class ReplicaCore
         return market;
     }
 
+    /**
+     * Makes a registered market keep the promises behind read leases.
+     *
+     * @param isGranting whether to make new promises, or only to keep one that an earlier process may have made.
+     */
+    public void keepLeasePromises(
+        final long marketId, final NanoClock clock, final boolean isGranting, final long replicaTimeoutNs)
+    {
+        final ReplicaMarket market = markets.get(marketId);
+        market.promise = new LeasePromise(market, nodeId, clock, isGranting, replicaTimeoutNs);
+    }
+
     public long malformedMessageCount()
     {
         return malformedMessageCount;
@@ -140,8 +153,9 @@ public final class ReplicaCore
         {
             pendingResponses.reject(market, response(marketOpenRequest, ResponseCode.NOT_STANDBY, rejection));
         }
-        else
+        else if (null == market.promise || market.promise.admits(marketOpenRequest))
         {
+            // An owner that is not admitted gets no response and repeats its request; a rejection would make it step down.
             market.reportedFrom = isLocal ? 0 : CommonPoint.firstIndexToSend(market.history.chain(), marketOpenRequest.chain());
             market.isLossAccepted = Claim.FORCED == marketOpenRequest.claim() && !isLocal;
             follow(market, marketOpenRequest);
@@ -444,6 +458,16 @@ public final class ReplicaCore
     {
         heartbeatCounts.incrementAndGet(ownerNodeId);
         output.heartbeat(ownerNodeId, sink.journalId(), ownerInstance, withFeatures);
+    }
+
+    void onReadLeaseRequest(
+        final long source, final long marketId, final long epoch, final long sendTimeNs, final long sendTimeMs)
+    {
+        final ReplicaMarket market = markets.get(marketId);
+        if (null != market && null != market.promise && market.promise.grant(source, epoch))
+        {
+            output.readLeaseGrant(market, sink.journalId(), sendTimeNs, sendTimeMs);
+        }
     }
 
     void onBatchedAcksSupported(final long ownerInstance, final int ownerNodeId)

@@ -35,6 +35,8 @@ public final class ReplicaMarket
     int reportedFrom;
     /** Whether an operator has accepted that this replica discards the entries that the session's owner lacks. */
     boolean isLossAccepted;
+    /** The promise behind the owner's read lease, or null if the market never has one. */
+    LeasePromise promise;
 
     public long durableEpoch;
     private long ownerCommittedTxid;

@@ -39,4 +39,7 @@ public interface ReplicaOutput
 
     /** Responds to a heartbeat, and includes this replica's features if the owner has requested them. */
     boolean heartbeat(int ownerNodeId, long journalId, long ownerInstance, boolean withFeatures);
+
+    /** Sends the grant of a read lease. It is dropped under back pressure, because the owner repeats its request. */
+    void readLeaseGrant(ReplicaMarket market, long journalId, long sendTimeNs, long sendTimeMs);
 }

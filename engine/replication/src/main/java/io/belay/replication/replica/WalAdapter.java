@@ -1,6 +1,7 @@
 package io.belay.replication.replica;
 
 import io.belay.journal.EpochChain;
+import io.belay.sbe.lease.ReadLeaseRequestDecoder;
 import io.belay.sbe.wal.BooleanType;
 import io.belay.sbe.wal.HeartbeatDecoder;
 import io.belay.sbe.wal.MarketOpenDecoder;
@@ -28,6 +29,8 @@ public final class WalAdapter
     private final MatchDecoder match = new MatchDecoder();
     private final TailRequestDecoder tailRequest = new TailRequestDecoder();
     private final HeartbeatDecoder heartbeat = new HeartbeatDecoder();
+    private final io.belay.sbe.lease.MessageHeaderDecoder leaseHeader = new io.belay.sbe.lease.MessageHeaderDecoder();
+    private final ReadLeaseRequestDecoder leaseRequest = new ReadLeaseRequestDecoder();
     private final EpochChain chain = new EpochChain();
 
     public WalAdapter(final ReplicaCore core, final ErrorHandler errorHandler)
@@ -77,6 +80,7 @@ public final class WalAdapter
             case MarketOpenDecoder.TEMPLATE_ID -> onMarketOpen(source, buffer, offset);
             case MatchDecoder.TEMPLATE_ID -> onMatch(source, buffer, offset);
             case TailRequestDecoder.TEMPLATE_ID -> onTailRequest(source, buffer, offset);
+            case ReadLeaseRequestDecoder.TEMPLATE_ID -> onReadLeaseRequest(source, buffer, offset);
             default -> core.onMalformedMessage(source, 0, Defect.UNKNOWN_TEMPLATE.name());
         }
     }
@@ -145,6 +149,13 @@ public final class WalAdapter
         {
             core.onTailRequest(source, tailRequest.session(), tailRequest.marketId(), tailRequest.fromPosition());
         }
+    }
+
+    private void onReadLeaseRequest(final long source, final DirectBuffer buffer, final int offset)
+    {
+        leaseRequest.wrapAndApplyHeader(buffer, offset, leaseHeader);
+        core.onReadLeaseRequest(
+            source, leaseRequest.marketId(), leaseRequest.epoch(), leaseRequest.sendTimeNs(), leaseRequest.sendTimeMs());
     }
 
     private void onHeartbeat(final long source, final DirectBuffer buffer, final int offset)

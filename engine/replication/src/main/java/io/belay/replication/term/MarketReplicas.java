@@ -72,6 +72,12 @@ final class MarketReplicas
         lossAcceptedNodeId = nodeId;
     }
 
+    /** Returns the link on which the current term writes, or null before the first term. */
+    OwnerLink link()
+    {
+        return link;
+    }
+
     int openLocal(final long nowNs)
     {
         return open(local, link, nowNs);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 import io.belay.journal.EpochChain;
+import io.belay.journal.ReadLease;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientMarket;
 import io.belay.replication.client.ClientSessions;
@@ -17,6 +18,7 @@ import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.log.SharedMarketStates;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * One market at one node, with all its owner-side components. {@link TermStateMachine} and {@link ReplicaStatusHandler} drive the
@@ -36,6 +38,7 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     private final List<OwnerMarket> activeMarkets;
     private boolean isActive;
     private long lastAppendCount;
+    private OwnerLease lease;
 
     /**
      * Creates the market's components.
@@ -77,6 +80,28 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
         }
     }
 
+    /** Makes this node hold a read lease while it owns the market. */
+    public void enableReadLease(final OwnerNode node, final ReadLease published, final EpochClock wallClock)
+    {
+        lease = new OwnerLease(this, node, published, wallClock);
+    }
+
+    /** Returns the owner's side of the read lease, or null if the market has none. */
+    public OwnerLease lease()
+    {
+        return lease;
+    }
+
+    @Override
+    void transitionTo(final OwnerState next)
+    {
+        super.transitionTo(next);
+        if (null != lease)
+        {
+            lease.onTransition(next);
+        }
+    }
+
     /** Does the market's pending work, and returns the work count. */
     int step(final long nowNs)
     {
@@ -107,6 +132,11 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     {
         termStateMachine.doPeriodicWork(nowNs);
         clients.incarnations.doPeriodicWork();
+        if (null != lease)
+        {
+            lease.renew(nowNs);
+        }
+
         if (OwnerState.LIVE == state() && clients.outcomes.appendCount() != lastAppendCount)
         {
             lastAppendCount = clients.outcomes.appendCount();

@@ -174,6 +174,12 @@ public final class TestReplica
         }
 
         @Override
+        public void readLeaseGrant(final ReplicaMarket market, final long journalId, final long sendTimeNs, final long sendTimeMs)
+        {
+            acks.add("lease " + sendTimeNs);
+        }
+
+        @Override
         public boolean heartbeat(final int ownerNodeId, final long journalId, final long ownerInstance, final boolean features)
         {
             return true;

@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8" standalone="yes"?>
+<!-- Messages of read leases, between an owner and its replicas. They are not part of belay-wal.xml, because that schema is stored
+     in the header of every cycle file, and these messages are never stored. -->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
+                   package="io.belay.sbe.lease" id="8" version="0" semanticVersion="1.0"
+                   description="Belay: read leases" byteOrder="littleEndian">
+  <types>
+    <composite name="messageHeader">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="templateId" primitiveType="uint16"/>
+      <type name="schemaId" primitiveType="uint16"/>
+      <type name="version" primitiveType="uint16"/>
+    </composite>
+  </types>
+  <!-- 0xA0D0 -->
+  <sbe:message name="ReadLeaseRequest" id="41168" description="Owner to replicas: asks them to accept no other owner for 250 ms">
+    <field name="marketId" id="1" type="uint64"/>
+    <field name="epoch" id="2" type="uint64"/>
+    <field name="sendTimeNs" id="3" type="int64" description="The owner's monotonic clock before it sent the request"/>
+    <field name="sendTimeMs" id="4" type="int64" description="The owner's wall clock before it sent the request"/>
+  </sbe:message>
+  <!-- 0xA0D1 -->
+  <sbe:message name="ReadLeaseGrant" id="41169" description="Replica to owner: has made the promise; repeats the fields of the request">
+    <field name="marketId" id="1" type="uint64"/>
+    <field name="epoch" id="2" type="uint64"/>
+    <field name="sendTimeNs" id="3" type="int64"/>
+    <field name="sendTimeMs" id="4" type="int64"/>
+    <field name="journalId" id="5" type="uint64"/>
+    <field name="session" id="6" type="uint64"/>
+  </sbe:message>
+</sbe:messageSchema>
