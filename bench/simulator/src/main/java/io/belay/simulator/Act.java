@@ -59,6 +59,10 @@ enum Act
     TORN_BATCH(20, false, SimActs::tearBatch, Mix.BATCHES::equals),
     OVERLAPPING_BATCH(30, true, SimActs::overlapBatch, Mix.BATCHES::equals),
     SPLIT_BATCH(6, false, SimActs::splitBatch, Mix.BATCHES::equals),
+    CLOCK_DRIFT(10, false, SimActs::driftClock, Mix::disturbsLeases),
+    LEASE_SETTING(6, false, SimActs::configureLeases, Mix::disturbsLeases),
+    /** Without this, a node would rarely take over while the previous owner's lease is still valid. */
+    SUDDEN_PROMOTION(6, true, SimActs::promoteSuddenly, Mix::disturbsLeases),
     ENTRIES(60, true, (acts) -> acts.files().append(), Mix.FILES::equals),
     SYNC(40, true, (acts) -> acts.files().sync(), Mix.FILES::equals),
     HOUSEKEEPING(30, true, (acts) -> acts.files().runHousekeeping(), Mix.FILES::equals),

@@ -51,10 +51,17 @@ enum Mix
      */
     BATCHES(2),
     /** Like SNAPSHOTS, with a cold tier that has snapshots and retention, loses objects, and reports recovery points. */
-    BACKUPS(2);
+    BACKUPS(2),
+    /** Like HELD, with read leases on all markets, drifting clocks, and nodes that restart with leases disabled. */
+    LEASES(2),
+    /** Like SPARES, with leases as in LEASES. */
+    LEASES_ARBITER(3),
+    /** Like THREE_NODES, with leases as in LEASES. */
+    LEASES_MANUAL(3);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
-        .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver()).toList();
+        .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
+        .filter((mix) -> !mix.hasLeases()).toList();
 
     final int nodeCount;
 
@@ -71,7 +78,8 @@ enum Mix
     /** Returns whether operators change the placement of markets. */
     boolean isOperated()
     {
-        return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this;
+        return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this ||
+            LEASES_MANUAL == this;
     }
 
     /** Returns whether standbys take over automatically. */
@@ -83,7 +91,7 @@ enum Mix
     /** Returns whether the coordinators decide which node of a market may run at W=1. */
     boolean isArbitrated()
     {
-        return ARBITER == this || SPARES == this || HELD_ARBITER == this;
+        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this;
     }
 
     /** Returns whether a disk may lose fsynced data. */
@@ -94,7 +102,7 @@ enum Mix
 
     boolean asksForHeld()
     {
-        return HELD == this || HELD_ARBITER == this || BATCHES == this;
+        return HELD == this || HELD_ARBITER == this || BATCHES == this || LEASES == this;
     }
 
     boolean stopsNodes()
@@ -115,6 +123,24 @@ enum Mix
     boolean renewsQuietCeilings()
     {
         return ARBITER != this;
+    }
+
+    /** Returns whether a standby that stays unavailable is replaced automatically. */
+    boolean replacesStandbys()
+    {
+        return SPARES == this || LEASES_ARBITER == this;
+    }
+
+    /** Returns whether any market has read leases. The nodes' monotonic clocks then drift. */
+    boolean hasLeases()
+    {
+        return KV == this || disturbsLeases();
+    }
+
+    /** Returns whether all markets have read leases, and some faults are aimed at them. */
+    boolean disturbsLeases()
+    {
+        return LEASES == this || LEASES_ARBITER == this || LEASES_MANUAL == this;
     }
 
     boolean storesSnapshots()

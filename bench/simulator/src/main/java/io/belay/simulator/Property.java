@@ -72,6 +72,10 @@ enum Property
      * any client.
      */
     SEEN("reads reflect acknowledged writes"),
+    /** The position of a valid read lease covers every frame that anyone has observed as committed; see {@link SimLeases}. */
+    LEASED("a read under a lease is never stale"),
+    /** Once all faults are healed, an owner holds its read lease at least 95% of the time, and never if a replica disables it. */
+    RENEWED("leases are held once faults are healed"),
     /** Once all faults are healed, every market accepts appends again. */
     ALIVE("markets accept appends once faults are healed"),
     /** When a node can no longer store anything, every market that may fail over or run degraded does so within a time limit. */

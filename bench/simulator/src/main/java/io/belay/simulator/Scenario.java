@@ -57,7 +57,27 @@ enum Scenario
     /** R19: a market is handed over while appends are in flight; none is lost, and all are acknowledged. */
     HANDED_OVER_IN_FLIGHT(SimScript::handOverInFlight),
     /** R20: a new standby is assigned while the old one, which has the degraded-mode permit, is unreachable. */
-    ASSIGNED_BEHIND_ITS_BACK(Mix.THREE_NODES, SimScript::assignBehindItsBack);
+    ASSIGNED_BEHIND_ITS_BACK(Mix.THREE_NODES, SimScript::assignBehindItsBack),
+    /** LEASED: the standby is promoted in a partition. Its clock is as fast, and the owner's as slow, as leases allow. */
+    LEASE_PROMOTION_IN_A_PARTITION(Mix.LEASES, (script) -> script.leases().promoteInAPartition()),
+    /** LEASED: the standby restarts in a partition, and is promoted at once. */
+    LEASE_STANDBY_RESTARTS(Mix.LEASES, (script) -> script.leases().restartStandby(true)),
+    /** LEASED: the same, but the standby's new process has leases disabled. */
+    LEASE_STANDBY_RESTARTS_DISABLED(Mix.LEASES, (script) -> script.leases().restartStandby(false)),
+    /** LEASED: the owner restarts at once, while readers still see the lease of its previous process. */
+    LEASE_OWNER_RESTARTS(Mix.LEASES, (script) -> script.leases().restartOwner()),
+    /** LEASED: after a hand-over, the next owner commits before the previous owner has noticed. */
+    LEASE_HAND_OVER(Mix.LEASES, (script) -> script.leases().handOver()),
+    /** LEASED: the Pass of a cancelled hand-over arrives when the owner has a lease again, and the standby is then promoted. */
+    LEASE_LATE_PASS(Mix.LEASES, (script) -> script.leases().deliverPassLate()),
+    /** LEASED: the owner and its readers are paused until the standby has taken over. */
+    LEASE_OWNER_PAUSED(Mix.LEASES, (script) -> script.leases().pauseOwner()),
+    /** LEASED: the owner's machine is suspended, which stops its monotonic clock. */
+    LEASE_OWNER_SUSPENDED(Mix.LEASES, (script) -> script.leases().suspendOwner()),
+    /** LEASED: the owner's wall clock is set back as a partition begins. */
+    LEASE_WALL_CLOCK_SET_BACK(Mix.LEASES, (script) -> script.leases().setWallClockBack()),
+    /** LEASED: a grant reaches the owner only after the standby has taken over. */
+    LEASE_LATE_GRANT(Mix.LEASES, (script) -> script.leases().deliverGrantLate());
 
     private final Mix mix;
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimScript.

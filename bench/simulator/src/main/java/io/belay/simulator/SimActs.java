@@ -442,6 +442,59 @@ final class SimActs
         node.stopWallClock();
     }
 
+    void driftClock()
+    {
+        final SimNode node = anyNode();
+        final int perMille = SimLeases.anyDrift(random);
+        world.trace(() -> "the monotonic clock of " + node + " drifts by " + perMille + " per mille");
+        node.driftClock(perMille);
+    }
+
+    void configureLeases()
+    {
+        final SimNode node = anyNode();
+        final boolean isEnabled = !random.oneIn(4);
+        world.trace(() -> node + " will start with leases " + (isEnabled ? "on" : "off"));
+        world.leases().configure(node, isEnabled);
+    }
+
+    /** Cuts a node off for a moment, possibly restarts it, and promotes it at once. */
+    void promoteSuddenly()
+    {
+        world.pass(2 * SimNode.HEARTBEAT_NS);
+        final SimNode node = anyNode();
+        isolate(node, true);
+        world.inject(Fault.PARTITION, () -> node + " is cut off for a moment");
+        if (node.isRunning() && random.oneIn(3))
+        {
+            world.kill(node);
+            node.start();
+        }
+
+        final SimClient operator = world.addClient(node);
+        world.round();
+        if (operator.isReady())
+        {
+            world.markets().forEach((market) -> operator.command(Command.PROMOTE, market, node, false));
+        }
+
+        world.round();
+        world.pass(random.nextLong(5 * SimNode.HEARTBEAT_NS));
+        isolate(node, false);
+    }
+
+    private void isolate(final SimNode node, final boolean isCut)
+    {
+        for (final SimNode other : world.nodes())
+        {
+            if (other != node)
+            {
+                world.network().cut(node.nodeId, other.nodeId, isCut);
+                world.network().cut(other.nodeId, node.nodeId, isCut);
+            }
+        }
+    }
+
     void disturbClient()
     {
         final SimClient client = random.any(world.clients());

@@ -60,8 +60,9 @@ final class SimNode
     long instance;
 
     private final SimWorld world;
-    private final long nanoOffset;
     private final List<Runnable> crashActions = new ArrayList<>();
+    private long nanoOffset;
+    private int driftPerMille;
     private long wallOffsetMs;
     private boolean isWallStopped;
     private int incarnationCount;
@@ -104,6 +105,7 @@ final class SimNode
         {
             world.tally().steps++;
             owner.doWork();
+            world.leases().sample();
             if (null != arbiter)
             {
                 world.coordinators().step();
@@ -139,6 +141,7 @@ final class SimNode
         {
             world.tally().steps++;
             journal.doWork();
+            world.leases().sample();
         }
     }
 
@@ -156,7 +159,7 @@ final class SimNode
         }
         else if (world.mix().renewsQuietCeilings())
         {
-            owner.ceilingRenewalTimer().tick(world.nowNs() + nanoOffset); // The agent's only duty without snapshots.
+            owner.ceilingRenewalTimer().tick(nanoTime()); // The agent's only duty without snapshots.
         }
     }
 
@@ -192,7 +195,21 @@ final class SimNode
         return null != view && view.isOwner();
     }
 
-    private long wallMs()
+    /** Returns the machine's monotonic clock. */
+    long nanoTime()
+    {
+        return nanoOffset + world.nowNs() + world.nowNs() * driftPerMille / 1_000;
+    }
+
+    /** Makes the monotonic clock run faster or slower than real time from now on. At -1000 it stops. */
+    void driftClock(final int perMille)
+    {
+        final long beforeNs = nanoTime();
+        driftPerMille = perMille;
+        nanoOffset += beforeNs - nanoTime();
+    }
+
+    long wallMs()
     {
         return isWallStopped ? stoppedWallMs : world.wallMs() + wallOffsetMs;
     }
@@ -225,7 +242,7 @@ final class SimNode
             new OwnerConfig(nodeId, "n" + nodeId, FRAME_LENGTH_MAX, CLIENT_WINDOW, MARKET_WINDOW, HEARTBEAT_NS,
                 REPLICA_TIMEOUT_NS, DISK_TIMEOUT_NS, RETRY_NS),
             instance,
-            () -> world.nowNs() + nanoOffset,
+            this::nanoTime,
             new HybridLogicalClock(this::wallMs),
             disk.journal(),
             new JournalFrameSink(disk.journal(), this::onAppended),
@@ -260,6 +277,7 @@ final class SimNode
             replicas.put(market.marketId(), views.replica());
         }
 
+        world.leases().onStart(this, replication);
         replication.open();
         if (null != snapshots)
         {

@@ -5,6 +5,7 @@ import io.belay.fanout.FrameHandler;
 import io.belay.fanout.JournalLog;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
+import io.belay.journal.ReadLease;
 
 /** Reads one market from a simulated node, a few frames at a time, and follows the node across restarts. */
 final class SimNodeFollower implements NodeFollower
@@ -18,6 +19,9 @@ final class SimNodeFollower implements NodeFollower
     private final CommittedFrames frames = new CommittedFrames();
 
     private JournalLog journal;
+    /** What the last process of the node has published, or null if there is none or the market has no leases. */
+    private SimLeases.Published published;
+    private ReadLease lease;
     private long instance;
     private boolean isAtHead;
 
@@ -40,6 +44,8 @@ final class SimNodeFollower implements NodeFollower
             instance = node.instance;
             journal = SimFollower.log(node, frames);
             frames.follow(journal);
+            published = world.leases().publishedAt(node, marketId);
+            lease = null == published ? null : published.newView();
         }
 
         return node.isRunning();
@@ -57,6 +63,7 @@ final class SimNodeFollower implements NodeFollower
         final int countMax = Math.min(limit, 1 + world.random().nextInt(FRAMES_MAX));
         final int count = frames.poll((frame) ->
         {
+            world.leases().onObserved(marketId, frame.position());
             handler.onFrame(frame);
             afterEach.onFrame(frame);
         }, countMax);
@@ -87,6 +94,21 @@ final class SimNodeFollower implements NodeFollower
     public boolean isAtOwner()
     {
         return attach() && journal.committedPosition(marketId) > 0;
+    }
+
+    @Override
+    public long leasedPosition()
+    {
+        attach(); // If the node is down, the lease of its last process is still readable.
+        final long position = null == lease ? ReadLease.NONE : published.leasedPosition(lease);
+
+        return ReadLease.NONE == position ? NO_LEASE : position;
+    }
+
+    @Override
+    public boolean hasConsumed(final long position)
+    {
+        return frames.hasConsumed(position);
     }
 
     @Override

@@ -29,6 +29,7 @@ final class SimReads
     void onFrame(final CommittedFrame frame)
     {
         final SimMarket market = world.ledger().market(frame.marketId());
+        world.leases().onObserved(frame.marketId(), frame.position());
         final Long last = lastTxids.put(frame.market(), frame.txid());
         Property.S17.check(null == last || last + 1 == frame.txid(),
             () -> reader + " gets txid " + frame.txid() + " of " + market + " after " + last);

@@ -217,6 +217,7 @@ final class SimRun
         }
 
         world.markets().forEach(this::checkAlive);
+        world.leases().checkHeld();
         if (world.mix().isArbitrated())
         {
             world.markets().stream().filter((market) -> 2 == market.w()).forEach(this::checkKnownToCoordinators);

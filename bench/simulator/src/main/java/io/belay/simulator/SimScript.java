@@ -44,6 +44,12 @@ final class SimScript
         settle();
     }
 
+    /** Returns the steps of the scenarios about read leases. */
+    SimLeaseScript leases()
+    {
+        return new SimLeaseScript(world);
+    }
+
     void dieUnattended()
     {
         world.kill(alpha);

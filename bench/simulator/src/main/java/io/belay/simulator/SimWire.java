@@ -224,6 +224,10 @@ final class SimWire
         Property.S2.check(txid <= committed.size(),
             () -> node + " reports" + where + " that txid " + txid + " of " + market + " is committed, but " +
                 committed.size() + " is the last txid on W disks");
+        if (txid > 0)
+        {
+            world.leases().onObserved(market.definition.marketId(), committed.get((int)txid - 1).position);
+        }
     }
 
     /** Checks that a frame acknowledged as durable is on W disks now, or was before one of them was replaced. */
@@ -239,5 +243,6 @@ final class SimWire
         Property.S2.check(frame.txid <= committed.size(), () -> frame + " is acknowledged, but was never on all disks");
         Property.S1.check(committed.get((int)frame.txid - 1) == frame,
             () -> frame + " is acknowledged, but a different frame was committed: " + committed.get((int)frame.txid - 1));
+        world.leases().onObserved(frame.marketId, frame.position);
     }
 }

@@ -55,6 +55,7 @@ final class SimWorld implements AutoCloseable
     private final SimTempDirectory tempDirectory = new SimTempDirectory();
     private final SimCoordinators coordinators;
     private final SimStore store;
+    private final SimLeases leases;
     private long nowNs = 1;
     private boolean isLossy;
     private boolean isCalm;
@@ -85,6 +86,7 @@ final class SimWorld implements AutoCloseable
             histories.add(new SimHistory(nodeId, ledger, node.disk.journal()));
         }
 
+        leases = new SimLeases(this);
         store = Mix.KV == mix ? new SimStore(this) : null;
     }
 
@@ -117,7 +119,7 @@ final class SimWorld implements AutoCloseable
         final boolean degrades = mix.isOperated() && 2 == w && (mix.isArbitrated() || random.nextBoolean());
         markets.add(new MarketDefinition(
             name, MarketId.of(name), ownerNodeId, standbyNodeId, w, degrades ? DEGRADE_NS : 0,
-            mix.failsOver() ? FAILOVER_NS : 0, Mix.SPARES == mix ? REPLACE_NS : 0));
+            mix.failsOver() ? FAILOVER_NS : 0, mix.replacesStandbys() ? REPLACE_NS : 0));
     }
 
     long seed()
@@ -246,6 +248,11 @@ final class SimWorld implements AutoCloseable
     SimStore store()
     {
         return store;
+    }
+
+    SimLeases leases()
+    {
+        return leases;
     }
 
     boolean isLossy()
@@ -486,6 +493,7 @@ final class SimWorld implements AutoCloseable
         wire.checkClaims();
         clients.values().forEach(SimClient::check);
         readers().forEach(SimReader::poll);
+        leases.read();
 
         nodes.forEach((node) -> node.owned.values().forEach((view) -> traceStateChange(node, view)));
     }

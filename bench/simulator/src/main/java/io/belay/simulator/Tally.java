@@ -29,6 +29,9 @@ final class Tally
     long heldAppends;
     /** Early-acknowledged appends that were lost in a permitted way. */
     long heldAppendsLost;
+    /** Number of times that a valid read lease was checked, and number of reads that were served under one. */
+    long leaseSamples;
+    long leaseReads;
     final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     final Set<OwnerState> ownerStates = EnumSet.noneOf(OwnerState.class);
     final Set<RefusalCode> refusals = EnumSet.noneOf(RefusalCode.class);
@@ -52,6 +55,8 @@ final class Tally
         batches += other.batches;
         heldAppends += other.heldAppends;
         heldAppendsLost += other.heldAppendsLost;
+        leaseSamples += other.leaseSamples;
+        leaseReads += other.leaseReads;
         other.faults.forEach((fault, count) -> faults.merge(fault, count, Long::sum));
         ownerStates.addAll(other.ownerStates);
         refusals.addAll(other.refusals);
@@ -108,6 +113,8 @@ final class Tally
         rows.add(row("batches sent to replicas", batches));
         rows.add(row("early-acknowledged appends", heldAppends));
         rows.add(row("  lost in crashes before the fsync", heldAppendsLost));
+        rows.add(row("valid read leases checked", leaseSamples));
+        rows.add(row("reads under a lease", leaseReads));
         rows.add(row("faults", faultCount()));
         for (final Fault fault : Fault.values())
         {

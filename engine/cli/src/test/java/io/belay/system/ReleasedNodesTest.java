@@ -4,6 +4,7 @@ import static io.belay.node.Cluster.ALPHA;
 import static io.belay.node.Cluster.BETA;
 import static io.belay.system.Release.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,12 +19,16 @@ import io.belay.cli.watch.ClusterView;
 import io.belay.cli.watch.NodeView;
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
+import io.belay.fanout.AgentReader;
+import io.belay.fanout.BelayReader;
+import io.belay.fanout.NodeFollower;
 import io.belay.node.Cluster;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.transport.Await;
+import io.belay.wake.Sleeper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,6 +113,45 @@ class ReleasedNodesTest
 
         assertEquals(
             JournalContent.of(directory.resolve(ALPHA)).frames(BTC), JournalContent.of(directory.resolve(BETA)).frames(BTC));
+    }
+
+    @Test
+    void shouldHaveNoReadLeaseWhileAnOldNodeIsAReplica() throws IOException, URISyntaxException
+    {
+        final String old = ReleasePrograms.classPath(Release.THIRD, directory);
+        try (Cluster cluster = Cluster.withDriver(directory).with("belay.kv.limits.markets", BTC)
+            .with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", "1s");
+            Child alpha = Child.belayOn(old, "node", cluster.file(ALPHA).toString()).awaitLine("READY");
+            Sleeper sleeper = Sleeper.ofAgent(Path.of(cluster.aeronDirectory())))
+        {
+            final RunningNode beta = cluster.start(BETA);
+            beta.awaitState(BTC, "FOLLOWING");
+            append(cluster, 2);
+            try (AgentReader atAlpha = reader(cluster, ALPHA, sleeper); AgentReader atBeta = reader(cluster, BETA, sleeper))
+            {
+                assertEquals(NodeFollower.NO_LEASE, atAlpha.leasedPosition());
+                handOver(cluster, ALPHA, BETA);
+                append(cluster, 2);
+                try (Child read = Child.belayOn(old, "read", "--aeron-dir", cluster.aeronDirectory(), "--node", BETA,
+                    "--market", BTC, "--all", "--limit", "1"))
+                {
+                    assertEquals(0, read.awaitExit(), read::output);
+                }
+
+                assertEquals(NodeFollower.NO_LEASE, atBeta.leasedPosition());
+                assertFalse(alpha.output().contains("cannot be read"), alpha::output);
+
+                alpha.kill();
+                beta.awaitOwner(BTC, 1);
+                Await.until("beta has a lease", () -> NodeFollower.NO_LEASE != atBeta.leasedPosition());
+            }
+        }
+    }
+
+    private static AgentReader reader(final Cluster cluster, final String node, final Sleeper sleeper)
+    {
+        return new AgentReader(
+            new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(node).markets(BTC), sleeper);
     }
 
     @Test

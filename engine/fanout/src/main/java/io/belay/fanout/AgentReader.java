@@ -78,6 +78,18 @@ public final class AgentReader implements NodeFollower
     }
 
     @Override
+    public long leasedPosition()
+    {
+        return frames.leasedPosition();
+    }
+
+    @Override
+    public boolean hasConsumed(final long position)
+    {
+        return frames.hasConsumed(position);
+    }
+
+    @Override
     public String nodeName()
     {
         return frames.nodeName();

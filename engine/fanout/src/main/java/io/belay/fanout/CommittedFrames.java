@@ -307,6 +307,27 @@ public final class CommittedFrames
         return false;
     }
 
+    /**
+     * Returns whether every frame up to a position has been delivered.
+     *
+     * @param position a position in the log of the only market.
+     * @throws IllegalStateException unless exactly one market is followed.
+     */
+    public boolean hasConsumed(final long position)
+    {
+        requireOneMarket();
+
+        return inOrder.get(0).hasConsumed(position);
+    }
+
+    void requireOneMarket()
+    {
+        if (1 != inOrder.size())
+        {
+            throw new IllegalStateException("a position needs a reader of exactly one market, not of " + inOrder.size());
+        }
+    }
+
     boolean follows(final long marketId)
     {
         return markets.containsKey(marketId);

@@ -114,6 +114,12 @@ final class FollowedMarket
         return lastHlc;
     }
 
+    /** Returns whether all entries up to a position have been delivered or skipped, in a log that continues what was read. */
+    boolean hasConsumed(final long lastPosition)
+    {
+        return isMatched && lastPosition <= consumedPosition;
+    }
+
     /**
      * Returns whether entries are buffered, or the start position is still unmatched, which it may remain if the log has
      * diverged.

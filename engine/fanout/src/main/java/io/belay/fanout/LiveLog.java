@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.belay.journal.ReadLease;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
@@ -29,6 +30,10 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  * If the int32 at offset 24 is 1, a reader can set the last byte of a row to be woken for that market alone. A reader signals its
  * presence by adding 2^32 to the int64 at offset 192; a version that cannot read stored batches adds 1.
  * <p>
+ * Between the last row and the ring there is one {@link ReadLease} per market, in the order of the rows. The int32 at offset 28
+ * is the offset of the first one, or 0 if the node's version has no leases. Readers of those versions locate the ring from the
+ * end of the file, and so are not affected.
+ * <p>
  * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
  * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
  */
@@ -50,6 +55,7 @@ final class LiveLog
     private static final int NODE_OFFSET = 12;
     private static final int INSTANCE_OFFSET = 16;
     private static final int WAKES_BY_MARKET_OFFSET = 24;
+    private static final int LEASES_OFFSET = 28;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
     private static final int APPENDED_OFFSET = 64;
     private static final int HEARTBEAT_OFFSET = 128;
@@ -103,7 +109,7 @@ final class LiveLog
 
     static int length(final List<String> marketNames)
     {
-        return HEADER_LENGTH + marketNames.size() * rowLength(marketNames) + RING_BYTES +
+        return HEADER_LENGTH + marketNames.size() * (rowLength(marketNames) + ReadLease.LENGTH) + RING_BYTES +
             BroadcastBufferDescriptor.TRAILER_LENGTH;
     }
 
@@ -115,6 +121,7 @@ final class LiveLog
         buffer.putInt(ROW_LENGTH_OFFSET, rowLength(marketNames), LITTLE_ENDIAN);
         buffer.putInt(NODE_OFFSET, nodeId, LITTLE_ENDIAN);
         buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
+        buffer.putInt(LEASES_OFFSET, row(marketNames.size()), LITTLE_ENDIAN);
         final int next = putText(NAME_OFFSET, nodeName);
         putText(next, journal + REJECTION_SUFFIX);
         publishRejection(false);
@@ -313,6 +320,14 @@ final class LiveLog
     long committedTxid(final int row)
     {
         return buffer.getLongVolatile(row + COMMITTED_TXID_OFFSET);
+    }
+
+    /** Returns the read lease of the market with the given index, or null if the node's version has no leases. */
+    ReadLease readLease(final int index)
+    {
+        final int first = buffer.getInt(LEASES_OFFSET, LITTLE_ENDIAN);
+
+        return 0 == first ? null : new ReadLease(buffer, first + index * ReadLease.LENGTH);
     }
 
     /** Returns the record type that encodes a sequence. */

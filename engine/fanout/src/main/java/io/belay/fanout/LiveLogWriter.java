@@ -10,6 +10,7 @@ import java.util.List;
 
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.ReadLease;
 import io.belay.journal.Watermarks;
 import io.belay.wake.Sleeper;
 import io.belay.wire.FrameBatch;
@@ -217,6 +218,16 @@ public final class LiveLogWriter implements EntryHandler
         final long readerSignals = log.readerSignals();
         idleHeartbeats = readerSignals == lastReaderSignals ? Math.min(IDLE_HEARTBEATS_MAX, idleHeartbeats + 1) : 0;
         lastReaderSignals = readerSignals;
+    }
+
+    /**
+     * Returns the memory in which the owner publishes one market's read lease.
+     *
+     * @param index the index of the market's row.
+     */
+    public ReadLease readLease(final int index)
+    {
+        return log.readLease(index);
     }
 
     /**

@@ -5,12 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
+import io.belay.journal.ReadLease;
 import io.belay.transport.DriverNodes;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** Reads frames from a node on this machine. If that node dies, continues at another one as soon as one is available. */
@@ -38,6 +42,9 @@ final class LocalFrames implements FrameSource
     private LiveLog live;
     private Path nodeDirectory;
     private LocalLog log;
+    /** The read lease and the committed position of the last market. The lease is null if the node's version has none. */
+    private ReadLease lease;
+    private LongSupplier committedPosition;
     private ReaderStatusWriter row;
     private Sleeper.Route route;
     private Sleeper.Route nearCommitRoute;
@@ -124,6 +131,8 @@ final class LocalFrames implements FrameSource
             {
                 begin(row, market, known.get(market));
                 requestWakeUps(row);
+                lease = chosen.readLease(i);
+                committedPosition = () -> chosen.committedPosition(row);
             }
         }
 
@@ -288,6 +297,20 @@ final class LocalFrames implements FrameSource
     boolean isAtOwner()
     {
         return null != log && frames.isOwned();
+    }
+
+    long leasedPosition()
+    {
+        frames.requireOneMarket();
+        final long position = null == log || null == lease ?
+            ReadLease.NONE : lease.leasedPosition(committedPosition, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
+
+        return ReadLease.NONE == position ? NodeFollower.NO_LEASE : position;
+    }
+
+    boolean hasConsumed(final long position)
+    {
+        return frames.hasConsumed(position);
     }
 
     @Override

@@ -3,17 +3,9 @@ package io.belay.fanout;
 /** Reads the committed frames of one node without blocking. Not thread-safe. */
 public interface NodeFollower extends AutoCloseable
 {
+    /** Returned by {@link #leasedPosition()} if the node holds no valid read lease. */
     long NO_LEASE = -1;
 
-    default long leasedPosition()
-    {
-        return NO_LEASE;
-    }
-
-    default boolean hasConsumed(final long position)
-    {
-        return false;
-    }
     /**
      * Delivers the committed frames that are available, without waiting for new ones.
      *
@@ -45,6 +37,25 @@ public interface NodeFollower extends AutoCloseable
      * Returns whether the node believes that it owns one of the markets. This can remain true for 2 s after the node dies.
      */
     boolean isAtOwner();
+
+    /**
+     * Returns a log position that covers every frame that any process could have observed as committed before this call, as a
+     * durable append or through a reader at any node. A read that arrived before this call is linearizable if it is answered once
+     * {@link #hasConsumed} is true for that position. Reads the clocks, and allocates nothing.
+     *
+     * @return the position, or {@link #NO_LEASE} if this node cannot guarantee that now.
+     * @throws IllegalStateException unless the follower reads exactly one market.
+     */
+    long leasedPosition();
+
+    /**
+     * Returns whether {@link #poll} has delivered every frame up to a position. Control entries count as positions, so a poll
+     * that delivers no frame can make this true.
+     *
+     * @param position a position in the market's log.
+     * @throws IllegalStateException unless the follower reads exactly one market.
+     */
+    boolean hasConsumed(long position);
 
     /**
      * Returns the name of the node being read; empty while there is none.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
+import io.belay.journal.ReadLease;
 import io.belay.journal.Watermarks;
 import io.belay.journal.tools.WalEntries;
 import io.belay.transport.Await;
@@ -234,5 +236,110 @@ class AgentReaderTest
                 read(reader, 9);
             }
         }).code());
+    }
+
+    private void extendLease(final int index)
+    {
+        writer.readLease(index).extend(System.nanoTime(), System.currentTimeMillis());
+    }
+
+    /** Renews the lease until the reader sees it, because the test may be paused for longer than a lease lasts. */
+    private long leasedPosition(final AgentReader reader)
+    {
+        long position = NodeFollower.NO_LEASE;
+        for (int i = 0; i < 100 && NodeFollower.NO_LEASE == position; i++)
+        {
+            extendLease(0);
+            position = reader.leasedPosition();
+        }
+
+        return position;
+    }
+
+    @Test
+    void shouldReturnThePositionOnlyUnderTheLeaseOfItsOwnMarket()
+    {
+        final AgentReader reader = new AgentReader(context(), sleeper);
+        marks(0).onCommitted(1);
+        extendLease(1);
+        assertEquals(NodeFollower.NO_LEASE, reader.leasedPosition());
+        assertEquals(1, leasedPosition(reader));
+        assertEquals(MARKETS.get(1), live.marketName(live.row(1)));
+
+        reader.close();
+        assertEquals(NodeFollower.NO_LEASE, leasedPosition(reader));
+    }
+
+    @Test
+    void shouldHaveNoLeaseAtANodeOfAnEarlierVersion()
+    {
+        marks(0).onCommitted(1);
+        final ReadLease lease = writer.readLease(0);
+        live.buffer.putInt(28, 0);
+        try (AgentReader reader = new AgentReader(context(), sleeper))
+        {
+            lease.extend(System.nanoTime(), System.currentTimeMillis());
+            assertEquals(NodeFollower.NO_LEASE, reader.leasedPosition());
+        }
+    }
+
+    @Test
+    void shouldCountControlEntriesAsConsumedOnceTheyAreCommitted()
+    {
+        append(entries.frame("first"));
+        append(entries.frame("second"));
+        append(entries.ceilingLease(WalEntries.START_MS));
+        try (AgentReader reader = new AgentReader(context(), sleeper))
+        {
+            marks(0).onCommitted(3);
+            assertFalse(reader.hasConsumed(1));
+            assertEquals(List.of(1L), read(reader, 1));
+            assertTrue(reader.hasConsumed(2));
+            assertFalse(reader.hasConsumed(3));
+            assertEquals(List.of(1L, 2L), read(reader, 9));
+            assertFalse(reader.hasConsumed(4));
+
+            marks(0).onCommitted(4);
+            assertEquals(List.of(1L, 2L), read(reader, 9));
+            assertTrue(reader.hasConsumed(4));
+        }
+    }
+
+    @Test
+    void shouldRefusePositionsIfItReadsSeveralMarkets()
+    {
+        try (AgentReader reader = new AgentReader(context().markets(MARKETS.get(0), MARKETS.get(1)), sleeper))
+        {
+            assertThrows(IllegalStateException.class, reader::leasedPosition);
+            assertThrows(IllegalStateException.class, () -> reader.hasConsumed(1));
+        }
+    }
+
+    @Test
+    void shouldCheckTheLeaseWithoutAllocating()
+    {
+        final com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final ReadLease lease = writer.readLease(0);
+        marks(0).onCommitted(1);
+        try (AgentReader reader = new AgentReader(context(), sleeper))
+        {
+            read(reader, 9);
+            long leastBytes = Long.MAX_VALUE;
+            int servedCount = 0;
+            for (int round = 0; round < 50 && leastBytes > 0; round++)
+            {
+                final long before = threads.getCurrentThreadAllocatedBytes();
+                for (int i = 0; i < 1_000; i++)
+                {
+                    lease.extend(System.nanoTime(), System.currentTimeMillis());
+                    servedCount += 1 == reader.leasedPosition() && reader.hasConsumed(1) ? 1 : 0;
+                }
+
+                leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - before);
+            }
+
+            assertEquals(0, leastBytes);
+            assertTrue(servedCount > 0);
+        }
     }
 }

@@ -97,6 +97,8 @@ import org.agrona.SystemUtil;
  *                            ({@code belay.coordination.members}).
  * @param coordinator         the coordinator embedded in this node; null if there is none ({@code belay.coordination.member}).
  * @param hasColdTier         whether {@code belay.files.cold} is set, so that monitoring expects a backup.
+ * @param leaseReads          for the market of each key-value store, whether read leases are enabled
+ *                            ({@code belay.kv.NAME.lease.reads}; default true).
  */
 public record NodeConfig(
     NodeAddress self,
@@ -132,7 +134,8 @@ public record NodeConfig(
     LinkConfig link,
     GroupMembers group,
     CoordinatorConfig coordinator,
-    boolean hasColdTier)
+    boolean hasColdTier,
+    Map<String, Boolean> leaseReads)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
@@ -321,11 +324,11 @@ public record NodeConfig(
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.embedded(settings, settings.path("belay.dir")),
-            !settings.text(FilesKeys.COLD, "").isEmpty());
+            !settings.text(FilesKeys.COLD, "").isEmpty(),
+            new KvKeys(settings).leaseReads());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         FilesKeys.check(settings);
-        KvKeys.check(settings);
         settings.text(EXPECTED_READERS, "");
         ClusterStatusMode.from(settings); // Marks the key as known, because commands read the same file.
         settings.refuseUnknown();

@@ -424,4 +424,16 @@ class NodeConfigTest
         assertEquals(NodeConfig.Idle.ADAPTIVE, config.idle());
         assertEquals(Map.of("aeron.dir", "/dev/shm/x"), config.aeron());
     }
+
+    @Test
+    void shouldEnableLeaseReadsForTheMarketOfEachStoreUnlessTheyAreDisabled()
+    {
+        assertEquals(Map.of(), new ConfigText().read().leaseReads());
+
+        final ConfigText config = new ConfigText().with("belay.markets", "BTC-USD,a,b")
+            .with("belay.kv.first.markets", "a").with("belay.kv.second.markets", "b");
+        assertEquals(Map.of("a", true, "b", false), config.with("belay.kv.second.lease.reads", "false").read().leaseReads());
+        assertTrue(refusal(config.with("belay.kv.second.lease.reads", "maybe")).contains("belay.kv.second.lease.reads"));
+        assertTrue(refusal(new ConfigText().with("belay.kv.third.lease.reads", "true")).contains("belay.kv.third.markets"));
+    }
 }

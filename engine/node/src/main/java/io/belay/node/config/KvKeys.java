@@ -6,7 +6,9 @@ import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -18,6 +20,7 @@ public final class KvKeys
 {
     private static final String PREFIX = "belay.kv.";
     private static final String MARKETS = ".markets";
+    private static final String LEASE_READS = ".lease.reads";
     public static final String DIRECTORY = PREFIX + "dir";
     private static final String NODES = "belay.node.";
     private static final String ADDRESS = ".kv";
@@ -29,6 +32,7 @@ public final class KvKeys
     private final Settings settings;
     private final List<Store> stores = new ArrayList<>();
     private final List<NodeAddresses> nodes = new ArrayList<>();
+    private final Map<String, Boolean> leaseReads = new HashMap<>();
 
     /** The settings of one store. */
     public record Store(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs, int format)
@@ -40,15 +44,10 @@ public final class KvKeys
     {
         this.settings = settings;
         settings.text(DIRECTORY, "");
-        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval", ".format")
+        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval", ".format", LEASE_READS)
             .flatMap((key) -> settings.between(PREFIX, key).stream()).distinct().sorted().forEach(this::readStore);
         Stream.of(".id", ".clients", ADDRESS).flatMap((key) -> settings.between(NODES, key).stream()).distinct().sorted()
             .forEach(this::readNode);
-    }
-
-    public static void check(final Settings settings)
-    {
-        final KvKeys unused = new KvKeys(settings);
     }
 
     private void readStore(final String name)
@@ -72,6 +71,7 @@ public final class KvKeys
             throw settings.wrong(key, market, "is already used for files or by another store: give each store its own market");
         }
 
+        leaseReads.put(market, settings.flag(PREFIX + name + LEASE_READS, true));
         stores.add(new Store(name, market,
             settings.sizeBytes(PREFIX + name + ".size", "1g", SIZE_MIN, SIZE_MAX),
             settings.durationNs(PREFIX + name + ".history", "30m", SECOND_NS, YEAR_NS),
@@ -102,5 +102,11 @@ public final class KvKeys
     public List<NodeAddresses> nodes()
     {
         return nodes;
+    }
+
+    /** Returns, for the market of each store, whether read leases are enabled. */
+    public Map<String, Boolean> leaseReads()
+    {
+        return Map.copyOf(leaseReads);
     }
 }

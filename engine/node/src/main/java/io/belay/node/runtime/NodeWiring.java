@@ -379,6 +379,12 @@ public final class NodeWiring implements AutoCloseable
             final Replication.Views views = replication.addMarket(market);
             final MarketGauges gauge = new MarketGauges(
                 table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond);
+            final Boolean leaseReads = config.leaseReads().get(market.name());
+            if (null != leaseReads)
+            {
+                replication.readLeases(market, leaseReads, live.readLease(row), SystemEpochClock.INSTANCE);
+            }
+
             replication.watermarks(market.marketId()).mirror(live.mirror(row++, onNearMark, onOwnerMark, onReplicaMark));
             marketGauges.put(market.marketId(), gauge);
             events.add(role.configured(), views.owner());
