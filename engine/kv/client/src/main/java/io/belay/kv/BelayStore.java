@@ -591,6 +591,18 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long transaction(final Consumer<Transaction> body)
     {
+        return commitTransaction(body).timestamp();
+    }
+
+    /**
+     * Runs a transaction like {@link #transaction}, and returns the whole response, which includes W and the sums of the adds.
+     *
+     * @param body the transaction, run on the calling thread. It may run several times, so it should have no other side effects.
+     * @return the response, whose result is {@link Result#DONE}. Its W may be 0 if the transaction has written nothing.
+     * @throws StoreException as for {@link #transaction}.
+     */
+    public Answer commitTransaction(final Consumer<Transaction> body)
+    {
         return transactionRunner.run(body);
     }
 

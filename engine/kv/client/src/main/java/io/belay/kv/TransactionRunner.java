@@ -21,8 +21,8 @@ final class TransactionRunner
         this.timeoutNs = timeoutNs;
     }
 
-    /** Runs the transaction and returns its commit timestamp. */
-    long run(final Consumer<Transaction> body)
+    /** Runs the transaction and returns the response to its commit. */
+    Answer run(final Consumer<Transaction> body)
     {
         final long startNs = System.nanoTime();
         for (int attempt = 0; ; attempt++)
@@ -31,7 +31,7 @@ final class TransactionRunner
             final Answer answer = attempt(body, attempt > 0);
             if (answer.isDone())
             {
-                return answer.timestamp();
+                return answer;
             }
 
             if ((Result.CONFLICT != answer.result() && Result.COMPACTED != answer.result()) ||
