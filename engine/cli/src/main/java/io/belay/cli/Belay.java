@@ -130,6 +130,8 @@ public final class Belay implements Callable<Integer>
     private static final Set<String> STREAMING_COMMANDS = Set.of(
         "append", "read", "status", "dump", "tail", "replay", "diff", "export", "verify", "demo", "bench", "crash",
         "events");
+    /** The same for the subcommands of {@code belay kv}. */
+    private static final Set<String> STREAMING_KV_COMMANDS = Set.of("watch", "history");
 
     /** Long-running commands. Their standard error is a log, which needs timestamps when it is written to a file. */
     private static final Set<String> SERVICES = Set.of("node", "driver", "coordinator", "serve", "metrics", "dashboard");
@@ -187,8 +189,7 @@ public final class Belay implements Callable<Integer>
     {
         final CommandLine one = commandLine((name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name));
 
-        // In these commands a value or a file name may begin with @, which must not be expanded as an argument file.
-        one.setExpandAtFiles(!one.getSubcommands().containsKey("kv") && !String.join(" ", args).startsWith("files rm "));
+        one.setExpandAtFiles(ArgumentGuard.mayExpandArgumentFiles(args));
 
         return one.getSubcommands().size() > 1 ? one : commandLine(); // exit-codes is always registered.
     }
@@ -215,6 +216,7 @@ public final class Belay implements Callable<Integer>
         configureHeaders(commandLine);
         commandLine.setExecutionExceptionHandler((ex, failed, result) -> reportFailure(ex, failed.getErr()));
         commandLine.setParameterExceptionHandler((ex, args) -> reportUsageError(ex));
+        commandLine.setExecutionStrategy(ArgumentGuard::execute);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.getCommandSpec().preprocessor((args, command, arg, info) -> rejectSecretArguments(args, command));
         commandLine.registerConverter(Path.class, InputPath::nonEmpty);
@@ -361,7 +363,8 @@ public final class Belay implements Callable<Integer>
             {
                 case NO_DRIVER, NO_STORE, NO_OWNER -> ExitCodes.UNREACHABLE;
                 case UNKNOWN -> ExitCodes.NOT_DURABLE;
-                default -> ExitCodes.PRECONDITION;
+                case OUT_OF_BOUNDS, NOT_A_NUMBER, OVERFLOW -> ExitCodes.NEGATIVE;
+                case DONE, CONFLICT, COMPACTED, FULL, TOO_LARGE, FUTURE, UNSUPPORTED, INTERRUPTED -> ExitCodes.PRECONDITION;
             };
         }
 
@@ -413,6 +416,11 @@ public final class Belay implements Callable<Integer>
      */
     static boolean exitsWhenOutputCloses(final String... args)
     {
+        if (args.length > 1 && "kv".equals(args[0]))
+        {
+            return STREAMING_KV_COMMANDS.contains(args[1]); // Any later argument may be a key or a value.
+        }
+
         return args.length > 0 && (STREAMING_COMMANDS.contains(args[0]) || List.of(args).contains("--watch")) &&
             Stream.of(args).noneMatch((argument) -> argument.startsWith("--target"));
     }

@@ -262,6 +262,8 @@ class BelayTest
         assertFalse(Belay.exitsWhenOutputCloses("cluster", "status"));
         assertFalse(Belay.exitsWhenOutputCloses("replay", "journal", "--target", "aeron:ipc"));
         assertFalse(Belay.exitsWhenOutputCloses("replay", "--target=aeron:ipc", "journal"));
+        assertTrue(Belay.exitsWhenOutputCloses("kv", "watch", "--", "--target"));
+        assertFalse(Belay.exitsWhenOutputCloses("kv", "put", "--", "mode", "--watch"));
     }
 
     @Test
