@@ -1,11 +1,8 @@
 package io.belay.cli.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -20,7 +17,9 @@ import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.journal.output.Format;
 import io.belay.clock.Hlc;
 import io.belay.driver.BelayDriver;
+import io.belay.kv.Answer;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Change;
 import io.belay.kv.Item;
 import io.belay.kv.StoreException;
 import io.belay.kv.Timestamps;
@@ -29,7 +28,6 @@ import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
 import io.belay.support.text.Line;
-import io.belay.support.text.TerminalText;
 import io.belay.transport.DriverNodes;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,6 +58,10 @@ abstract class KvAction implements Callable<Integer>
 
     @Option(names = "--hex-keys", order = 52, description = "Reads and prints keys as hexadecimal.")
     private boolean isHexKeys;
+
+    @Option(names = "--escaped", order = 52,
+        description = "Reads keys and values with the escapes that scan prints, such as \\n and \\xff. Makes get print them too.")
+    private boolean isEscaped;
 
     @Option(names = "--json", order = 53, description = "Prints one JSON object per line.")
     private boolean isJson;
@@ -193,10 +195,22 @@ abstract class KvAction implements Callable<Integer>
         return isJson;
     }
 
+    /** Returns the notation of the keys in arguments. */
+    final Notation keyNotation()
+    {
+        return isHexKeys ? Notation.HEX : isEscaped ? Notation.ESCAPED : Notation.PLAIN;
+    }
+
+    /** Returns the notation of the values in arguments. */
+    final Notation valueNotation()
+    {
+        return isHex ? Notation.HEX : isEscaped ? Notation.ESCAPED : Notation.PLAIN;
+    }
+
     /** Parses a prefix or a range bound. Unlike a key, it may be empty. */
     final byte[] bound(final String text)
     {
-        return bytes(text, isHexKeys);
+        return keyNotation().parse(text);
     }
 
     final byte[] key(final String text)
@@ -206,24 +220,7 @@ abstract class KvAction implements Callable<Integer>
 
     final byte[] value(final String text)
     {
-        return bytes(text, isHex);
-    }
-
-    private static byte[] bytes(final String text, final boolean isHex)
-    {
-        final String digits = text.startsWith("0x") ? text.substring(2) : text;
-        if (isHex && (0 != digits.length() % 2 || !digits.chars().allMatch(HexFormat::isHexDigit)))
-        {
-            throw new IllegalArgumentException("'" + text + "' is not hexadecimal: expected two digits (0-9, a-f) per byte");
-        }
-
-        if (text.indexOf('\uFFFD') >= 0) // The JVM substitutes this for each byte of an argument that is invalid in the locale.
-        {
-            throw new IllegalArgumentException("a key or value is not valid text in this locale and would be altered: set " +
-                "LC_ALL=C.UTF-8, or pass its bytes with --hex, --hex-keys or --file");
-        }
-
-        return isHex ? HexFormat.of().parseHex(digits) : text.getBytes(UTF_8);
+        return valueNotation().parse(text);
     }
 
     /**
@@ -255,40 +252,27 @@ abstract class KvAction implements Callable<Integer>
         }
     }
 
-    /** Decodes the bytes, or returns null if they are not valid UTF-8. */
-    private static String textOf(final byte[] bytes)
-    {
-        final String text = new String(bytes, UTF_8);
-
-        return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : null;
-    }
-
-    /** Formats bytes for a terminal: text with control characters escaped, and binary data as 0x and hexadecimal digits. */
-    private static String format(final byte[] bytes, final boolean isHex)
-    {
-        final String text = isHex ? null : textOf(bytes);
-
-        return null != text ? TerminalText.of(text) : (isHex ? "" : "0x") + HexFormat.of().formatHex(bytes);
-    }
-
+    /** Formats a key as one column of a line. */
     final String formatKey(final byte[] key)
     {
-        return escapeLineBreaks(format(key, isHexKeys));
+        return keyNotation().escaped().format(key);
     }
 
+    /** Formats a value that is printed on its own, so that it may contain tabs and line feeds. */
     final String formatValue(final byte[] value)
     {
-        return format(value, isHex);
+        return valueNotation().format(value);
     }
 
-    private static String escapeLineBreaks(final String text)
+    /** Formats the key, a tab and the value. Different items never yield the same text. */
+    private String columnsOf(final Item item, final boolean isKeyOnly)
     {
-        return text.replace("\n", "\\n").replace("\t", "\\t");
+        return formatKey(item.key()) + (isKeyOnly ? "" : '\t' + valueNotation().escaped().format(item.value()));
     }
 
     private void addJsonField(final String name, final byte[] bytes, final boolean isAsHex)
     {
-        final String text = isAsHex ? null : textOf(bytes);
+        final String text = isAsHex ? null : EscapedText.textOf(bytes);
         line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);
     }
 
@@ -297,10 +281,17 @@ abstract class KvAction implements Callable<Integer>
     {
         if (!isJson)
         {
-            println(formatKey(item.key()) + (isKeyOnly ? "" : '\t' + escapeLineBreaks(formatValue(item.value()))));
+            println(columnsOf(item, isKeyOnly));
             return;
         }
 
+        addJsonFields(item, isKeyOnly);
+        timestamp("readAt", readAt);
+        printLine();
+    }
+
+    private void addJsonFields(final Item item, final boolean isKeyOnly)
+    {
         addJsonField("key", item.key(), isHexKeys);
         if (!isKeyOnly)
         {
@@ -309,8 +300,54 @@ abstract class KvAction implements Callable<Integer>
 
         timestamp("timestamp", item.timestamp());
         timestamp("expiry", item.expiry());
-        timestamp("readAt", readAt);
+    }
+
+    /** Formats a change as one line: its timestamp, its kind, the key, and for a put the value and any expiry. */
+    final String formatChange(final Change change, final boolean isKeysOnly)
+    {
+        final Item item = change.item();
+        final boolean isKeyOnly = isKeysOnly || Change.Kind.PUT != change.kind();
+        if (!isJson)
+        {
+            return Hlc.toString(change.timestamp()) + '\t' + change.kind().name() + '\t' + columnsOf(item, isKeyOnly) +
+                (isKeyOnly || 0 == item.expiry() ? "" : "\texpiry=" + Hlc.toString(item.expiry()));
+        }
+
+        line.word("kind", change.kind().name());
+        addJsonFields(item, isKeyOnly);
+
+        return line.take();
+    }
+
+    /**
+     * Reports the W of a write: as a field of a JSON line, and as a warning if it is 1. A text line has no such field, because
+     * scripts take all that follows {@code timestamp=} as the timestamp.
+     */
+    final void reportW(final Answer answer)
+    {
+        if (isJson)
+        {
+            line.number("w", answer.w());
+        }
+
+        if (1 == answer.w())
+        {
+            warn("WARNING only one node has confirmed the write (W=1), so it may not survive the loss of that node's disk");
+        }
+    }
+
+    /** Finishes the line with the commit timestamp and the W of a write, and prints it. */
+    final void printCommit(final Answer answer)
+    {
+        timestamp("timestamp", answer.timestamp());
+        reportW(answer);
         printLine();
+    }
+
+    /** Explains a response whose result is OUT_OF_BOUNDS. */
+    final String describeOutOfBounds(final Answer answer)
+    {
+        return "key '" + formatKey(answer.key()) + "' has the value " + answer.sum() + ", and the sum would be out of bounds";
     }
 
     /** Adds a timestamp to the line unless it is 0. It is written as a string, because some JSON parsers round 64-bit numbers. */

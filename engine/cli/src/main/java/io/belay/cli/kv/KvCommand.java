@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             "status 0 is as durable as an append. Old versions stay readable for the duration belay.kv.NAME.history."},
     subcommands = {
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
+        KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvWatch.class, KvReads.History.class, KvUpgrade.class,
         KvTransaction.class, KvResend.class, KvWrites.Compact.class, KvStatus.class},
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
@@ -42,8 +43,7 @@ public final class KvCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(),
-            "missing subcommand: serve, get, put, del, scan, txn, resend, compact, or status");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: " + String.join(", ", spec.subcommands().keySet()));
     }
 
     /** Runs the replicas of all configured stores. */

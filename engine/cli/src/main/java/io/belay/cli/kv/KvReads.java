@@ -1,11 +1,11 @@
 package io.belay.cli.kv;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.belay.clock.Hlc;
 import io.belay.journal.OutputFile;
 import io.belay.kv.BelayStore;
@@ -13,6 +13,8 @@ import io.belay.kv.Item;
 import io.belay.kv.Range;
 import io.belay.kv.View;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.OutputPipeMonitor;
+import org.agrona.collections.MutableLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -49,7 +51,8 @@ abstract class KvReads extends KvAction
     /** Prints the value of one key. */
     @Command(
         name = "get",
-        description = "Prints the value of a key. A value that is not UTF-8 text is printed as 0x and hexadecimal digits.",
+        description = "Prints the value of a key. A value that is not UTF-8 text is printed as 0x and hexadecimal digits. " +
+            "For output that can be read back, use --escaped, --hex, --json or --out.",
         footer = {"Exit status: 0 found, 1 the key has no value,", COMMON_EXIT_STATUSES,
             "6 the requested time is compacted or in the future."},
         sortOptions = false,
@@ -98,16 +101,10 @@ abstract class KvReads extends KvAction
         }
     }
 
-    /** Prints the keys and values of a range. */
-    @Command(
-        name = "scan",
-        description = "Prints keys and values in key order, all as of one timestamp. Each line has a key, a tab and the value.",
-        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future."},
-        sortOptions = false,
-        mixinStandardHelpOptions = true)
-    static final class Scan extends KvReads
+    /** The commands that read a range of keys. */
+    abstract static class RangeRead extends KvReads
     {
-        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Scans the keys with this prefix (default: all keys).")
+        @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Reads the keys with this prefix (default: all keys).")
         private String prefix;
 
         @Option(names = "--start", paramLabel = "KEY", order = 1,
@@ -117,6 +114,27 @@ abstract class KvReads extends KvAction
         @Option(names = "--end", paramLabel = "KEY", order = 2, description = "End of the range, exclusive.")
         private String end = "";
 
+        final Range range()
+        {
+            if (null != prefix && !(start + end).isEmpty())
+            {
+                throw new ParameterException(spec.commandLine(), "give a prefix, or --start and --end, but not both");
+            }
+
+            return null == prefix ? Range.of(bound(start), bound(end)) : Range.prefix(bound(prefix));
+        }
+    }
+
+    /** Prints the keys and values of a range. */
+    @Command(
+        name = "scan",
+        description = "Prints keys and values in key order, all as of one timestamp. Each line has a key, a tab and the value. " +
+            "Backslashes, control characters and binary data are escaped; --escaped accepts that form as input.",
+        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future."},
+        sortOptions = false,
+        mixinStandardHelpOptions = true)
+    static final class Scan extends RangeRead
+    {
         @Option(names = "--limit", paramLabel = "N", order = 3, description = "Maximum number of keys to print.")
         private long limit = Long.MAX_VALUE;
 
@@ -129,12 +147,7 @@ abstract class KvReads extends KvAction
         @Override
         Action prepare()
         {
-            if (null != prefix && !(start + end).isEmpty())
-            {
-                throw new ParameterException(spec.commandLine(), "give a prefix, or --start and --end, but not both");
-            }
-
-            final Range keys = (null == prefix ? Range.of(bound(start), bound(end)) : Range.prefix(bound(prefix))).limit(limit);
+            final Range keys = range().limit(limit);
             final Range range = isKeysOnly ? keys.keysOnly() : keys;
             final Function<BelayStore, View> views = view();
 
@@ -157,6 +170,87 @@ abstract class KvReads extends KvAction
 
                 return ExitCodes.OK;
             };
+        }
+    }
+
+    /** Prints the number of keys in a range. */
+    @Command(
+        name = "count",
+        description = "Prints the number of keys that have a value. It reads all keys of the range, as of one timestamp.",
+        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future."},
+        sortOptions = false,
+        mixinStandardHelpOptions = true)
+    static final class Count extends RangeRead
+    {
+        @Override
+        Action prepare()
+        {
+            final Range range = range();
+            final Function<BelayStore, View> views = view();
+
+            return (store) ->
+            {
+                final View view = views.apply(store);
+                line.lead("count", view.count(range));
+                if (isJson())
+                {
+                    timestamp("readAt", view.timestamp());
+                }
+
+                printLine();
+
+                return ExitCodes.OK;
+            };
+        }
+    }
+
+    /** Prints the retained writes of one key. */
+    @Command(
+        name = "history",
+        description = "Prints the writes of a key that compaction has left, newest first. The lines are those of 'belay kv " +
+            "watch', except that a value that has expired appears only as its PUT.",
+        footer = {"Exit status: 0 printed, 1 the store retains no write of the key,", COMMON_EXIT_STATUSES,
+            "6 the requested time is compacted or in the future, 141 output closed."},
+        sortOptions = false,
+        mixinStandardHelpOptions = true)
+    static final class History extends KvReads
+    {
+        @Parameters(paramLabel = "KEY", description = "The key, 1 to 500 bytes.")
+        private String name;
+
+        @Option(names = "--limit", paramLabel = "N", order = 1, description = "Maximum number of writes to print.")
+        private long limit = Long.MAX_VALUE;
+
+        @Override
+        Action prepare()
+        {
+            if (limit < 1)
+            {
+                throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
+            }
+
+            final byte[] key = key(name);
+            final Function<BelayStore, View> views = view();
+
+            return (store) -> printHistory(views.apply(store), key);
+        }
+
+        private int printHistory(final View view, final byte[] key)
+        {
+            final PrintWriter out = spec.commandLine().getOut();
+            final MutableLong count = new MutableLong();
+            view.history(key, (change) ->
+            {
+                println(formatChange(change, false));
+                return count.incrementAndGet() < limit && !OutputPipeMonitor.isClosed(out);
+            });
+            if (0 == count.get())
+            {
+                warn("key '" + formatKey(key) + "' has no history: it was never written, or compaction has removed its writes");
+                return ExitCodes.NEGATIVE;
+            }
+
+            return count.get() < limit && OutputPipeMonitor.isClosed(out) ? ExitCodes.OUTPUT_CLOSED : ExitCodes.OK;
         }
     }
 }

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.belay.cli.common.InputPath;
 import io.belay.kv.Answer;
+import io.belay.kv.Result;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     description = "Retries a write whose outcome is unknown (exit status 5). If the write was already applied, prints its " +
         "timestamp; otherwise applies it now. The write is applied at most once, however often this runs. The outcome can be " +
         "resolved only until compaction passes the time of the write.",
-    footer = {"Exit status: 0 durable, 1 not applied because data that it read has changed,", KvAction.COMMON_EXIT_STATUSES,
-        KvWrites.WRITE_EXIT_STATUSES},
+    footer = {"Exit status: 0 durable, 1 not applied because data that it read has changed,",
+        "or because an add was rejected,", KvAction.COMMON_EXIT_STATUSES, KvWrites.WRITE_EXIT_STATUSES},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvResend extends KvAction
@@ -58,13 +58,23 @@ final class KvResend extends KvAction
             final Answer answer = store.resend(content.substring(storeName().length() + 1).getBytes(ISO_8859_1));
             if (!answer.isDone())
             {
-                warn("the write was not applied and never will be, because key '" + formatKey(answer.key()) + "' has changed: " +
-                    "run the original command again");
+                warn("the write was not applied and never will be, because " + (Result.OUT_OF_BOUNDS == answer.result() ?
+                    describeOutOfBounds(answer) :
+                    "key '" + formatKey(answer.key()) + "' has changed: run the original command again"));
                 return ExitCodes.NEGATIVE;
             }
 
-            timestamp("timestamp", answer.timestamp());
-            printLine();
+            if (1 == answer.sumCount())
+            {
+                line.word("sum", Long.toString(answer.sum()));
+            }
+
+            if (isJson())
+            {
+                line.number("changed", answer.count());
+            }
+
+            printCommit(answer);
 
             return ExitCodes.OK;
         };

@@ -197,7 +197,7 @@ class KvCommandTest
         expect(0, "{\"key\":\"s/b/1\",\"value\":\"x\\ty\\nz\",", kv("scan", "s/b/1", "--json"));
 
         assertEquals("deleted=1\n", out("del", "s/a"));
-        assertEquals("{\"deleted\":0}\n", out("del", "s/a", "--json"));
+        assertEquals("{\"deleted\":0,\"w\":2}\n", out("del", "s/a", "--json"));
         assertEquals("deleted=1\n", out("del", "--prefix", "s/", "--except", "s/b"));
         out("del", "--all", "--except", "s/b/2");
         assertEquals("s/b/2\t3\n", out("scan"));

@@ -42,16 +42,23 @@ public final class StandardOutput extends OutputStream
     public static int finalExitStatus(final int exitCode, final PrintStream err)
     {
         System.out.flush();
-        final IOException failure = INSTANCE.failure;
-        if (null == failure || OutputPipeMonitor.isClosed(failure))
+        if (!hasLostOutput())
         {
             return exitCode;
         }
 
-        err.println("belay: " + failureMessage(failure));
+        err.println("belay: " + failureMessage(INSTANCE.failure));
         err.flush();
 
         return WORSE_THAN_LOST_OUTPUT.contains(exitCode) ? exitCode : ExitCode.OUTPUT_LOST;
+    }
+
+    /** Returns whether a write has failed for another reason than a closed pipe, such as a full disk. */
+    public static boolean hasLostOutput()
+    {
+        final IOException failure = INSTANCE.failure;
+
+        return null != failure && !OutputPipeMonitor.isClosed(failure);
     }
 
     /** Returns the error message for a failed write. */
