@@ -2,6 +2,7 @@ package io.belay.bench.kv;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.DoubleStream;
 
 import io.belay.bench.load.LoadException;
@@ -53,6 +54,14 @@ record AlternatingRunner(long warmupNs, long durationNs, long commitWaitNs)
         system.run(LoadPlan.closed(IN_FLIGHT, Workload.VALUE_BYTES, warmupNs, 0));
     }
 
+    /** Warms up blocking calls, which take turns. */
+    void warmCalls(final KvFixture site, final Runnable... calls) throws RunException
+    {
+        final List<Runnable> all = List.of(calls);
+        BlockingCallTarget.oneByOne(site, () -> all.forEach(Runnable::run))
+            .run(LoadPlan.closed(1, Workload.VALUE_BYTES, warmupNs, 0));
+    }
+
     /**
      * Estimates how long it takes to warm up the given number of systems and to {@link #take} turns with the given number of
      * sides.
@@ -70,12 +79,18 @@ record AlternatingRunner(long warmupNs, long durationNs, long commitWaitNs)
     /** Returns a side that measures the p50 of sequential requests. Each slice skips its start, while the system wakes up. */
     Side latency(final String name, final String label, final Loaded system)
     {
+        return latency(name, label, system, Measurement::p50Ns);
+    }
+
+    /** Like {@link #latency(String, String, Loaded)}, with a function that selects the p50 of a slice. */
+    Side latency(final String name, final String label, final Loaded system, final ToLongFunction<Measurement> p50Ns)
+    {
         return new Side(name, "us", label + ", p50", () ->
         {
             final Measurement slice =
                 requireNoFailures(system.run(LoadPlan.closed(1, Workload.VALUE_BYTES, sliceNs() / 10, sliceNs())));
 
-            return 0 == slice.count() ? Double.NaN : slice.p50Ns() / 1e3;
+            return 0 == slice.count() ? Double.NaN : p50Ns.applyAsLong(slice) / 1e3;
         });
     }
 

@@ -23,20 +23,35 @@ import picocli.CommandLine.Option;
         "Measures the key-value store with random 16-byte keys and 100-byte values. Two nodes and two 'belay kv serve' " +
             "replicas run as separate processes. The systems being compared are measured alternately.",
         "put: p50 of a put, compared with a plain append of the same size to another market.",
+        "get: p50 of a linearizable get, compared with a possibly stale get and with etcd (one member), and the share of gets " +
+            "that are served under a read lease.",
         "rate: puts per second with 64 in flight, compared with etcd (one and three members) and with plain appends.",
-        "txn: p50 of a transaction with one get and two puts, compared with an etcd transaction with one comparison and two " +
-            "puts.",
+        "txn: p50 of a transaction with one get and two puts, compared with one put, and with an etcd transaction with one " +
+            "comparison and two puts.",
+        "add: adds per second on one key from 16 clients, compared with their puts on separate keys.",
+        "watch: p50 from the start of a put until another client has its watch event, compared with etcd (one member).",
+        "failover: time from kill -9 of the owner's node until a put and a linearizable get have completed, with read leases " +
+            "compared with none.",
         "scan: scan of the latest values in a store with 10 versions per key, compared with a raw LMDB cursor. Runs without " +
             "nodes.",
         "size: time per put and get, and memory use, compared with a store that has a tenth of the versions. Both start with " +
             "10 versions per key, so the larger has 10 times as many keys. After each round, compaction removes as many " +
             "versions as were written. Runs without nodes.",
         "idle: p50 of plain appends on a pair of nodes with idle store replicas, compared with a pair without them.",
+        "import: time per row and heap of 'belay kv import', compared with a file that has a tenth of the rows.",
+        "steady: 10,000 puts per second over 1,000 keys, in a store with default settings. Reports refusals, the achieved " +
+            "rate, the latency and the effective history.",
+        "import and steady run only if --only names them. With --quick, so do add, watch and failover.",
         "etcd must be on the PATH (apt install etcd-server). It runs on the loopback interface, and its client is jetcd over " +
             "gRPC."})
 public final class KvCommand extends PartsBenchmark
 {
     private static final int VERSIONS_MIN = 1000;
+    private static final int ROWS_MIN = 1000;
+    private static final int ROWS_MAX = 1_000_000_000;
+    private static final List<String> LONG_PARTS = List.of(ImportPart.NAME, SteadyPart.NAME);
+    /** Each part starts its own processes, so a quick run has no time for all of them. */
+    private static final List<String> OMITTED_WHEN_QUICK = List.of("add", "watch", "failover");
     private static final long COMMIT_WAIT_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
 
     @QuickDefault("1s")
@@ -46,8 +61,8 @@ public final class KvCommand extends PartsBenchmark
 
     @QuickDefault("300ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1s", converter = Duration.class,
-        description = "All parts except rate: measurement time per system and round, split into 10 slices. Default: " +
-            "${DEFAULT-VALUE}.")
+        description = "Measurement time per system and round, split into 10 slices; for failover, duration of the load " +
+            "before each kill. Does not apply to rate, import and steady. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @QuickDefault("1s")
@@ -58,7 +73,7 @@ public final class KvCommand extends PartsBenchmark
 
     @QuickDefault("1000")
     @Option(names = "--keys", paramLabel = "N", defaultValue = "100000",
-        description = "All parts except size: number of keys in the store. Default: ${DEFAULT-VALUE}.")
+        description = "Number of keys in the store. Does not apply to add, size, import and steady. Default: ${DEFAULT-VALUE}.")
     private int keys;
 
     @QuickDefault("20000")
@@ -66,6 +81,25 @@ public final class KvCommand extends PartsBenchmark
         description = "size: number of versions in the larger store. Each needs 1.8 KiB of disk space. Default: " +
             "${DEFAULT-VALUE}.")
     private int versions;
+
+    @QuickDefault("500000")
+    @Option(names = "--rows", paramLabel = "N", defaultValue = "10000000",
+        description = "import: number of rows in the longer file. Each needs 2.7 KiB of disk space. Default: ${DEFAULT-VALUE}.")
+    private int rows;
+
+    @Option(names = "--shuffle", description = "import: scatters the rows over the key range. By default they are in key order.")
+    private boolean isShuffled;
+
+    @QuickDefault("5s")
+    @Option(names = "--steady-duration", paramLabel = "TIME", defaultValue = "30m", converter = Duration.class,
+        description = "steady: duration of the load. Each minute needs 0.5 GB of disk space. Default: ${DEFAULT-VALUE}.")
+    private Duration steadyDuration;
+
+    @Override
+    protected boolean runsByDefault(final String part, final boolean isQuick)
+    {
+        return !LONG_PARTS.contains(part) && !(isQuick && OMITTED_WHEN_QUICK.contains(part));
+    }
 
     @Override
     protected int measure(final Findings found) throws RunException, IOException, InterruptedException
@@ -76,14 +110,26 @@ public final class KvCommand extends PartsBenchmark
                 VERSIONS_MIN);
         }
 
+        if (rows < ROWS_MIN || rows > ROWS_MAX || 0 == steadyDuration.ns())
+        {
+            throw new LoadException(
+                "--rows must be from " + ROWS_MIN + " to " + ROWS_MAX + ", and --steady-duration greater than 0");
+        }
+
         final AlternatingRunner turns = new AlternatingRunner(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
         final List<Part<KvFixture>> parts = List.of(
             new PutPart(turns, keys),
+            new GetPart(turns, keys),
             new RatePart(turns, keys, turn.ns()),
             new TxnPart(turns, keys),
+            new AddPart(turns),
+            new WatchPart(turns, keys),
+            new FailoverPart(turns, keys),
             new ScanPart(turns, keys),
             new SizePart(turns, versions),
-            new IdlePart(turns, keys));
+            new IdlePart(turns, keys),
+            new ImportPart(turns, rows, isShuffled),
+            new SteadyPart(warmup.ns(), steadyDuration.ns()));
 
         return measureParts(found, parts, KvFixture::new);
     }

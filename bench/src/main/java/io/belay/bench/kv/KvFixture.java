@@ -1,11 +1,7 @@
 package io.belay.bench.kv;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
 
 import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.process.IdleDiskWaiter;
@@ -14,10 +10,18 @@ import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
+import io.belay.kv.Answer;
+import io.belay.kv.BelayStore;
 import io.belay.support.child.ChildProcess;
 
-import static io.belay.bench.process.LocalCluster.OWNER;
-import static io.belay.bench.process.LocalCluster.STANDBY;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The fixture of one key-value part: a pair of nodes with store replicas, the etcd clusters, or a standalone replica. All
@@ -26,13 +30,14 @@ import static io.belay.bench.process.LocalCluster.STANDBY;
 final class KvFixture
 {
     static final String STORE = "bench";
+    /** The prefix of the store's settings. */
+    static final String KEYS = "belay.kv." + STORE;
     static final String PLAIN_MARKET = BelaySystem.marketName(0);
     static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
     /** Size of a replica's file per version. The data may use only a quarter of the file. */
     static final long FILE_BYTES_PER_VERSION = 896;
     static final long FILE_BYTES_MIN = 64 << 20;
 
-    private static final String KEYS = "belay.kv." + STORE;
     private static final long PUTS_A_SECOND_MAX = 200_000;
 
     private final LocalCluster cluster;
@@ -47,11 +52,24 @@ final class KvFixture
     /** Starts the nodes and the store, sized for the given number of keys and load duration. Returns their settings. */
     Map<String, String> start(final int keys, final long loadNs) throws RunException, IOException, InterruptedException
     {
+        return start(keys, loadNs, List.of());
+    }
+
+    /** Like {@link #start(int, long)}, with further lines for the nodes' configuration. */
+    Map<String, String> start(final int keys, final long loadNs, final List<String> lines)
+        throws RunException, IOException, InterruptedException
+    {
         final long bytes = FILE_BYTES_MIN + FILE_BYTES_PER_VERSION * (keys + (long)(PUTS_A_SECOND_MAX * (loadNs / 1e9)));
-        final BelaySettings own = new BelaySettings(settings.profile(), settings.clientIdle(), settings.markets(),
-            List.of(KEYS + ".markets=" + BelaySystem.marketName(1), KEYS + ".size=" + (bytes >> 20) + "m"))
-            .with(settings.nodeLines());
         DiskSpaceCheck.require(directory(), 5 * bytes / 2);
+
+        return start(Stream.concat(Stream.of(KEYS + ".size=" + (bytes >> 20) + "m"), lines.stream()).toList());
+    }
+
+    /** Starts the nodes and a store with default settings, apart from the given lines. Returns their settings. */
+    Map<String, String> start(final List<String> lines) throws RunException, InterruptedException
+    {
+        final BelaySettings own = new BelaySettings(settings.profile(), settings.clientIdle(), settings.markets(),
+            List.of(KEYS + ".markets=" + BelaySystem.marketName(1))).with(lines).with(settings.nodeLines());
         final BelaySystem unused = new BelaySystem(cluster, own);
         for (final ChildProcess replica : List.of(cluster.launchStore(OWNER), cluster.launchStore(STANDBY)))
         {
@@ -66,7 +84,20 @@ final class KvFixture
     {
         final BelaySystem unused = new BelaySystem(empty, settings);
 
-        return new KvFixture(empty, settings);
+        return in(empty);
+    }
+
+    /** Returns a fixture with the same settings in another cluster. */
+    KvFixture in(final LocalCluster other)
+    {
+        return new KvFixture(other, settings);
+    }
+
+    /** Connects a client to the store. */
+    BelayStore connect(final Consumer<Answer> answerHandler)
+    {
+        return BlockingCallTarget.guarded(() -> BelayStore.connect(new BelayStore.Context(STORE)
+            .aeronDirectoryName(driverDirectory()).connectTimeoutNs(TIMEOUT_NS).answerHandler(answerHandler)));
     }
 
     /** Fails if a process has exited, because a store that has lost a replica is not the system to be measured. */
@@ -97,6 +128,11 @@ final class KvFixture
     String driverDirectory()
     {
         return cluster.directories().aeron().toString();
+    }
+
+    LocalCluster cluster()
+    {
+        return cluster;
     }
 
     RunProcesses processes()

@@ -30,7 +30,8 @@ record RatePart(AlternatingRunner turns, int keys, long turnNs) implements Part<
     @Override
     public double seconds(final int rounds)
     {
-        return turns.seconds(3, 0, rounds) + Etcd.START_SECONDS + rounds * (3.25 * turnNs + turns.commitWaitNs()) / 1e9;
+        return turns.seconds(3, 0, rounds) + Etcd.startSeconds(KvGoals.MEMBERS) +
+            rounds * (3.25 * turnNs + turns.commitWaitNs()) / 1e9;
     }
 
     @Override
@@ -43,7 +44,8 @@ record RatePart(AlternatingRunner turns, int keys, long turnNs) implements Part<
         try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
-            final Map<Integer, LoadProcessHandle> clusters = Etcd.start(site, notes, turns, keys, false);
+            final Map<Integer, LoadProcessHandle> clusters =
+                Etcd.start(site, notes, turns, keys, Workload.Request.PUT, KvGoals.MEMBERS);
             final AlternatingRunner.Loaded puts = store.puts();
             final AlternatingRunner.Loaded appends = plain.appends();
             final List<AlternatingRunner.Side> sides = new ArrayList<>();

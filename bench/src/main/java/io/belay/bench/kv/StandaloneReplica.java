@@ -9,10 +9,13 @@ import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
 import io.belay.kv.state.VersionedStore;
-import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvFormatEncoder;
+import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
-import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.Operation;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.DirectBuffer;
@@ -42,7 +45,7 @@ final class StandaloneReplica
     private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer noBound = new UnsafeBuffer(new byte[0]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final KvCommandEncoder command = new KvCommandEncoder();
+    private final KvTransactionEncoder command = new KvTransactionEncoder();
     private final KvUpkeepEncoder upkeep = new KvUpkeepEncoder();
     private final VersionedStore.Visitor onKey = this::onKey;
     private long putCount;
@@ -60,6 +63,9 @@ final class StandaloneReplica
         file = LmdbStore.open(directory, fileBytes, (sync) -> new Thread(sync, "checkpoint").start());
         store = new VersionedStore(file, 1);
         applier = new Applier(store, this::onResult);
+        // The store has no capacity, so that it never shortens its history and keeps the intended number of versions.
+        apply(new KvFormatEncoder().wrapAndApplyHeader(frame, 0, header).capacity(0).format((short)StoreFormat.NEWEST)
+            .creates(BooleanType.T).limit());
         System.arraycopy(workload.value(), 0, keyAndValue, Workload.KEY_BYTES, Workload.VALUE_BYTES);
         for (long i = 0; i < (long)keys * VERSIONS_PER_KEY; i++)
         {
@@ -103,8 +109,8 @@ final class StandaloneReplica
         putCount++;
         System.arraycopy(Workload.key(number), 0, keyAndValue, 0, Workload.KEY_BYTES);
         command.wrapAndApplyHeader(frame, 0, header).session(1).ticket(putCount).client(1).sequence(putCount)
-            .start(store.state().clock()).opsCount(1).next().number(0).valueLength(Workload.VALUE_BYTES)
-            .keyLength(Workload.KEY_BYTES).kind(OpKind.PUT);
+            .start(store.state().clock()).sent(Hlc.of(putCount, 0)).previousStart(0).previousSequence(0).attempt(1)
+            .opsCount(1).next().number(0).valueLength(Workload.VALUE_BYTES).keyLength(Workload.KEY_BYTES).kind(Operation.PUT);
         apply(command.putBytes(keyAndValue, 0, keyAndValue.length).limit());
     }
 

@@ -1,35 +1,42 @@
 package io.belay.bench.kv;
 
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-
 import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
-import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.kv.Item;
+import io.belay.kv.Range;
+import io.belay.kv.ReplicaStatistics;
+import io.belay.kv.Statistic;
+import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Issues the measured requests through an ordinary store client in this process. An exception fails the current part. */
 final class StoreClient implements AutoCloseable
 {
     /** Length of the frame of one put. */
-    static final int PUT_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + KvCommandEncoder.BLOCK_LENGTH +
-        KvCommandEncoder.OpsEncoder.sbeHeaderSize() + KvCommandEncoder.OpsEncoder.sbeBlockLength() +
-        KvCommandEncoder.bytesHeaderLength() + Workload.KEY_BYTES + Workload.VALUE_BYTES;
+    static final int PUT_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + KvTransactionEncoder.BLOCK_LENGTH +
+        KvTransactionEncoder.OpsEncoder.sbeHeaderSize() + KvTransactionEncoder.OpsEncoder.sbeBlockLength() +
+        KvTransactionEncoder.bytesHeaderLength() + Workload.KEY_BYTES + Workload.VALUE_BYTES;
 
     private final KvFixture site;
     private final Workload workload;
     private final BelayStore store;
     private final Batch batch = new Batch();
-    /** The version timestamp of each key, as last written by {@link #warmAndFill} or a transaction. */
+    /** The version timestamp of each key, as last written by {@link #warmAndFill}, {@link #put} or a transaction. */
     private final long[] timestamps;
     private Consumer<Answer> answerHandler = (answer) -> { };
 
@@ -38,9 +45,7 @@ final class StoreClient implements AutoCloseable
         this.site = site;
         workload = new Workload(keys);
         timestamps = new long[keys];
-        store = BlockingCallTarget.guarded(() -> BelayStore.connect(new BelayStore.Context(KvFixture.STORE)
-            .aeronDirectoryName(site.driverDirectory()).connectTimeoutNs(KvFixture.TIMEOUT_NS)
-            .answerHandler((answer) -> answerHandler.accept(answer))));
+        store = site.connect((answer) -> answerHandler.accept(answer));
     }
 
     /** Warms up with puts, and then writes each key once. */
@@ -65,9 +70,57 @@ final class StoreClient implements AutoCloseable
             1 == replicas.stream().mapToLong(CopyStatus::txid).distinct().count();
     }
 
+    /** Returns the sum of both replicas' counts. */
+    LeaseCounts leaseCounts() throws RunException, InterruptedException
+    {
+        return statistics().stream().map(LeaseCounts::of).reduce(LeaseCounts.NONE, LeaseCounts::plus);
+    }
+
+    /** Returns the shorter of the two replicas' effective histories. */
+    long effectiveHistoryMs() throws RunException, InterruptedException
+    {
+        return statistics().stream().mapToLong((replica) -> replica.get(Statistic.EFFECTIVE_HISTORY_MS).orElseThrow()).min()
+            .orElseThrow();
+    }
+
+    /** Waits until both replicas have reported their statistics. */
+    private List<ReplicaStatistics> statistics() throws RunException, InterruptedException
+    {
+        final List<ReplicaStatistics> replicas = new ArrayList<>();
+        site.cluster().await("the store's replicas have not reported their statistics", 20, KvFixture.TIMEOUT_NS, () ->
+        {
+            replicas.clear();
+            BlockingCallTarget.guarded(store::statistics).values().stream().filter((each) -> null != LeaseCounts.of(each))
+                .forEach(replicas::add);
+
+            return LocalCluster.NODES.size() == replicas.size();
+        });
+
+        return replicas;
+    }
+
+    /** Returns the number of keys from the one with the given number on. */
+    long countFrom(final int number)
+    {
+        return BlockingCallTarget.guarded(() -> store.count(Range.of(Workload.key(number), Workload.key(Integer.MAX_VALUE))));
+    }
+
     void put()
     {
-        store.put(Workload.key(workload.draw()), workload.value());
+        final int number = workload.draw();
+        timestamps[number] = BlockingCallTarget.guarded(() -> store.put(Workload.key(number), workload.value()));
+    }
+
+    /** Writes a key, and checks that a linearizable get returns that write. */
+    void putAndGet()
+    {
+        final byte[] key = Workload.key(workload.draw());
+        final long timestamp = BlockingCallTarget.guarded(() -> store.put(key, workload.value()));
+        final Item item = BlockingCallTarget.guarded(() -> store.get(key));
+        if (null == item || timestamp != item.timestamp())
+        {
+            throw new LoadException("a linearizable get did not return the put that preceded it");
+        }
     }
 
     void getCurrent()
@@ -123,7 +176,12 @@ final class StoreClient implements AutoCloseable
     /** Returns a load of pipelined puts. */
     AlternatingRunner.Loaded puts()
     {
-        return BlockingCallTarget.of(site, Submits::new);
+        return BlockingCallTarget.of(site, this::putTarget);
+    }
+
+    Target putTarget(final CompletionListener listener)
+    {
+        return new Submits(listener);
     }
 
     @Override

@@ -14,7 +14,8 @@ import io.belay.bench.run.Part;
 import io.belay.bench.run.PartRecorder;
 
 /**
- * Measures the latency of sequential transactions. Belay's transaction reads first, so it needs one more round trip than etcd's.
+ * Compares the latency of sequential transactions with that of puts, and with that of etcd. Belay's transaction reads first, so
+ * it needs one more round trip than etcd's.
  */
 record TxnPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
 {
@@ -27,7 +28,7 @@ record TxnPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
     @Override
     public double seconds(final int rounds)
     {
-        return turns.seconds(3, 5, rounds) + Etcd.START_SECONDS;
+        return turns.seconds(4, 6, rounds) + Etcd.startSeconds(KvGoals.MEMBERS);
     }
 
     @Override
@@ -38,11 +39,14 @@ record TxnPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
-            final Map<Integer, LoadProcessHandle> clusters = Etcd.start(site, notes, turns, keys, true);
+            turns.warmCalls(site, store::put, store::transaction);
+            final Map<Integer, LoadProcessHandle> clusters =
+                Etcd.start(site, notes, turns, keys, Workload.Request.TRANSACTION, KvGoals.MEMBERS);
             final List<AlternatingRunner.Side> sides = new ArrayList<>(List.of(
                 turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, BlockingCallTarget.oneByOne(site, plain::append)),
                 turns.latency("txn.expect", "batch: one expect, two puts",
-                BlockingCallTarget.oneByOne(site, store::expectAndPut)),
+                    BlockingCallTarget.oneByOne(site, store::expectAndPut)),
+                turns.latency(KvGoals.ONE_PUT, "put", BlockingCallTarget.oneByOne(site, store::put)),
                 turns.latency(name() + KvGoals.BELAY, "transaction: one get, two puts",
                     BlockingCallTarget.oneByOne(site, store::transaction))));
             clusters.forEach((members, etcd) -> sides.add(turns.latency(

@@ -7,6 +7,8 @@ public final class Workload
 {
     public static final int KEY_BYTES = 16;
     public static final int VALUE_BYTES = 100;
+    /** The prefix that all keys share. */
+    public static final String KEY_PREFIX = "0";
     /** Puts per command while a store is filled. etcd allows at most 128. */
     public static final int FILL_COUNT = 100;
     /** The name of the peer system. */
@@ -17,14 +19,27 @@ public final class Workload
     public static final String OPTION_MEMBERS = "members";
     /** Peer option: the number of keys. */
     public static final String OPTION_KEYS = "keys";
-    /** Peer option: "true" for transactions instead of puts. */
-    public static final String OPTION_TRANSACTIONS = "transactions";
+    /** Peer option: the name of a {@link Request}. */
+    public static final String OPTION_REQUEST = "request";
 
     private static final long SEED = 1;
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final byte[] value = new byte[VALUE_BYTES];
     private final int count;
+
+    /** The requests with which the peer system can be loaded. */
+    public enum Request
+    {
+        /** A put. */
+        PUT,
+        /** A transaction with one comparison and two puts. */
+        TRANSACTION,
+        /** A linearizable get. */
+        GET,
+        /** A put whose event a second client receives; see {@link WatchTimer}. */
+        WATCHED_PUT
+    }
 
     /** Creates a workload with the given number of keys. */
     public Workload(final int count)

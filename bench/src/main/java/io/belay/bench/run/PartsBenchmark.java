@@ -20,7 +20,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
     private static final int START_SECONDS = 7;
 
     @Option(names = "--only", split = ",", paramLabel = "PART",
-        description = "Runs only the named parts, which are described above. Default: all.")
+        description = "Runs only the named parts, which are described above. Default: all, except as stated above.")
     private List<String> only;
 
     @QuickDefault("1")
@@ -34,12 +34,18 @@ public abstract class PartsBenchmark extends GoalBenchmark
         return null != only && only.contains(part);
     }
 
+    /** Returns whether a part runs even if {@code --only} does not name it. */
+    protected boolean runsByDefault(final String part, final boolean isQuick)
+    {
+        return true;
+    }
+
     /** Runs the parts in sequence, prints the table of goals, and returns the exit status. The nodes have two markets. */
     protected final <M> int measureParts(
         final Findings found, final List<Part<M>> all, final BiFunction<LocalCluster, BelaySettings, M> machines)
         throws RunException, IOException, InterruptedException
     {
-        final List<Part<M>> parts = chosen(all);
+        final List<Part<M>> parts = chosen(all, found.isQuick());
         if (rounds < 1)
         {
             throw new LoadException("--rounds must be greater than 0");
@@ -56,7 +62,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
     }
 
     /** Returns the parts that {@code --only} selects, in the benchmark's order. */
-    private <M> List<Part<M>> chosen(final List<Part<M>> all)
+    private <M> List<Part<M>> chosen(final List<Part<M>> all, final boolean isQuick)
     {
         final List<String> known = all.stream().map(Part::name).toList();
         if (null != only && !known.containsAll(only))
@@ -65,7 +71,7 @@ public abstract class PartsBenchmark extends GoalBenchmark
                 known));
         }
 
-        return all.stream().filter((part) -> null == only || isNamed(part.name())).toList();
+        return all.stream().filter((part) -> null == only ? runsByDefault(part.name(), isQuick) : isNamed(part.name())).toList();
     }
 
     private <M> void measurePart(

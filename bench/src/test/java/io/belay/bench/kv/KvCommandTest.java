@@ -54,8 +54,8 @@ class KvCommandTest
     @Test
     void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
     {
-        for (final String options : List.of("--only get", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s",
-            "--turn 0s"))
+        for (final String options : List.of("--only gets", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s",
+            "--turn 0s", "--rows 999", "--steady-duration 0s"))
         {
             assertEquals(2, bench(options), said::toString);
         }
@@ -97,9 +97,49 @@ class KvCommandTest
         final BenchFile found = measure("rate,txn,idle");
 
         for (final String name : List.of(
-            "rate.belay", "rate.floor", "txn.belay", "txn.expect", "txn.floor", "idle.belay", "idle.floor"))
+            "rate.belay", "rate.floor", "txn.belay", "txn.expect", "txn.put", "txn.floor", "idle.belay", "idle.floor"))
         {
             assertTrue(figure(found, name) > 0, said::toString);
+        }
+    }
+
+    @Test
+    @WholeBenchmark
+    void shouldMeasureGetsAddsAndWatches() throws IOException
+    {
+        assertMeasured(
+            measure("get,add,watch"), "get.belay", "get.applied", "get.leased", "add.belay", "add.puts", "watch.belay");
+    }
+
+    @Test
+    @WholeBenchmark
+    void shouldMeasureFailoversWithAndWithoutLeases() throws IOException
+    {
+        assertMeasured(measure("failover"), "failover.leases-on", "failover.leases-off");
+    }
+
+    @Test
+    @WholeBenchmark
+    void shouldMeasureImports() throws IOException
+    {
+        assertMeasured(measure("import"), "import.row.large", "import.row.small", "import.heap.large", "import.heap.small");
+    }
+
+    @Test
+    @WholeBenchmark
+    void shouldRefuseNothingUnderASteadyLoad() throws IOException
+    {
+        final BenchFile found = measure("steady --steady-duration 1s");
+
+        assertMeasured(found, "steady.p50", "steady.history");
+        assertTrue(found.goals().get(0).isMet(), said::toString);
+    }
+
+    private void assertMeasured(final BenchFile found, final String... names)
+    {
+        for (final String name : names)
+        {
+            assertTrue(figure(found, name) > 0, () -> name + " is missing: " + said);
         }
     }
 

@@ -1,22 +1,14 @@
 package io.belay.bench.peers;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
-
+import io.belay.bench.kv.WatchTimer;
 import io.belay.bench.kv.Workload;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.Until;
+import io.belay.bench.result.StageFigures;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -26,10 +18,24 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
 /**
- * Drives etcd over gRPC. The client connects to the leader, so that no member has to forward requests. A request is either a put
- * or a transaction with one comparison and two puts.
+ * Drives etcd over gRPC. The client connects to the leader, so that no member has to forward requests. Each request is of the
+ * kind that {@link Workload#OPTION_REQUEST} names. A watch has a client of its own, as it has with Belay.
  */
 final class EtcdPeer implements Target
 {
@@ -39,11 +45,14 @@ final class EtcdPeer implements Target
     private final CompletionListener listener;
     private final Workload workload;
     private final ByteSequence value;
-    private final boolean isTransactions;
+    private final Workload.Request request;
+    private final WatchTimer watchTimer;
     private final BlockingQueue<Completion> completions = new LinkedBlockingQueue<>();
     private final EtcdMembers members;
     private final Client client;
     private final KV kv;
+    /** The watcher's client, or null if the requests are not watched. */
+    private final Client watchClient;
     private String leader;
     private String version;
 
@@ -55,10 +64,11 @@ final class EtcdPeer implements Target
     /** Starts the members and writes each key once. */
     EtcdPeer(final ChildSpec spec, final CompletionListener listener) throws InterruptedException
     {
-        this.listener = listener;
+        request = Workload.Request.valueOf(spec.options().get(Workload.OPTION_REQUEST));
+        watchTimer = new WatchTimer(listener);
+        this.listener = Workload.Request.WATCHED_PUT == request ? watchTimer : listener;
         workload = new Workload((int)spec.number(Workload.OPTION_KEYS, 2));
         value = ByteSequence.from(workload.value());
-        isTransactions = Boolean.parseBoolean(spec.options().get(Workload.OPTION_TRANSACTIONS));
         try
         {
             members = new EtcdMembers(spec.options().get(Workload.OPTION_PROGRAM), Path.of(spec.data(), spec.system()),
@@ -71,6 +81,7 @@ final class EtcdPeer implements Target
             client = Client.builder().endpoints(leader).build();
             kv = client.getKVClient();
             fill();
+            watchClient = Workload.Request.WATCHED_PUT == request ? watchAllKeys() : null;
         }
         catch (final IOException | ExecutionException | TimeoutException ex)
         {
@@ -108,6 +119,18 @@ final class EtcdPeer implements Target
         }
     }
 
+    /** Starts a watch that begins with the next put, and returns its client. */
+    private Client watchAllKeys() throws InterruptedException, ExecutionException, TimeoutException
+    {
+        final long revision = kv.get(key(0)).get(START_NS, TimeUnit.NANOSECONDS).getHeader().getRevision();
+        final Client watcher = Client.builder().endpoints(leader).build();
+        watcher.getWatchClient().watch(ByteSequence.from(Workload.KEY_PREFIX, StandardCharsets.US_ASCII),
+            WatchOption.builder().isPrefix(true).withRevision(revision + 1).build(),
+            (response) -> response.getEvents().forEach((event) -> watchTimer.onEvent()), watchTimer::onWatchFailed);
+
+        return watcher;
+    }
+
     private Op put(final int number)
     {
         return Op.put(key(number), value, PutOption.DEFAULT);
@@ -119,12 +142,22 @@ final class EtcdPeer implements Target
     }
 
     @Override
+    public void beginLoad(final LoadPlan plan)
+    {
+        watchTimer.reset();
+    }
+
+    @Override
     public boolean send(final long id)
     {
         final int number = workload.draw();
-        final CompletableFuture<Boolean> isDone = !isTransactions ? kv.put(key(number), value).thenApply((response) -> true) :
-            kv.txn().If(new Cmp(key(number), Cmp.Op.GREATER, CmpTarget.modRevision(0)))
+        final CompletableFuture<Boolean> isDone = switch (request)
+        {
+            case PUT, WATCHED_PUT -> kv.put(key(number), value).thenApply((response) -> true);
+            case GET -> kv.get(key(number)).thenApply((response) -> 1 == response.getKvs().size()); // Linearizable by default.
+            case TRANSACTION -> kv.txn().If(new Cmp(key(number), Cmp.Op.GREATER, CmpTarget.modRevision(0)))
                 .Then(put(number), put(workload.drawOther(number))).commit().thenApply(TxnResponse::isSucceeded);
+        };
         final CompletableFuture<Boolean> unused = isDone.handle((hasSucceeded, failure) ->
             completions.add(
             new Completion(id, null != failure ? failure.toString() : hasSucceeded ? null : "a key that was written earlier is " +
@@ -175,11 +208,17 @@ final class EtcdPeer implements Target
     }
 
     @Override
+    public List<StageFigures> stages()
+    {
+        return null == watchClient ? List.of() : watchTimer.stages();
+    }
+
+    @Override
     public Map<String, String> settings()
     {
         final Map<String, String> settings = PeersMain.commonSettings("etcd " + version);
         settings.put("members", members.endpoints().size() + ", each a process on loopback, with the default syncs");
-        settings.put("client", "jetcd, by gRPC on one connection to the leader");
+        settings.put("client", "jetcd, by gRPC on one connection to the leader, and on another for a watch");
 
         return settings;
     }
@@ -187,6 +226,11 @@ final class EtcdPeer implements Target
     @Override
     public void close()
     {
+        if (null != watchClient)
+        {
+            watchClient.close();
+        }
+
         client.close();
         members.kill();
     }
