@@ -139,6 +139,11 @@ final class CounterClients
 
     void requireNoFailure() throws RunException
     {
+        requireNoFailure(clients);
+    }
+
+    static void requireNoFailure(final List<CompletableFuture<Void>> clients) throws RunException
+    {
         for (final CompletableFuture<Void> client : clients)
         {
             final Throwable failure = client.handle((none, thrown) -> thrown).getNow(null);

@@ -124,8 +124,9 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         "a node must download all of them. Can be combined only with --seed, --out, --keep and --format.")
     private boolean pull;
 
-    @Option(names = "--kv", description = "Runs the key-value store demo. Clients increment counters while the owner and then " +
-        "a store replica are killed. Can be combined only with --seed, --out, --keep and --format.")
+    @Option(names = "--kv", description = "Runs the key-value store demo. Clients increment counters, and reserve, read " +
+        "and watch a limit, while the owner and then a store replica are killed. Can be combined only with --seed, --out, " +
+        "--keep and --format.")
     private boolean kv;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",

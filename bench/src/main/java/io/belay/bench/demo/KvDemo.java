@@ -1,26 +1,29 @@
 package io.belay.bench.demo;
 
+import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
+import io.belay.bench.kv.LeaseCounts;
+import io.belay.bench.process.RunException;
+import io.belay.bench.process.Until;
+import io.belay.bench.result.BenchJson;
+import io.belay.kv.BelayStore;
+import io.belay.kv.CopyStatus;
+import io.belay.kv.Result;
+import io.belay.kv.StoreException;
+import io.belay.node.cli.ExitCodes;
+import io.belay.support.child.ChildProcess;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.process.RunException;
-import io.belay.bench.process.Until;
-import io.belay.bench.result.BenchJson;
-import io.belay.kv.BelayStore;
-import io.belay.kv.CopyStatus;
-import io.belay.kv.StoreException;
-import io.belay.node.cli.ExitCodes;
-import io.belay.support.child.ChildProcess;
-
-import static io.belay.bench.process.LocalCluster.NODES;
-import static io.belay.bench.process.LocalCluster.OWNER;
-import static io.belay.bench.process.LocalCluster.STANDBY;
-
 /**
- * The key-value store demo: clients increment counters while first the owner node and then a store replica is killed.
+ * The key-value store demo: clients increment counters, and reserve, read and watch a limit, while first the owner node and then
+ * a store replica is killed.
  */
 final class KvDemo extends Demo
 {
@@ -33,7 +36,11 @@ final class KvDemo extends Demo
 
     private final CoordinatorReadiness coordinators;
     private final CounterClients counters = new CounterClients();
+    private final LimitClients limit = new LimitClients();
     private List<CopyStatus> replicas = List.of();
+    /** The reads that {@link #addLeaseCounts} has collected. */
+    private LeaseCounts leaseCounts = LeaseCounts.NONE;
+    private int watchedBeforeKill;
 
     KvDemo(final DemoConfig config, final DemoConsole screen) throws RunException
     {
@@ -93,9 +100,13 @@ final class KvDemo extends Demo
         counters.start(this::context, config.seed());
         screen.step("clients", text("%d clients increment the keys %s in read-modify-write transactions; half of them time out " +
             "after %d ms", CounterClients.CLIENT_COUNT, String.join(", ", CounterClients.KEYS), CounterClients.SHORT_TIMEOUT_MS));
+        limit.start(store, this::context, config.seed());
+        screen.step("clients", text("%d more clients reserve and release parts of a limit of %,d with bounded adds, and read " +
+            "it; another client watches it", LimitClients.CLIENT_COUNT, LimitClients.LIMIT));
         awaitIncrements();
         final long pastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAST_S);
         coordinators.await();
+        awaitClients("the watcher has received no change", () -> !limit.watched().isEmpty());
         killOwner();
         await("the store replicas are not ready", () -> areReady(store));
         killStoreReplica(store);
@@ -104,9 +115,14 @@ final class KvDemo extends Demo
         // period that it looks back.
         awaitClients("the wait for the historical read has not finished", () -> System.nanoTime() - pastNs > 0);
         final long valueBefore = get("get-past", "--at", "-" + PAST_S + "s");
+        awaitClients("the clients have not used up the limit", () -> limit.history().count(Result.OUT_OF_BOUNDS) > 0);
         counters.stop();
+        limit.stop();
         awaitClients("a client has not resolved the result of its last transaction", counters::haveStopped);
+        awaitClients("a client has no response to its last add or read", limit::haveStopped);
         counters.requireNoFailure();
+        limit.requireNoFailure();
+        awaitClients("the watcher has not reached the last add", limit::hasWatcherCaughtUp);
 
         return checkAndReport(store, valueBefore, get("get-now"));
     }
@@ -117,6 +133,7 @@ final class KvDemo extends Demo
         await(failure, () ->
         {
             counters.requireNoFailure();
+            limit.requireNoFailure();
 
             return condition.holds();
         });
@@ -132,9 +149,12 @@ final class KvDemo extends Demo
     {
         final ChildProcess owner = cluster.process(OWNER);
         screen.step("kill", text("kill -9 %d: the owner, %s, after %,d increments", owner.pid(), owner.name(), counters.total()));
+        watchedBeforeKill = limit.watched().size();
         cluster.kill(OWNER);
         awaitClients(STANDBY + " has not taken over", () -> cluster.isLive(STANDBY, 1));
+        final int watchedAtTakeOver = limit.watched().size();
         awaitIncrements();
+        awaitClients("the watcher has received no change since the failover", () -> limit.watched().size() > watchedAtTakeOver);
         screen.result("node", true, STANDBY + " took over automatically, and the clients continue  W=1");
 
         final ChildProcess restarted = cluster.launchNode(OWNER);
@@ -144,6 +164,7 @@ final class KvDemo extends Demo
 
     private void killStoreReplica(final BelayStore store) throws RunException, InterruptedException
     {
+        addLeaseCounts(store, STANDBY); // The replica's counters do not survive its restart.
         final ChildProcess victim = cluster.process("kv-" + STANDBY);
         screen.step("kill", text("kill -9 %d: the store replica of %s, the new owner, after %,d increments",
             victim.pid(), STANDBY, counters.total()));
@@ -155,6 +176,17 @@ final class KvDemo extends Demo
         awaitClients("the store replica of " + STANDBY + " has not recovered", () -> restarted.isReady() && areReady(store));
         awaitIncrements();
         screen.result("store", true, text("the store replica of %s restarted and caught up, pid %d", STANDBY, restarted.pid()));
+    }
+
+    private void addLeaseCounts(final BelayStore store, final String node) throws RunException, InterruptedException
+    {
+        awaitClients("the store replica of " + node + " has not reported its statistics", () ->
+        {
+            final LeaseCounts counts = LeaseCounts.of(store.statistics().get(node));
+            leaseCounts = null == counts ? leaseCounts : leaseCounts.plus(counts);
+
+            return null != counts;
+        });
     }
 
     private long get(final String name, final String... more) throws RunException, InterruptedException
@@ -183,22 +215,73 @@ final class KvDemo extends Demo
         final boolean isSame = replicas.get(0).digest() == replicas.get(1).digest();
         check("check", isSame, text("both store replicas are identical at txid %,d: digests %016x and %016x",
             replicas.get(0).txid(), replicas.get(0).digest(), replicas.get(1).digest()));
-        check("check", valueNow == values.get(0) && 0 < valueBefore && valueBefore < valueNow,
+        final boolean isPastRead = valueNow == values.get(0) && 0 < valueBefore && valueBefore < valueNow;
+        check("check", isPastRead,
             "historical reads work: 'belay kv get' ran with --at just before the clients stopped, and without it afterwards");
 
-        final boolean isPassed = report("belay-demo-kv/1", BenchJson.object(
+        final Map<String, Object> findings = BenchJson.object(
             "counted", counters.total(), "sum", sum, "unknown", counters.unknownCount(), "txid", replicas.get(0).txid(),
-            "digestsEqual", isSame, "valueNow", valueNow, "valueBefore", valueBefore, "seed", config.seed()));
+            "digestsEqual", isSame, "valueNow", valueNow, "valueBefore", valueBefore, "seed", config.seed());
+        findings.putAll(checkLimit(store));
+        findings.putAll(checkWatcher());
+        findings.putAll(checkReads(store));
+        final boolean isPassed = report("belay-demo-kv/1", findings);
         screen.step("now", text("belay kv get %s           ->  %d", SHOWN_KEY, valueNow));
         screen.step("before", text("belay kv get %s --at -%ds  ->  %d", SHOWN_KEY, PAST_S, valueBefore));
+        screen.result("verdict", isPassed, isPassed ?
+            "all checks passed: no write was lost, the limit held, the watcher missed nothing, and no read was stale" :
+            "at least one check has failed; see above");
 
-        return isPassed ? ExitCodes.OK : isExact ? ExitCodes.CORRUPTION : ExitCodes.NEGATIVE;
+        return isPassed ? ExitCodes.OK : isExact && !(isSame && isPastRead) ? ExitCodes.CORRUPTION : ExitCodes.NEGATIVE;
+    }
+
+    private Map<String, Object> checkLimit(final BelayStore store)
+    {
+        final LimitHistory history = limit.history();
+        final long left = CounterClients.valueOf(store, LimitClients.KEY);
+        final long done = history.count(Result.DONE);
+        final long refused = history.count(Result.OUT_OF_BOUNDS);
+        final long conflicts = history.count(Result.CONFLICT);
+        check("limit", history.isWithinBounds() && 0 == conflicts, text("never below 0: %,d adds took effect, %,d were refused " +
+            "because too little was left, and %,d conflicted", done, refused, conflicts));
+        check("limit", history.endsAt(left),
+            text("the totals match: of %,d, the clients hold %,d and the store has %,d left", history.limit(), history.reserved(),
+                left));
+
+        return BenchJson.object("limit", history.limit(), "limitReserved", history.reserved(), "limitLeft", left,
+            "adds", done, "addsRefused", refused, "addConflicts", conflicts);
+    }
+
+    private Map<String, Object> checkWatcher()
+    {
+        final List<LimitClients.Version> written = limit.history().written();
+        final List<LimitClients.Version> watched = limit.watched();
+        check("watch", written.equals(watched), text("every change arrived once and in order: %,d written, %,d received, " +
+            "%,d of them after the owner was killed", written.size(), watched.size(), watched.size() - watchedBeforeKill));
+
+        return BenchJson.object("watched", watched.size(), "watchedBeforeKill", watchedBeforeKill,
+            "watchComplete", written.equals(watched));
+    }
+
+    private Map<String, Object> checkReads(final BelayStore store) throws RunException, InterruptedException
+    {
+        addLeaseCounts(store, OWNER);
+        addLeaseCounts(store, STANDBY);
+        check("reads", 0 == limit.staleReadCount(), text("%,d of %,d reads of the limit saw every add that had completed before",
+            limit.readCount() - limit.staleReadCount(), limit.readCount()));
+        check("reads", leaseCounts.hits() > 0, text("%.1f%% were served under a read lease, without a write to the log: %,d of " +
+            "the %,d linearizable reads that the replicas counted", leaseCounts.hitPercent(), leaseCounts.hits(),
+            leaseCounts.total()));
+
+        return BenchJson.object("reads", limit.readCount(), "staleReads", limit.staleReadCount(),
+            "leaseHits", leaseCounts.hits(), "leaseMisses", leaseCounts.misses());
     }
 
     @Override
     public void close()
     {
         counters.abandon();
+        limit.abandon();
         super.close();
     }
 }

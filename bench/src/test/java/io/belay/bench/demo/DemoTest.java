@@ -231,7 +231,14 @@ class DemoTest
         assertEquals(number(summary, "counted"), number(summary, "sum"));
         assertTrue(summary.contains("\"digestsEqual\": true"), summary);
         assertTrue(number(summary, "valueBefore") < number(summary, "valueNow"), summary);
-        assertTrue(out.toString().strip().endsWith("--at -5s  ->  " + number(summary, "valueBefore")), out::toString);
+        final List<String> lines = out.toString().lines().toList();
+        assertTrue(lines.get(lines.size() - 2).endsWith("--at -5s  ->  " + number(summary, "valueBefore")), out::toString);
+        assertTrue(lines.get(lines.size() - 1).matches("verdict .* all checks passed: .*"), out::toString);
+        assertEquals(number(summary, "limit"), number(summary, "limitReserved") + number(summary, "limitLeft"));
+        assertEquals(number(summary, "adds"), number(summary, "watched"));
+        assertEquals(0, number(summary, "addConflicts") + number(summary, "staleReads"), summary);
+        assertTrue(number(summary, "addsRefused") > 0 && number(summary, "leaseHits") > 0, summary);
+        assertTrue(number(summary, "watchedBeforeKill") < number(summary, "watched"), summary);
         assertFalse(Files.exists(results.resolve("c3")));
         assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
