@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Keys;
-import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.Operation;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -43,7 +43,7 @@ final class KvModel
         while (txid < wanted)
         {
             final List<KvScript.Op> ops = script.ops(++txid);
-            if (ops.stream().noneMatch((op) -> OpKind.EXPECT == op.kind() && isAlive(op.key())))
+            if (ops.stream().noneMatch((op) -> Operation.EXPECT == op.kind() && isAlive(op.key())))
             {
                 ops.forEach(this::apply);
             }
@@ -59,8 +59,16 @@ final class KvModel
             case PUT -> values.put(op.key(), new Value(txid, op));
             case DELETE -> values.remove(op.key());
             case DELETE_RANGE -> values.subMap(op.key(), op.value()).clear();
+            case ADD -> add(op);
             default -> { }
         }
+    }
+
+    private void add(final KvScript.Op op)
+    {
+        final Value before = values.get(op.key());
+        final long sum = (null == before ? 0 : Long.parseLong(before.put().value())) + Long.parseLong(op.value());
+        values.put(op.key(), new Value(txid, new KvScript.Op(Operation.PUT, op.key(), Long.toString(sum), 0)));
     }
 
     private boolean isAlive(final String key)

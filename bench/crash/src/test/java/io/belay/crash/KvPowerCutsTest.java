@@ -18,6 +18,7 @@ import io.belay.cli.Belay;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.StoreFormat;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,14 +56,18 @@ class KvPowerCutsTest
         {
             final VersionedStore store = new VersionedStore(file, 1);
             final Applier applier = new Applier(store, (verdict) -> { });
-            for (long txid = 1; txid <= 120; txid++)
+            for (long txid = 1; txid <= 1220; txid++)
             {
                 applier.apply(1, txid, txid, KvScript.timestampOf(txid), frame, 0, script.encode(txid, frame));
             }
 
-            assertThrows(IllegalStateException.class, () -> new KvModel(script).advanceTo(121).requireIn(store));
-            assertThrows(IllegalStateException.class, () -> new KvModel(new KvScript(2)).advanceTo(120).requireIn(store));
-            new KvModel(script).advanceTo(120).requireIn(store);
+            assertThrows(IllegalStateException.class, () -> new KvModel(script).advanceTo(1221).requireIn(store));
+            assertThrows(IllegalStateException.class, () -> new KvModel(new KvScript(2)).advanceTo(1220).requireIn(store));
+            new KvModel(script).advanceTo(1220).requireIn(store);
+            new KvModel(script).advanceTo(1220 - KvScript.HISTORY).requireIn(store);
+            assertEquals(StoreFormat.NEWEST, store.state().format());
+            assertTrue(store.state().pinCount() > 0);
+            assertTrue(store.state().compacted() > 0);
         }
     }
 
