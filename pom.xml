@@ -55,6 +55,10 @@
     <kubernetes-model.version>7.3.1</kubernetes-model.version>
     <!-- The version that the Kubernetes model uses. -->
     <jackson.version>2.19.0</jackson.version>
+    <!-- The linearizability checker in the tests of bench/crash, and the libraries that it needs. -->
+    <opensearch.version>2.19.6</opensearch.version>
+    <lucene.version>9.12.3</lucene.version>
+    <log4j.version>2.25.4</log4j.version>
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>

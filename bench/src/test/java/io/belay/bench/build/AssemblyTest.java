@@ -24,7 +24,7 @@ class AssemblyTest
     private static final List<String> BANNED = List.of(
         "net/openhft/chronicle/analytics/", "uk/co/real_logic/sbe/", "org/junit/", "org/opentest4j/",
         "io/belay/bench/peers/", "org/apache/bookkeeper/", "org/apache/zookeeper/", "io/netty/", "com/google/common/",
-        "org/openjdk/jmh/", "org/apache/http/", "org/apache/hc/");
+        "org/openjdk/jmh/", "org/apache/http/", "org/apache/hc/", "org/opensearch/", "org/apache/lucene/");
 
     @Test
     void shouldHoldOneCopyOfEveryClass() throws IOException

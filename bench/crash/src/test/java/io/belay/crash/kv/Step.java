@@ -1,0 +1,74 @@
+package io.belay.crash.kv;
+
+/**
+ * One read or write within an {@link Operation}, with the result that the client has observed.
+ *
+ * @param key      the key without the prefix of its history; empty for a scan.
+ * @param argument the value to put or to expect, the number to add, or an empty string.
+ * @param result   the result, in the form that the factory method of the kind gives it.
+ */
+record Step(Kind kind, String key, String argument, String result)
+{
+    /** The value of a key that has none. */
+    static final String ABSENT = "absent";
+    /** An add is refused unless its sum is between 0 and this number. */
+    static final long SUM_MAX = 6;
+
+    private static final String REFUSED = "refused at ";
+
+    enum Kind
+    {
+        GET, SCAN, EXPECT, PUT, DELETE, ADD
+    }
+
+    static Step get(final String key, final String value)
+    {
+        return new Step(Kind.GET, key, "", value);
+    }
+
+    /** A scan of all keys. The items have the form {@code key=value}, in the order in which they were returned. */
+    static Step scan(final Iterable<String> items)
+    {
+        return new Step(Kind.SCAN, "", "", String.join(" ", items));
+    }
+
+    /** The condition of a compare-and-set. No value is put twice, so a value identifies a version as its timestamp does. */
+    static Step expect(final String key, final String value, final boolean isMet)
+    {
+        return new Step(Kind.EXPECT, key, value, Boolean.toString(isMet));
+    }
+
+    static Step put(final String key, final String value)
+    {
+        return new Step(Kind.PUT, key, value, "");
+    }
+
+    static Step delete(final String key, final boolean hadValue)
+    {
+        return new Step(Kind.DELETE, key, "", Boolean.toString(hadValue));
+    }
+
+    /** An add, and the value that the key has afterwards. */
+    static Step add(final String key, final long addend, final boolean isDone, final long value)
+    {
+        return new Step(Kind.ADD, key, Long.toString(addend), (isDone ? "" : REFUSED) + value);
+    }
+
+    /** Returns the new value of the key, which may be {@link #ABSENT}, or null if this step has changed nothing. */
+    String written()
+    {
+        return switch (kind)
+        {
+            case GET, SCAN, EXPECT -> null;
+            case PUT -> argument;
+            case DELETE -> Boolean.parseBoolean(result) ? ABSENT : null;
+            case ADD -> result.startsWith(REFUSED) ? null : result;
+        };
+    }
+
+    @Override
+    public String toString()
+    {
+        return kind + "(" + (key + " " + argument).strip() + ")" + (Kind.PUT == kind ? "" : " -> [" + result + "]");
+    }
+}
