@@ -149,7 +149,8 @@ public final class LocalCluster implements AutoCloseable
         return driver;
     }
 
-    private static String driverName(final String machine)
+    /** Returns the process name of a machine's media driver. */
+    public static String driverName(final String machine)
     {
         return OWNER.equals(machine) ? "driver" : "driver-" + machine;
     }

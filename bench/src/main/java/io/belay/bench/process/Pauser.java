@@ -40,7 +40,7 @@ public final class Pauser implements AutoCloseable
     private final ChildProcess shell = LineProtocol.start("the shell that pauses idle systems", List.of("sh", "-c", SCRIPT));
 
     /** Resumes the processes of the previous call, and pauses these. */
-    void pauseOnly(final List<Long> pids)
+    public void pauseOnly(final List<Long> pids)
     {
         shell.writeLine(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
         LineProtocol.await(shell, "sent", REPLY_TIMEOUT_NS);
