@@ -237,7 +237,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     /** Writes one key without allocating. Returns the commit timestamp for a put, and otherwise the number of keys changed. */
     private long write(final OpKind kind, final byte[] key, final byte[] value, final Duration ttl)
     {
-        connection.acquireLock();
+        connection.lock.acquire();
         try
         {
             final Batch batch = switch (kind)
@@ -252,7 +252,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 
@@ -281,14 +281,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long add(final byte[] key, final long addend)
     {
-        connection.acquireLock();
+        connection.lock.acquire();
         try
         {
             return requireDone(connection.awaitResponse(connection.submit(singleWrite.clear().add(key, addend), 0))).sum();
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 
@@ -465,23 +465,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long submit(final Batch batch)
     {
-        acquireLockToSubmit();
+        connection.lock.acquireToSubmit();
         try
         {
             return connection.isFull() ? TRY_LATER : connection.submitWithoutWaiting(batch);
         }
         finally
         {
-            connection.lock.unlock();
-        }
-    }
-
-    /** A pending interrupt fails the call only if the call has to wait. */
-    private void acquireLockToSubmit()
-    {
-        if (!Interrupts.isPending() || !connection.lock.tryLock())
-        {
-            connection.acquireLock();
+            connection.lock.release();
         }
     }
 
@@ -497,14 +488,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long submitGet(final byte[] key)
     {
-        acquireLockToSubmit();
+        connection.lock.acquireToSubmit();
         try
         {
             return connection.submitGet(Keys.checked(key));
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 
@@ -565,14 +556,14 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int inFlight()
     {
-        connection.lock.lock();
+        connection.lock.acquireUninterruptibly();
         try
         {
             return connection.inFlight();
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 
@@ -670,7 +661,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Map<String, CopyStatus> status()
     {
-        return connection.withLock(connection::status);
+        return connection.withLock(new ReplicaSurvey(connection)::status);
     }
 
     /**
@@ -681,7 +672,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Map<String, ReplicaStatistics> statistics()
     {
-        return connection.withLock(connection::statistics);
+        return connection.withLock(new ReplicaSurvey(connection)::statistics);
     }
 
     /**

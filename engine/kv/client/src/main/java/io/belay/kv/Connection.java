@@ -10,14 +10,8 @@ import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 
 import java.security.SecureRandom;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -37,22 +31,19 @@ final class Connection implements AutoCloseable
     private static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     /** Longer than the two consecutive waits for a node that a call may be in, which a close cannot interrupt. */
     private static final long CLOSE_TIMEOUT_NS = 2 * NODE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
-    private static final long STATUS_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int RESEND_BYTES = 4 << 20;
     private static final String CLOSED = "this store is closed";
 
     final ClientCycle cycle;
     final PageReader pageReader;
     final FailureMessages failures;
-    /** Held during each call, and while its page or response is being read. Fair, so that a busy thread cannot starve others. */
-    final ReentrantLock lock = new ReentrantLock(true);
+    /** Held during each call, and while its page or response is being read. */
+    final CallLock lock;
     private final BelayStore.Context context;
     private final AeronDialer dialer;
     private final ReplicaSelector replicas;
     private final ClientShardLog log;
     private final PendingCommands pendingCommands;
-    /** The number of calls that wait for the lock and have work to do. A thread that only waits for messages makes way. */
-    private final AtomicInteger blockedCalls = new AtomicInteger();
     private final Answer awaited = new Answer();
     private final LongPredicate isWritable;
     private final LongPredicate hasPage;
@@ -61,7 +52,6 @@ final class Connection implements AutoCloseable
     private final LongPredicate mayEndBriefWait = this::mayEndBriefWait;
     private final BooleanSupplier hasDelivered = this::hasDelivered;
     private BooleanSupplier briefCondition;
-    private volatile boolean isWaitingBriefly;
     private long awaitedTicket;
     private int deliveredCount;
     private boolean hasChanges;
@@ -74,6 +64,7 @@ final class Connection implements AutoCloseable
     {
         this.context = context;
         dialer = new AeronDialer(context);
+        lock = new CallLock(dialer::wake);
         replicas = new ReplicaSelector(context.store, context.copy, context.addresses, dialer,
             1 + (new SecureRandom().nextLong() >>> 2));
         log = new ClientShardLog(this::target, Runnable::run);
@@ -85,63 +76,16 @@ final class Connection implements AutoCloseable
         failures = new FailureMessages(context, cycle, log);
     }
 
-    /** Acquires {@link #lock}, or throws if the thread is interrupted. */
-    void acquireLock()
-    {
-        if (tryAcquireLock(0))
-        {
-            return;
-        }
-
-        blockedCalls.incrementAndGet();
-        try
-        {
-            if (isWaitingBriefly)
-            {
-                dialer.wake();
-            }
-
-            acquireLockToWait();
-        }
-        finally
-        {
-            blockedCalls.decrementAndGet();
-        }
-    }
-
-    /** Like {@link #acquireLock}, for a thread that will only wait for messages. It does not disturb another such thread. */
-    void acquireLockToWait()
-    {
-        if (!tryAcquireLock(Long.MAX_VALUE))
-        {
-            throw StoreException.interrupted(null);
-        }
-    }
-
-    private boolean tryAcquireLock(final long timeoutNs)
-    {
-        try
-        {
-            return lock.tryLock(timeoutNs, TimeUnit.NANOSECONDS);
-        }
-        catch (final InterruptedException ex)
-        {
-            Thread.currentThread().interrupt();
-
-            return false;
-        }
-    }
-
     <T> T withLock(final Supplier<T> work)
     {
-        acquireLock();
+        lock.acquire();
         try
         {
             return work.get();
         }
         finally
         {
-            lock.unlock();
+            lock.release();
         }
     }
 
@@ -200,17 +144,17 @@ final class Connection implements AutoCloseable
         }
     }
 
-    /**
-     * Runs the duty cycle until the condition is met, and returns false if the timeout expires first.
-     *
-     * @param probeAfterNs how long to wait before probing the replicas.
-     */
     private boolean await(final LongPredicate condition, final long probeAfterNs)
     {
         return await(condition, probeAfterNs, context.timeoutNs);
     }
 
-    private boolean await(final LongPredicate condition, final long probeAfterNs, final long timeoutNs)
+    /**
+     * Runs the duty cycle until the condition is met, and returns false if the timeout expires first.
+     *
+     * @param probeAfterNs how long to wait before probing the replicas.
+     */
+    boolean await(final LongPredicate condition, final long probeAfterNs, final long timeoutNs)
     {
         final long startNs = System.nanoTime();
         try
@@ -279,11 +223,13 @@ final class Connection implements AutoCloseable
     {
         final long startNs = System.nanoTime();
         final boolean wasOpen = !isClosing;
+        boolean isFirstRound = true;
         int count;
         long remainingNs = timeoutNs;
         do
         {
-            count = awaitResponsesOnce(remainingNs, wasOpen);
+            count = awaitResponsesOnce(remainingNs, wasOpen, isFirstRound);
+            isFirstRound = false;
             remainingNs = timeoutNs - (System.nanoTime() - startNs);
         }
         while (0 == count && remainingNs > 0 && null == closeReason && !isClosing && !Interrupts.isPending());
@@ -292,9 +238,9 @@ final class Connection implements AutoCloseable
     }
 
     /** Returns the number of responses delivered, or -1 if there was none but a watch has changes. */
-    private int awaitResponsesOnce(final long timeoutNs, final boolean wasOpen)
+    private int awaitResponsesOnce(final long timeoutNs, final boolean wasOpen, final boolean isFirstRound)
     {
-        if (Interrupts.isPending() ? !lock.tryLock() : !tryAcquireLock(Long.MAX_VALUE))
+        if (!lock.tryAcquireToWait(isFirstRound))
         {
             return 0;
         }
@@ -314,7 +260,7 @@ final class Connection implements AutoCloseable
         }
         finally
         {
-            lock.unlock();
+            lock.release();
         }
     }
 
@@ -327,6 +273,7 @@ final class Connection implements AutoCloseable
     void onChanges()
     {
         hasChanges = true;
+        lock.onDelivery();
     }
 
     /**
@@ -337,20 +284,20 @@ final class Connection implements AutoCloseable
     {
         requireUsable();
         briefCondition = condition;
-        isWaitingBriefly = true;
+        lock.setWaiting(true);
         try
         {
             await(mayEndBriefWait, Long.MAX_VALUE, Math.min(timeoutNs, SLEEP_NS_MAX));
         }
         finally
         {
-            isWaitingBriefly = false;
+            lock.setWaiting(false);
         }
     }
 
     private boolean mayEndBriefWait(final long nowNs)
     {
-        return briefCondition.getAsBoolean() || blockedCalls.get() > 0;
+        return briefCondition.getAsBoolean() || lock.isWanted();
     }
 
     /** Sends the read requests that are queued. */
@@ -566,6 +513,7 @@ final class Connection implements AutoCloseable
         else
         {
             deliveredCount++;
+            lock.onDelivery();
             context.answerHandler.accept(answer);
         }
     }
@@ -573,55 +521,6 @@ final class Connection implements AutoCloseable
     int inFlight()
     {
         return pendingCommands.count() + cycle.pendingGets.count();
-    }
-
-    /** Returns the status of each replica by node name or address, with null for a replica that does not respond. */
-    Map<String, CopyStatus> status()
-    {
-        for (int round = 0; round < 2; round++) // The first round may discover further replicas.
-        {
-            final int known = replicas.connections().size();
-            replicas.probe(System.nanoTime());
-            if (0 == round || known != replicas.connections().size())
-            {
-                await((nowNs) -> replicas.connections().stream().noneMatch(StoreReplicaConnection::isStatusPending),
-                    Long.MAX_VALUE, STATUS_NS);
-            }
-        }
-
-        return byNode(StoreReplicaConnection::status);
-    }
-
-    /** Like {@link #status}, with the statistics. */
-    Map<String, ReplicaStatistics> statistics()
-    {
-        status(); // A replica sends statistics only to a client that has a session.
-        final List<StoreReplicaConnection> responding =
-            replicas.connections().stream().filter((replica) -> !replica.isStatusPending()).toList();
-        responding.forEach((replica) -> replica.requestStatistics(System.nanoTime()));
-        await((nowNs) -> responding.stream().allMatch(StoreReplicaConnection::hasStatistics), Long.MAX_VALUE, STATUS_NS);
-
-        return byNode(StoreReplicaConnection::statistics);
-    }
-
-    /** Returns the names of all nodes of the cluster, as a replica has reported them. */
-    List<String> nodeNames()
-    {
-        return replicas.nodes().stream().map(NodeAddresses::node).toList();
-    }
-
-    private <T> Map<String, T> byNode(final Function<StoreReplicaConnection, T> report)
-    {
-        final Map<String, T> all = new TreeMap<>();
-        for (final StoreReplicaConnection replica : replicas.connections())
-        {
-            final String name = null != replica.status() ? replica.status().node() : replicas.nodes().stream()
-                .filter((node) -> replica.nodeOrAddress.equals(node.store())).map(NodeAddresses::node).findFirst()
-                .orElse(replica.nodeOrAddress);
-            all.put(name, replica.isAlive(System.nanoTime()) ? report.apply(replica) : all.get(name));
-        }
-
-        return all;
     }
 
     /** Creates the exception for a response whose result is not DONE. */
@@ -640,14 +539,14 @@ final class Connection implements AutoCloseable
                 (isClosing ? CLOSED : "the thread was interrupted"), answer.command(), null);
         }
 
-        lock.lock(); // Not interruptible, because an interrupt must not replace the command's result.
+        lock.acquireUninterruptibly(); // An interrupt must not replace the command's result.
         try
         {
             return failures.of(answer, closeReason);
         }
         finally
         {
-            lock.unlock();
+            lock.release();
         }
     }
 
@@ -663,7 +562,7 @@ final class Connection implements AutoCloseable
         boolean wasInterrupted = Thread.interrupted();
         try
         {
-            while (!tryAcquireLock(CLOSE_TIMEOUT_NS))
+            while (!lock.tryAcquire(CLOSE_TIMEOUT_NS))
             {
                 if (!Thread.interrupted())
                 {
@@ -699,7 +598,7 @@ final class Connection implements AutoCloseable
         finally
         {
             CloseHelper.quietCloseAll(log, replicas, dialer);
-            lock.unlock();
+            lock.release();
         }
     }
 }

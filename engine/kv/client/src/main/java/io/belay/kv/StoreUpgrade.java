@@ -18,10 +18,11 @@ final class StoreUpgrade
     /** Implements {@link BelayStore#upgrade}. The caller holds the connection's lock. */
     static Answer run(final Connection connection, final Set<String> nodesWithoutReplica)
     {
-        final Map<String, ReplicaStatistics> replicas = connection.statistics();
+        final ReplicaSurvey survey = new ReplicaSurvey(connection);
+        final Map<String, ReplicaStatistics> replicas = survey.statistics();
         if (!connection.cycle.replicas.isUpgraded())
         {
-            check(connection.nodeNames(), replicas, nodesWithoutReplica);
+            check(survey.nodeNames(), replicas, nodesWithoutReplica);
         }
 
         return connection.awaitResponse(connection.submitUpgrade()).copy();

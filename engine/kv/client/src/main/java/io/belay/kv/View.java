@@ -133,7 +133,7 @@ public final class View extends Reads
      */
     public int get(final byte[] key, final MutableDirectBuffer target)
     {
-        connection.acquireLock();
+        connection.lock.acquire();
         try
         {
             fetchPage(ReadKind.GET, Keys.checked(key), NONE, 1, false);
@@ -149,7 +149,7 @@ public final class View extends Reads
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 
@@ -279,7 +279,7 @@ public final class View extends Reads
 
     private void releaseScanPin()
     {
-        connection.lock.lock();
+        connection.lock.acquireUninterruptibly();
         try
         {
             scanPin.closeInBackground();
@@ -287,7 +287,7 @@ public final class View extends Reads
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 

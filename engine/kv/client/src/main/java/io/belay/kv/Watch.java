@@ -3,6 +3,7 @@ package io.belay.kv;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.support.thread.Interrupts;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -91,11 +92,13 @@ public final class Watch implements AutoCloseable
     public List<Change> poll(final long waitNs)
     {
         final long startNs = System.nanoTime();
+        boolean isFirstRound = true;
         List<Change> changes;
         long remainingNs = waitNs;
         do
         {
-            changes = pollOnce(remainingNs);
+            changes = pollOnce(remainingNs, isFirstRound);
+            isFirstRound = false;
             remainingNs = waitNs - (System.nanoTime() - startNs);
         }
         while (changes.isEmpty() && remainingNs > 0);
@@ -103,9 +106,13 @@ public final class Watch implements AutoCloseable
         return changes.isEmpty() ? new ArrayList<>(0) : changes;
     }
 
-    private List<Change> pollOnce(final long remainingNs)
+    private List<Change> pollOnce(final long remainingNs, final boolean isFirstRound)
     {
-        connection.acquireLockToWait();
+        if (Interrupts.isPending() || !connection.lock.tryAcquireToWait(isFirstRound))
+        {
+            throw StoreException.interrupted(null);
+        }
+
         try
         {
             connection.awaitBriefly(isReady, remainingNs);
@@ -125,7 +132,7 @@ public final class Watch implements AutoCloseable
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 
@@ -227,7 +234,7 @@ public final class Watch implements AutoCloseable
     @Override
     public void close()
     {
-        connection.lock.lock();
+        connection.lock.acquireUninterruptibly();
         try
         {
             connection.cycle.watchCount -= isClosed ? 0 : 1;
@@ -236,7 +243,7 @@ public final class Watch implements AutoCloseable
         }
         finally
         {
-            connection.lock.unlock();
+            connection.lock.release();
         }
     }
 }
