@@ -29,7 +29,7 @@ final class PendingCommand
     int attemptsInDoubt;
     boolean isPending;
     boolean isDue;
-    /** Whether {@link #answer} is known, and the command waits only for the W of its append. */
+    /** Whether {@link #answer} is known, but is held back for the W of this command or of an earlier one. */
     boolean isDecided;
     boolean needsStart;
     boolean wasRefused;
@@ -62,6 +62,12 @@ final class PendingCommand
         isBackground = false;
 
         return this;
+    }
+
+    /** Returns whether the command is applied, but its last append has no outcome yet. Requires a response. */
+    boolean lacksW()
+    {
+        return answer.isDone() && 0 != sequence;
     }
 
     void releaseLargeBuffer()

@@ -304,20 +304,31 @@ final class PendingCommands implements ShardLog.Listener
             slot(firstUntimed).sinceNs = nowNs;
         }
 
-        for (long ticket = oldest; decidedCount > 0 && ticket < next; ticket++)
-        {
-            if (slot(ticket).isPending && slot(ticket).isDecided && nowNs - slot(ticket).decidedNs >= OUTCOME_WAIT_NS)
-            {
-                complete(slot(ticket));
-            }
-        }
-
+        completeDecided(nowNs);
         while (waitedNs(nowNs) - timeoutNs >= graceNs(slot(oldest)))
         {
             fail(slot(oldest), slot(oldest).needsStart ? Result.NO_STORE : Result.NO_OWNER);
         }
 
         send();
+    }
+
+    /** Delivers the responses that were held back, in order, up to the first one that is still waiting for its W. */
+    private void completeDecided(final long nowNs)
+    {
+        for (long ticket = oldest; decidedCount > 0 && ticket < next; ticket++)
+        {
+            final PendingCommand slot = slot(ticket);
+            if (slot.isPending && slot.isDecided)
+            {
+                if (slot.lacksW() && nowNs - slot.decidedNs < OUTCOME_WAIT_NS)
+                {
+                    return;
+                }
+
+                complete(slot);
+            }
+        }
     }
 
     /** Extends the timeout briefly if one more rejection would prove that the command had no effect, which avoids UNKNOWN. */
@@ -376,11 +387,7 @@ final class PendingCommands implements ShardLog.Listener
         slot.sequence = 0;
         slot.txid = txid;
         slot.w = w;
-        if (slot.isDecided)
-        {
-            complete(slot);
-        }
-        else if (txid <= 0)
+        if (txid <= 0 && !slot.isDecided)
         {
             slot.wasRefused |= ShardLog.REFUSED == txid;
             slot.attemptsInDoubt -= ShardLog.REFUSED == txid ? 1 : 0;
@@ -393,7 +400,7 @@ final class PendingCommands implements ShardLog.Listener
         for (long ticket = oldest; ticket < next; ticket++)
         {
             final PendingCommand slot = slot(ticket);
-            if (slot.isPending && 0 != slot.txid && slot.txid <= txid)
+            if (slot.isPending && !slot.isDecided && 0 != slot.txid && slot.txid <= txid)
             {
                 markDue(slot);
             }
@@ -483,9 +490,12 @@ final class PendingCommands implements ShardLog.Listener
         }
     }
 
+    /** A response waits for its W, and behind others that do, so that the handler receives responses in order. */
     private void onDecided(final PendingCommand slot, final long nowNs)
     {
-        if (slot.answer.isDone() && 0 != slot.sequence)
+        dueCount -= slot.isDue ? 1 : 0;
+        slot.isDue = false;
+        if (slot.lacksW() || decidedCount > 0)
         {
             slot.isDecided = true;
             slot.decidedNs = nowNs;
