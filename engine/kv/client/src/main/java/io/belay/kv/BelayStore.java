@@ -432,10 +432,11 @@ public final class BelayStore extends Reads implements AutoCloseable
      * {@linkplain Context#answerHandler answer handler}.
      * <p>
      * Each batch is a separate command. This client's commands take effect in the order of submission, also across a
-     * failover. A command that fails does not stop later ones, and one that is passed to {@link #resend} takes effect after them.
-     * In a store of format 3, a command that has to be sent again may be overtaken.
+     * failover. A command that fails does not stop later ones. If its result is {@link Result#UNKNOWN}, it may still take effect
+     * after them, for example through {@link #resend}. In a store of format 3, a command that is sent again may be overtaken.
      * <p>
-     * This method blocks only while another thread uses the store, and while the client connects to the market's owner.
+     * This method blocks while another thread uses the store, and while the client connects to the market's owner. After half a
+     * second without a response, it also waits for one round trip to the replica, but for no longer than half a second.
      * <pre>{@code
      * BelayStore.Context context = new BelayStore.Context("risk")
      *     .answerHandler((answer) -> System.out.println(answer.ticket() + ": " + answer.result()));
@@ -468,7 +469,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         connection.lock.acquireToSubmit();
         try
         {
-            return connection.isFull() ? TRY_LATER : connection.submitWithoutWaiting(batch);
+            return connection.isFull() ? TRY_LATER : connection.submitPipelined(batch);
         }
         finally
         {

@@ -31,6 +31,8 @@ final class Connection implements AutoCloseable
     private static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     /** Longer than the two consecutive waits for a node that a call may be in, which a close cannot interrupt. */
     private static final long CLOSE_TIMEOUT_NS = 2 * NODE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
+    /** How long a pipelined submission waits for a recent timestamp before its command is queued without one. */
+    private static final long START_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int RESEND_BYTES = 4 << 20;
     private static final String CLOSED = "this store is closed";
 
@@ -380,8 +382,11 @@ final class Connection implements AutoCloseable
         return cycle.submit(batch, start);
     }
 
-    /** Queues a batch and returns its ticket. It waits only for the first connection. The window must not be full. */
-    long submitWithoutWaiting(final Batch batch)
+    /**
+     * Queues a batch and returns its ticket. The window must not be full. A client that was idle first asks for a recent
+     * timestamp, so that a single duty cycle or a close can send the command.
+     */
+    long submitPipelined(final Batch batch)
     {
         if (!cycle.hasLogOpened())
         {
@@ -390,8 +395,14 @@ final class Connection implements AutoCloseable
 
         requireUsable();
         requireSupported(batch);
+        long nowNs = System.nanoTime();
+        if (!replicas.isFresh(nowNs) && !pendingCommands.isStartNeeded())
+        {
+            await(replicas::isFresh, 0, START_TIMEOUT_NS);
+            nowNs = System.nanoTime();
+        }
 
-        return cycle.submitLater(batch, System.nanoTime());
+        return cycle.submitLater(batch, nowNs);
     }
 
     /** Queues a get and returns its ticket, or {@link BelayStore#TRY_LATER}. */
