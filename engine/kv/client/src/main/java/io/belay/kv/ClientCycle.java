@@ -16,6 +16,7 @@ final class ClientCycle implements ReplicaSelector.Listener
 {
     /** A watch may wait for hours, so it checks less often than other calls whether its replica is still the right one. */
     private static final long WATCH_PROBE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     final ReplicaSelector replicas;
     final PendingCommands pendingCommands;
@@ -27,6 +28,8 @@ final class ClientCycle implements ReplicaSelector.Listener
     private final ShardLog log;
     private StoreReplicaConnection lastSelected;
     private boolean hasLogOpened;
+    private long lastCycleNs;
+    private long runningNs;
 
     ClientCycle(final ReplicaSelector replicas, final ShardLog log, final long timeoutNs, final Consumer<Answer> responseHandler)
     {
@@ -41,6 +44,8 @@ final class ClientCycle implements ReplicaSelector.Listener
     /** Returns the number of messages received from replicas. */
     int doWork(final long nowNs)
     {
+        runningNs += Math.max(0, Math.min(PAUSE_NS_MAX, nowNs - lastCycleNs));
+        lastCycleNs = nowNs;
         pendingCommands.pollOutcomes();
         final int count = replicas.poll(this, nowNs);
         lastSelected = null == replicas.selected() ? lastSelected : replicas.selected();
@@ -66,6 +71,12 @@ final class ClientCycle implements ReplicaSelector.Listener
         replicas.sendHellos();
 
         return count;
+    }
+
+    /** Returns a clock that leaves out long pauses between duty cycles, during which no response could be received. */
+    long runningNs()
+    {
+        return runningNs;
     }
 
     /**

@@ -305,7 +305,14 @@ final class Connection implements AutoCloseable
     /** Sends the read requests that are queued. */
     void sendRequests()
     {
-        cycle.readRequests.doWork(System.nanoTime());
+        try
+        {
+            cycle.readRequests.doWork(System.nanoTime());
+        }
+        catch (final TransportException ignore)
+        {
+            // The next wait reports the loss of the driver. The caller must still return the changes that it has taken.
+        }
     }
 
     long timeoutNs()

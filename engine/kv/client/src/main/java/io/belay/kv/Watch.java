@@ -31,6 +31,10 @@ import java.util.function.BooleanSupplier;
  * The client fetches one page of changes ahead, and the replica buffers nothing. A watch that is not polled therefore costs no
  * memory, but fails with {@link Result#COMPACTED} once compaction has removed a change after its position.
  * <p>
+ * Like {@link BelayStore#applied}, a watch sees what its replica has applied. If that replica is cut off from the market's owner
+ * and the client can reach no other, polls return nothing. To tell that from a quiet range, make a linearizable read from time
+ * to time: {@code store.current().timestamp()} fails with {@link Result#NO_OWNER} at such a replica.
+ * <p>
  * One thread at a time may poll a watch. Other threads can use the store meanwhile, and any thread may close the watch.
  */
 public final class Watch implements AutoCloseable
@@ -85,8 +89,8 @@ public final class Watch implements AutoCloseable
      * @return the changes in commit order; empty if there was none in time. The list belongs to the caller.
      * @throws StoreException with {@link Result#COMPACTED} if changes after {@link #timestamp} are no longer retained, so that
      *         the range must be read again; with {@link Result#FUTURE} if that timestamp is more than 5 s ahead; and with
-     *         {@link Result#NO_STORE} if no replica has responded within {@link BelayStore.Context#timeoutNs}. After that, or
-     *         after {@link Result#INTERRUPTED}, the watch can be polled again and has missed nothing.
+     *         {@link Result#NO_DRIVER}. These three end the watch. After any other result it can be polled again and has missed
+     *         nothing: {@link Result#NO_STORE} means that no replica has responded within {@link BelayStore.Context#timeoutNs}.
      * @throws IllegalStateException if the watch or the store is closed.
      */
     public List<Change> poll(final long waitNs)
@@ -143,7 +147,7 @@ public final class Watch implements AutoCloseable
 
     private void checkForSilence()
     {
-        final long nowNs = System.nanoTime();
+        final long nowNs = connection.cycle.runningNs();
         if (hasResponded)
         {
             hasResponded = false;
