@@ -432,7 +432,7 @@ final class Connection implements AutoCloseable
         return pendingCommands.addPin(pinId, timestamp, durationMs, false);
     }
 
-    /** Appends a KvPin without waiting for its result, unless that would have to wait for a node. Returns whether it did. */
+    /** Appends a KvPin without waiting for its result, if the client uses the owner's replica. Returns whether it did. */
     boolean trySendPin(final long pinId, final long timestamp, final long durationMs)
     {
         final StoreReplicaConnection replica = replicas.selected();

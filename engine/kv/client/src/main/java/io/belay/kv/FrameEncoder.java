@@ -23,6 +23,7 @@ final class FrameEncoder
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvCommandEncoder command = new KvCommandEncoder();
     private final KvTransactionEncoder transaction = new KvTransactionEncoder();
+    private final KvPinEncoder pin = new KvPinEncoder();
 
     FrameEncoder(final long session)
     {
@@ -88,7 +89,7 @@ final class FrameEncoder
 
     void encodePin(final PendingCommand slot, final long pinId, final long timestamp, final long durationMs)
     {
-        slot.length = new KvPinEncoder().wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket).pin(pinId)
+        slot.length = pin.wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket).pin(pinId)
             .timestamp(timestamp).durationMs(durationMs).limit();
     }
 

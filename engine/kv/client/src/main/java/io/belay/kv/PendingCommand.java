@@ -42,6 +42,8 @@ final class PendingCommand
     boolean isBatchable;
     /** Whether the client has sent the frame of its own accord, so that the application gets no response. */
     boolean isBackground;
+    /** The pin of a background frame. */
+    long pinId;
 
     /** Prepares the slot for a new frame. */
     PendingCommand reset(final long newTicket)

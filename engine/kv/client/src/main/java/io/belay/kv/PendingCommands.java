@@ -145,12 +145,25 @@ final class PendingCommands implements ShardLog.Listener
         return enqueue(slot);
     }
 
-    /** @param durationMs 0 to release the pin. */
+    /**
+     * Drops the pin's earlier background frames, because a retry of one would set the pin again after its release.
+     *
+     * @param durationMs 0 to release the pin.
+     */
     long addPin(final long pinId, final long timestamp, final long durationMs, final boolean isBackground)
     {
+        for (long ticket = oldest; backgroundCount > 0 && ticket < next; ticket++)
+        {
+            if (slot(ticket).isPending && slot(ticket).isBackground && pinId == slot(ticket).pinId)
+            {
+                cancel(ticket, Result.NO_OWNER);
+            }
+        }
+
         final PendingCommand slot = nextSlot();
         encoder.encodePin(slot, pinId, timestamp, durationMs);
         slot.isBackground = isBackground;
+        slot.pinId = pinId;
 
         return enqueue(slot);
     }

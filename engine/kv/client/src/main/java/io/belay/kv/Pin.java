@@ -1,6 +1,7 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.StoreFormat;
+import io.belay.support.thread.Interrupts;
 
 import java.util.concurrent.TimeUnit;
 
@@ -25,7 +26,8 @@ public final class Pin implements AutoCloseable
     private final long id;
     private final long timestamp;
     private final long durationMs;
-    private long renewedNs;
+    private long renewalDueNs;
+    private boolean wasSent;
     private boolean isClosed;
 
     /** Does not set the pin yet. The caller holds the connection's lock. */
@@ -35,7 +37,7 @@ public final class Pin implements AutoCloseable
         this.timestamp = timestamp;
         this.durationMs = durationMs;
         id = connection.nextPinId();
-        renewedNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(durationMs);
+        renewalDueNs = System.nanoTime();
     }
 
     /**
@@ -64,6 +66,7 @@ public final class Pin implements AutoCloseable
         }
 
         final long startNs = System.nanoTime();
+        wasSent = true;
         final Answer answer = connection.call(() -> connection.submitPin(id, timestamp, durationMs));
         if (Result.COMPACTED == answer.result() || Result.TOO_LARGE == answer.result())
         {
@@ -77,31 +80,58 @@ public final class Pin implements AutoCloseable
             throw connection.toException(answer);
         }
 
-        renewedNs = startNs;
+        renewalDueNs = startNs + renewalIntervalNs();
     }
 
-    /** Renews the pin without waiting, once a third of its duration has passed. The caller holds the connection's lock. */
+    private long renewalIntervalNs()
+    {
+        return TimeUnit.MILLISECONDS.toNanos(durationMs) / 3;
+    }
+
+    /**
+     * Renews the pin without waiting, once a third of its duration has passed. A failed attempt is not repeated at once, because
+     * each can block while it looks for a node. The caller holds the connection's lock.
+     */
     void renewIfDue()
     {
-        final long nowNs = System.nanoTime();
-        if (!isClosed && nowNs - renewedNs >= TimeUnit.MILLISECONDS.toNanos(durationMs) / 3 &&
-            connection.trySendPin(id, timestamp, durationMs))
+        if (!isClosed && System.nanoTime() - renewalDueNs >= 0)
         {
-            renewedNs = nowNs;
+            final boolean isSent = connection.trySendPin(id, timestamp, durationMs);
+            wasSent |= isSent;
+            renewalDueNs = System.nanoTime() + (isSent ? renewalIntervalNs() : renewalIntervalNs() / 2);
         }
     }
 
-    /** Releases the pin without waiting. The caller holds the connection's lock. */
+    /** Releases the pin without waiting for the result. */
     void closeInBackground()
     {
         isClosed = true;
-        connection.trySendPin(id, timestamp, 0);
+        connection.lock.acquireUninterruptibly();
+        try
+        {
+            if (wasSent)
+            {
+                connection.trySendPin(id, timestamp, 0);
+            }
+        }
+        finally
+        {
+            connection.lock.release();
+        }
     }
 
-    /** Releases the pin, and blocks until that is durable. If the store cannot be reached, the pin just expires. Idempotent. */
+    /**
+     * Releases the pin, and blocks until that is durable, unless the thread is interrupted. If the store cannot be reached, the
+     * pin just expires. Idempotent.
+     */
     @Override
     public void close()
     {
+        if (!isClosed && Interrupts.isPending())
+        {
+            closeInBackground();
+        }
+
         if (isClosed)
         {
             return;

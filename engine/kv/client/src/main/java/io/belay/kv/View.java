@@ -272,22 +272,9 @@ public final class View extends Reads
         {
             if (isOutermost && null != scanPin)
             {
-                releaseScanPin();
+                scanPin.closeInBackground();
+                scanPin = null;
             }
-        }
-    }
-
-    private void releaseScanPin()
-    {
-        connection.lock.acquireUninterruptibly();
-        try
-        {
-            scanPin.closeInBackground();
-            scanPin = null;
-        }
-        finally
-        {
-            connection.lock.release();
         }
     }
 
