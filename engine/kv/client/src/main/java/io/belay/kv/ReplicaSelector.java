@@ -136,7 +136,7 @@ final class ReplicaSelector implements AutoCloseable
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
         final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
-        if (KvAnswerDecoder.TEMPLATE_ID == template)
+        if (KvAnswerDecoder.TEMPLATE_ID == template && !isOutdated(polled))
         {
             observeTimestamp(answer.wrapAndApplyHeader(buffer, offset, header).timestamp());
             timestampReceivedNs = nowNs;
@@ -156,7 +156,7 @@ final class ReplicaSelector implements AutoCloseable
         {
             polled.onStatistics(ReplicaStatistics.of(new KvStatisticsDecoder().wrapAndApplyHeader(buffer, offset, header)));
         }
-        else if (KvPageDecoder.TEMPLATE_ID == template)
+        else if (KvPageDecoder.TEMPLATE_ID == template && !isOutdated(polled))
         {
             listener.onPage(buffer, offset, length);
         }
