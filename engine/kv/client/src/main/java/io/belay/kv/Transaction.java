@@ -265,16 +265,27 @@ public final class Transaction extends Reads
     /** Returns a key's item after its adds. If it is not a number, it is returned as it is, and the commit will fail. */
     private Item applyAdds(final byte[] key, final Item before)
     {
+        final String text = null == before ? "0" : before.text();
+        if (!isNumber(text))
+        {
+            return before.copy();
+        }
+
+        onWritten(key, Long.toString(Long.parseLong(text) + added.get(key)).getBytes(UTF_8));
+
+        return written.get(key).copy();
+    }
+
+    /** Accepts only what the store does, which excludes a plus sign, leading zeros and the digits of other scripts. */
+    private static boolean isNumber(final String text)
+    {
         try
         {
-            final long sum = (null == before ? 0 : Long.parseLong(before.text())) + added.get(key);
-            onWritten(key, Long.toString(sum).getBytes(UTF_8));
-
-            return written.get(key).copy();
+            return Long.toString(Long.parseLong(text)).equals(text);
         }
         catch (final NumberFormatException ex)
         {
-            return before.copy();
+            return false;
         }
     }
 
