@@ -1,0 +1,228 @@
+package io.belay.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.kv.wire.ShardLog;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvCode;
+import io.belay.sbe.kv.KvHelloDecoder;
+import io.belay.sbe.kv.KvPageEncoder;
+import io.belay.sbe.kv.KvReadDecoder;
+import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvStateEncoder;
+import io.belay.sbe.kv.KvStatusEncoder;
+import io.belay.sbe.kv.KvWatchDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.transport.InboundStream;
+import io.belay.transport.MemoryStreams;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.SourceListener;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A {@link ClientCycle} with two replicas that answer hellos and record reads, and a log that commits nothing. */
+final class StubStore implements ReplicaSelector.Dialer, ShardLog
+{
+    static final long TIMEOUT_MS = 10_000;
+    static final long CLOCK = 100;
+
+    private final MemoryStreams streams = new MemoryStreams();
+    final Replica alpha = new Replica("alpha", true);
+    final Replica beta = new Replica("beta", false);
+    final List<Answer> answers = new ArrayList<>();
+    final ClientCycle cycle = new ClientCycle(new ReplicaSelector("stock", null, List.of(), this, 7), this,
+        TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), (answer) -> answers.add(answer.copy()));
+    private long nowNs;
+    private long lastSequence;
+
+    /** A KvRead, or a KvWatch if the mode is null. */
+    record Request(long ticket, ReadMode mode, long timestamp, long valueOffset, String key)
+    {
+    }
+
+    final class Replica
+    {
+        final List<Request> requests = new ArrayList<>();
+        boolean isOwner;
+        boolean isStopped;
+        /** Whether the replica is of release 4599dc31, which sends no KvReplicaInfo. */
+        boolean isOld;
+        int format = StoreFormat.OLDEST;
+        long instance = 1;
+        private final String node;
+        private final InboundStream in;
+        private final OutboundStream out;
+        private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+        private Replica(final String node, final boolean isOwner)
+        {
+            this.node = node;
+            this.isOwner = isOwner;
+            in = streams.inbound(node, 1, SourceListener.NONE);
+            out = streams.outbound(node, 2);
+        }
+
+        private void poll()
+        {
+            in.poll((message, offset, length, sourceId) -> onMessage(message, offset), isStopped ? 0 : Integer.MAX_VALUE);
+        }
+
+        private boolean onMessage(final DirectBuffer message, final int offset)
+        {
+            final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+            if (KvHelloDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
+            {
+                sendStatus();
+            }
+            else if (KvWatchDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
+            {
+                final KvWatchDecoder watch = new KvWatchDecoder().wrapAndApplyHeader(message, offset, headerDecoder);
+                requests.add(new Request(watch.ticket(), null, watch.timestamp(), 0, ""));
+            }
+            else
+            {
+                final KvReadDecoder read = new KvReadDecoder().wrapAndApplyHeader(message, offset, headerDecoder);
+                final byte[] key = new byte[read.fromLength()];
+                read.getFrom(key, 0, key.length);
+                requests.add(
+                    new Request(read.ticket(), read.mode(), read.timestamp(), read.valueOffset(), new String(key, UTF_8)));
+            }
+
+            return true;
+        }
+
+        private void sendStatus()
+        {
+            if (!isOld)
+            {
+                send(new KvReplicaInfoEncoder().wrapAndApplyHeader(buffer, 0, header).instance(instance).now(CLOCK)
+                    .format((short)format).newestFormat((short)StoreFormat.NEWEST).limit());
+            }
+
+            final KvStateEncoder state =
+                new KvStateEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, header).epoch(1).txid(1).clock(CLOCK);
+            send(new KvStatusEncoder().wrapAndApplyHeader(buffer, 0, header).owner(isOwner ? BooleanType.T : BooleanType.F)
+                .ready(BooleanType.T).putState(state.buffer(), 0, state.limit()).node(node).market("stock").trouble("").nodes("")
+                .limit());
+        }
+
+        /** Sends a page without items. */
+        void respond(final Request request, final KvCode code)
+        {
+            final KvPageEncoder page = page(request, code);
+            page.itemsCount(0);
+            send(page.putBytes(new byte[0], 0, 0).putResume(new byte[0], 0, 0).limit());
+        }
+
+        /** Sends a page with a part of the value of the requested key. */
+        void respond(final Request request, final String part, final int valueLength)
+        {
+            final KvPageEncoder page = page(request, KvCode.DONE);
+            page.itemsCount(1).next().timestamp(CLOCK).expiry(Long.MAX_VALUE).valueLength(valueLength).partLength(part.length())
+                .keyLength(request.key.length());
+            final byte[] bytes = (request.key + part).getBytes(UTF_8);
+            send(page.putBytes(bytes, 0, bytes.length).putResume(bytes, 0, 0).limit());
+        }
+
+        private KvPageEncoder page(final Request request, final KvCode code)
+        {
+            return new KvPageEncoder().wrapAndApplyHeader(buffer, 0, header).ticket(request.ticket).timestamp(CLOCK + 1)
+                .code(code);
+        }
+
+        private void send(final int length)
+        {
+            assertTrue(out.offer(buffer, 0, length));
+        }
+
+        List<String> keys()
+        {
+            return requests.stream().map(Request::key).toList();
+        }
+    }
+
+    /** Asks both replicas for their status, and returns the node of the selected one, or null. */
+    String probe()
+    {
+        cycle.replicas.probe(nowNs);
+        run(0);
+
+        return null == cycle.replicas.selected() ? null : cycle.replicas.selected().status().node();
+    }
+
+    /** Advances the time, and then delivers all messages. */
+    void run(final long ms)
+    {
+        nowNs += TimeUnit.MILLISECONDS.toNanos(ms);
+        for (int i = 0; i < 4; i++)
+        {
+            cycle.doWork(nowNs);
+            alpha.poll();
+            beta.poll();
+        }
+    }
+
+    @Override
+    public List<String> localNodes()
+    {
+        return List.of("alpha", "beta");
+    }
+
+    @Override
+    public boolean isRemote()
+    {
+        return false;
+    }
+
+    @Override
+    public StoreReplicaConnection dial(final String node, final boolean isLocal)
+    {
+        return new StoreReplicaConnection(node, streams.outbound(node, 1), streams.inbound(node, 2, SourceListener.NONE), 2, "");
+    }
+
+    @Override
+    public String describeSearch()
+    {
+        return "";
+    }
+
+    @Override
+    public boolean open()
+    {
+        return true;
+    }
+
+    @Override
+    public long append(final DirectBuffer buffer, final int length)
+    {
+        return ++lastSequence;
+    }
+
+    @Override
+    public void poll(final Listener listener)
+    {
+        // No append has an outcome.
+    }
+
+    @Override
+    public int lengthMax()
+    {
+        return 1024;
+    }
+
+    @Override
+    public String lastError()
+    {
+        return "";
+    }
+}
