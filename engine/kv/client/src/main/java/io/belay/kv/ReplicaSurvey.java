@@ -35,7 +35,7 @@ final class ReplicaSurvey
     {
         probeAll(); // A replica sends statistics only to a client that has a session.
         final List<StoreReplicaConnection> responding =
-            replicas.connections().stream().filter((replica) -> !replica.isStatusPending()).toList();
+            replicas.connections().stream().filter((replica) -> replica.isAlive(System.nanoTime())).toList();
         responding.forEach((replica) -> replica.requestStatistics(System.nanoTime()));
         connection.await(
             (nowNs) -> responding.stream().allMatch(StoreReplicaConnection::hasStatistics), Long.MAX_VALUE, TIMEOUT_NS);
