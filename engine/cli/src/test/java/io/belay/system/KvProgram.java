@@ -6,12 +6,13 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 import com.sun.management.ThreadMXBean;
+import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.View;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A user's program, in a process of its own: says how much its best round of puts and of reads has allocated. */
+/** A user's program, in a process of its own: says how much its best round of each kind of call has allocated. */
 public final class KvProgram
 {
     private static final int ROUNDS = 600;
@@ -35,10 +36,21 @@ public final class KvProgram
             final byte[] key = "program".getBytes(UTF_8);
             final byte[] value = new byte[100];
             final UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
+            final byte[] counter = "counter of program".getBytes(UTF_8);
+            final Batch batch = new Batch();
             final View view = store.applied();
 
             System.out.println("put " + leastAllocated(() -> store.put(key, value)));
             System.out.println("get " + leastAllocated(() -> view.renew().get(key, buffer)));
+            System.out.println("add " + leastAllocated(() -> store.add(counter, 1)));
+            System.out.println("submit " + leastAllocated(() ->
+            {
+                store.submit(batch.clear().put(key, value));
+                while (store.inFlight() > 0)
+                {
+                    store.await(timeoutNs);
+                }
+            }));
             store.transaction((transaction) -> transaction.put("program", "keys " + transaction.scan(Range.prefix(key)).size()));
             System.out.println(store.get(key));
         }

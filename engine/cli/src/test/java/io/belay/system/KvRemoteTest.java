@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 
 import io.belay.driver.DriverConfig;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
 import io.belay.kv.Result;
+import io.belay.kv.Watch;
 import io.belay.node.Cluster;
 import io.belay.node.Machines;
 import io.belay.transport.Await;
@@ -70,6 +72,7 @@ class KvRemoteTest
             beside.put("a", "1");
             assertEquals("1", machines.opened(BelayStore.connect(on(machines, BETA))).get("a").text());
 
+            final Watch watch = afar.watch(Range.key("a"));
             expect(0, "", Site.belay(
                 "handover", "--aeron-dir", machines.driver(ALPHA), "--node", ALPHA, "--market", STORE, "--to", BETA));
 
@@ -79,6 +82,7 @@ class KvRemoteTest
             }
 
             assertEquals("1++", afar.get("a").text());
+            assertEquals("[PUT a=1+, PUT a=1++]", KvSite.take(watch, 2).toString());
             assertArrayEquals(large, beside.get("large").value());
             Await.until("the copies know their roles", () -> !awaitEqual(afar).isOwner(), afar::status);
             expect(0, "1++", Site.belay(

@@ -13,21 +13,28 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.belay.cli.common.KvSettings;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Change;
 import io.belay.kv.CopyStatus;
 import io.belay.kv.Result;
+import io.belay.kv.Statistic;
 import io.belay.kv.StoreException;
+import io.belay.kv.Watch;
 import io.belay.kv.serve.StoreProcess;
 import io.belay.node.Cluster;
 import io.belay.node.Settings;
@@ -149,6 +156,70 @@ public final class KvSite implements AutoCloseable
         assertEquals(copies.get(ALPHA).usedBytes(), copies.get(BETA).usedBytes(), copies::toString);
 
         return copies.get(ALPHA);
+    }
+
+    /** Returns a statistic of a replica, once the replica reports it. */
+    static long statistic(final BelayStore store, final String node, final Statistic statistic)
+    {
+        final List<Long> values = new ArrayList<>();
+        Await.until(node + " reports " + statistic, () ->
+        {
+            Optional.ofNullable(store.statistics().get(node)).ifPresent((all) -> all.get(statistic).ifPresent(values::add));
+
+            return !values.isEmpty();
+        });
+
+        return values.get(0);
+    }
+
+    /** Polls a watch until it has returned at least a number of changes. */
+    static List<Change> take(final Watch watch, final int count)
+    {
+        final List<Change> changes = new ArrayList<>();
+        while (changes.size() < count)
+        {
+            assertTrue(changes.addAll(watch.poll(TIMEOUT_NS)), () -> "only " + changes.size() + " of " + count + " changes");
+        }
+
+        return changes;
+    }
+
+    /** Repeats a submission while it meets back pressure, and returns its ticket. */
+    static long submit(final BelayStore store, final LongSupplier submission)
+    {
+        long ticket;
+        while (BelayStore.TRY_LATER == (ticket = submission.getAsLong()))
+        {
+            store.await(TIMEOUT_NS);
+        }
+
+        return ticket;
+    }
+
+    static void awaitResponses(final BelayStore store)
+    {
+        while (store.inFlight() > 0)
+        {
+            store.await(TIMEOUT_NS);
+        }
+    }
+
+    /** Runs a call on a new thread, and returns once that thread is inside a method with the given name. */
+    static Thread startAndAwaitMethod(final FutureTask<?> call, final String method)
+    {
+        final Thread thread = new Thread(call);
+        thread.start();
+        Await.until("the thread is in " + method, () -> call.isDone() ||
+            Arrays.stream(thread.getStackTrace()).anyMatch((frame) -> method.equals(frame.getMethodName())));
+
+        return thread;
+    }
+
+    /** Throws a checked exception where none is declared, as code in Kotlin or Scala can. */
+    @SuppressWarnings("unchecked")
+    static <T extends Throwable> void throwUnchecked(final Throwable thrown) throws T
+    {
+        throw (T)thrown;
     }
 
     static byte[] bytes(final String text)

@@ -364,10 +364,7 @@ class KvStoreTest
     private static FutureTask<Integer> awaitForEver(final BelayStore shared)
     {
         final FutureTask<Integer> task = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
-        final Thread thread = new Thread(task);
-        thread.start();
-        Await.until("the thread waits", () -> task.isDone() ||
-            Arrays.stream(thread.getStackTrace()).anyMatch((frame) -> "idle".equals(frame.getMethodName())));
+        KvSite.startAndAwaitMethod(task, "idle");
 
         return task;
     }
@@ -607,7 +604,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldTakeOnlyDeletesWhenFullAndPutsAgainAfterCompaction()
+    void shouldRefuseOnlyGrowthWhenFullAndTakePutsAgainAfterADelete()
     {
         final BelayStore small = kv.connect(SMALL);
         final byte[] value = random(500_000);
@@ -616,16 +613,20 @@ class KvStoreTest
             () -> IntStream.range(0, 40).forEach((i) -> small.put(bytes("key" + i), value)));
         final long keys = awaitEqual(small).keys();
         assertTrue(keys >= 30, () -> keys + " keys");
-        kv.awaitSaid("% full. It rejects puts");
+        kv.awaitSaid("% full. At 100 % it rejects writes");
         Await.until("people are shown it", () -> String.valueOf(small.status()).contains("% full"), small::status);
         assertFails(Result.FULL, "accepts only deletes", () -> small.transaction((writes) -> writes.put(bytes("more"), value)));
 
+        small.put(bytes("key1"), random(499_999));
         assertTrue(small.delete("key0"));
-        assertEquals(keys - 1, small.deletePrefix(new byte[0], null));
-        // A client that switches replicas on a busy machine repeats a step, and the repetition finds nothing to count.
-        assertTrue(kv.connect(kv.context(SMALL).copy(ALPHA)).compact(Long.MAX_VALUE).count() >= keys);
         small.put(bytes("more"), value);
-        assertEquals(1, awaitEqual(small).keys());
+        assertEquals(keys, awaitEqual(small).keys());
+
+        assertEquals(keys, small.deletePrefix(new byte[0], null));
+        // A client that switches replicas on a busy machine repeats a step, and the repetition finds nothing to count.
+        assertTrue(kv.connect(kv.context(SMALL).copy(ALPHA)).compact(Long.MAX_VALUE).count() > 0);
+        final CopyStatus emptied = awaitEqual(small);
+        assertEquals(List.of(0L, 0L), List.of(emptied.keys(), emptied.oldVersions()));
     }
 
     @Test
@@ -656,14 +657,14 @@ class KvStoreTest
     }
 
     @Test
-    void shouldNeedNeitherLmdbNorChronicleAndAllocateNothingForAPutOrARead() throws URISyntaxException
+    void shouldNeedNeitherLmdbNorChronicleAndAllocateNothingForAWriteOrARead() throws URISyntaxException
     {
         try (Child lacking = program("aeron-all"); Child program = program("aeron-all|commons-codec"))
         {
             assertEquals(1, lacking.awaitExit(), lacking::output);
             assertTrue(lacking.output().contains("NoClassDefFoundError"), lacking::output);
             assertEquals(0, program.awaitExit(), program::output);
-            assertEquals("put 0\nget 0\nprogram=keys 1", program.output());
+            assertEquals("put 0\nget 0\nadd 0\nsubmit 0\nprogram=keys 1", program.output());
         }
     }
 

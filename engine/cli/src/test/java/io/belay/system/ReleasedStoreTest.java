@@ -1,0 +1,219 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.node.Cluster.GAMMA;
+import static io.belay.system.KvSite.STORE;
+import static io.belay.system.KvSite.assertFails;
+import static io.belay.system.KvSite.assertRefused;
+import static io.belay.system.KvSite.awaitEqual;
+import static io.belay.system.KvSite.awaitFailure;
+import static io.belay.system.KvSite.awaitResponses;
+import static io.belay.system.KvSite.bytes;
+import static io.belay.system.KvSite.statistic;
+import static io.belay.system.KvSite.take;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import io.belay.kv.Answer;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
+import io.belay.kv.Result;
+import io.belay.kv.Statistic;
+import io.belay.kv.Timestamps;
+import io.belay.kv.Watch;
+import io.belay.transport.Await;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store of release 4599dc31 can be served by either version until it is upgraded, and only by this one afterwards. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+class ReleasedStoreTest
+{
+    private static final Release RELEASE = Release.THIRD;
+    private static final byte[] KEY = bytes("limit/anna");
+
+    private final List<Answer> answers = new ArrayList<>();
+    @TempDir
+    private Path directory;
+    private KvSite kv;
+    private String oldClassPath;
+
+    @BeforeEach
+    void startNodes() throws IOException, URISyntaxException
+    {
+        RELEASE.unpack(ReleaseServices.ARCHIVE, directory);
+        oldClassPath = ReleasePrograms.classPath(RELEASE, directory);
+        kv = ReleaseServices.site(directory);
+        kv.site.startNodes();
+    }
+
+    @AfterEach
+    void stop()
+    {
+        kv.close();
+    }
+
+    private Child serveReleased(final String node)
+    {
+        return Child.belayOn(oldClassPath, "kv", "serve", "--config", kv.cluster.file(node).toString());
+    }
+
+    private BelayStore connect()
+    {
+        return kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
+    }
+
+    /** @param history lines with a timestamp and the content at that time. */
+    private static void assertHistory(final List<String> history, final BelayStore store)
+    {
+        for (final String line : history)
+        {
+            final String[] version = line.split(" ", 2);
+            assertEquals(version[1], ReleaseServices.content(store.at(Long.parseLong(version[0]))));
+        }
+    }
+
+    /** Writes in the ways that format 3 allows, and returns lines for {@link #assertHistory}. */
+    private List<String> write(final BelayStore store)
+    {
+        final List<Long> timestamps = new ArrayList<>();
+        timestamps.add(store.put(KEY, bytes("1"), Duration.ofHours(1)));
+        timestamps.add(store.transaction((transaction) ->
+        {
+            transaction.put("limit/ben", "of " + transaction.scan(Range.prefix("limit/")).size());
+            transaction.delete(KEY);
+        }));
+        answers.clear();
+        store.submit(new Batch().put(KEY, bytes("2")));
+        IntStream.range(0, 3).forEach((i) -> store.submitGet(KEY));
+        awaitResponses(store);
+        timestamps.add(answers.get(0).timestamp());
+
+        assertEquals("[null, limit/anna=2, limit/anna=2, limit/anna=2]", answers.stream().map(Answer::item).toList().toString());
+        assertEquals(List.of("PUT limit/anna=2", "DELETE limit/anna", "PUT limit/anna=1"),
+            KvOperationsTest.history(store.current(), KEY).subList(0, 3));
+
+        return timestamps.stream().map((timestamp) -> timestamp + " " + ReleaseServices.content(store.at(timestamp))).toList();
+    }
+
+    private static void assertFormat3(final BelayStore store)
+    {
+        final long expiry = Timestamps.of(Instant.now().plusSeconds(3600));
+        final String advice = "run 'belay kv upgrade'";
+        assertFails(Result.UNSUPPORTED, advice, () -> store.add(KEY, 1));
+        assertFails(Result.UNSUPPORTED, advice, () -> store.submit(new Batch().putKeepingTtl(KEY, KEY)));
+        assertFails(Result.UNSUPPORTED, advice, () -> store.commit(new Batch().putUntil(KEY, KEY, expiry)));
+        assertFails(Result.UNSUPPORTED, advice, () -> store.transaction((writes) -> writes.expireAt(KEY, expiry)));
+        assertFails(Result.UNSUPPORTED, advice, () -> store.watch(Range.all()));
+        assertFails(Result.UNSUPPORTED, advice, () -> store.current().pin(Duration.ofMinutes(1)));
+        assertEquals(3, store.format());
+    }
+
+    @Test
+    void shouldRollBackUntilTheStoreIsUpgraded()
+    {
+        kv.cluster.with("belay.kv.limits.snapshot.interval", "1s");
+        List.of(ALPHA, BETA).forEach(kv::serve);
+        final BelayStore store = connect();
+        final List<String> history = new ArrayList<>(write(store));
+        assertFormat3(store);
+        final long txid = awaitEqual(store).txid();
+        Await.until("this version has stored a snapshot", () -> store.status().values().stream()
+            .allMatch((replica) -> null != replica && replica.snapshotTxid() >= txid), store::status);
+        List.of(ALPHA, BETA).forEach(kv::stopServing);
+        kv.cluster.with("belay.kv.limits.snapshot.interval", "8784h");
+        IoUtil.delete(kv.folderOf(BETA, STORE).toFile(), false);
+
+        try (Child alpha = serveReleased(ALPHA); Child beta = serveReleased(BETA))
+        {
+            alpha.awaitLine("READY");
+            beta.awaitLine("READY");
+            assertHistory(history, store);
+            history.addAll(write(store));
+            assertFormat3(store);
+            awaitEqual(store);
+            assertTrue(beta.output().contains("snapshot"), beta::output);
+
+            beta.terminate();
+            kv.serve(BETA);
+            history.addAll(write(store));
+            awaitEqual(store);
+            awaitFailure(Result.NO_STORE, "node 'alpha' runs a version without format 4", () -> store.upgrade(Set.of()));
+            assertEquals(3, statistic(store, ALPHA, Statistic.NEWEST_FORMAT));
+            alpha.terminate();
+        }
+
+        kv.serve(ALPHA);
+        awaitEqual(store);
+        assertEquals(1, store.upgrade(Set.of()).count());
+
+        assertEquals(3, store.add(KEY, 1));
+        awaitEqual(store);
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            assertHistory(history, kv.connect(kv.context(STORE).copy(node)));
+            assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")), kv::said);
+        }
+    }
+
+    /** The owner's replica starts last, because it compacts the history once the record is a year old. */
+    @Test
+    void shouldKeepTheHistoryAndOldClientsButLockOutOldReplicasAfterTheUpgrade() throws IOException
+    {
+        IoUtil.delete(kv.folderOf(BETA, STORE).toFile(), false);
+        kv.serve(BETA);
+        final BelayStore store = connect();
+        final BelayStore other = kv.connect(STORE);
+        assertFormat3(other);
+        assertFails(Result.NO_STORE, "no replica responds at node 'alpha'", () -> store.upgrade(Set.of()));
+        assertRefused(IllegalArgumentException.class, "are nodes", () -> store.upgrade(Set.of(GAMMA)));
+
+        assertEquals(1, store.upgrade(Set.of(ALPHA)).count());
+        assertEquals(0, store.upgrade(Set.of()).count());
+
+        assertEquals(4, store.format());
+        assertHistory(RELEASE.lines("store.txt"), store);
+        final Watch watch = other.watch(Range.key("limit/ben"));
+        assertEquals(104, other.add(bytes("limit/ben"), 1));
+        assertEquals("[PUT limit/ben=104]", take(watch, 1).toString());
+        kv.serve(ALPHA);
+        awaitEqual(store);
+
+        store.deletePrefix(new byte[0], null);
+        assertEquals(Files.readString(RELEASE.file("program").resolve("StoreUser.txt")),
+            ReleasePrograms.run(oldClassPath, "StoreUser", kv.cluster.aeronDirectory(), STORE));
+
+        kv.stopServing(BETA);
+        try (Child released = serveReleased(BETA))
+        {
+            assertNotEquals(0, released.awaitExit(), released::output);
+            assertTrue(released.output().contains("snapshot.tmp") && !released.output().contains("READY"), released::output);
+        }
+
+        kv.serve(BETA);
+        awaitEqual(store);
+        assertFalse(Files.exists(kv.folderOf(BETA, STORE + ".aside")), kv::said);
+    }
+}
