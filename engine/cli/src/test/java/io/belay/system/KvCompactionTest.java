@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pins, and what a store's history may and may not cost. All tests share one pair of nodes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
-class KvHistoryTest
+class KvCompactionTest
 {
     private static final String ORDERS = "orders";
     private static final String POSITIONS = "positions";
