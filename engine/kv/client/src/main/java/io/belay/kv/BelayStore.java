@@ -677,6 +677,17 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
+     * Returns the maximum length of an encoded command. Blocks until the client is connected to the market's owner.
+     *
+     * @return the owner's {@code belay.frame.length.max}, in bytes.
+     * @throws StoreException if no replica or no owner is reachable within the timeout.
+     */
+    public int commandLengthMax()
+    {
+        return connection.withLock(connection::commandLengthMax);
+    }
+
+    /**
      * Returns the format of the store, as far as this client knows. Blocks only while another thread uses the store.
      *
      * @return 3 for a store that version 0.2 has created and that is not {@linkplain #upgrade upgraded}, otherwise 4.

@@ -350,6 +350,13 @@ final class Connection implements AutoCloseable
         }
     }
 
+    int commandLengthMax()
+    {
+        awaitWritable();
+
+        return log.lengthMax();
+    }
+
     /** Throws unless the store has format 4. What is known of the format may be old, so the replicas are asked first. */
     void requireUpgraded(final String feature)
     {
