@@ -111,7 +111,7 @@
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
             <manifestEntries>
-              <Class-Path>HdrHistogram-${hdrhistogram.version}.jar fastcsv-${fastcsv.version}.jar</Class-Path>
+              <Class-Path>HdrHistogram-${hdrhistogram.version}.jar</Class-Path>
             </manifestEntries>
           </archive>
         </configuration>
@@ -143,7 +143,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>HdrHistogram,fastcsv</includeArtifactIds>
+              <includeArtifactIds>HdrHistogram</includeArtifactIds>
               <silent>true</silent>
               <outputDirectory>${project.build.directory}/belay/lib/bench</outputDirectory>
             </configuration>

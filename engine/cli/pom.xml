@@ -44,6 +44,10 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+    </dependency>
+    <dependency>
       <!-- Provided: copied into lib/aws, and not named in the manifest. -->
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
