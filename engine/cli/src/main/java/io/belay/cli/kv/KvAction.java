@@ -98,6 +98,12 @@ abstract class KvAction implements Callable<Integer>
         return false;
     }
 
+    /** Lets a command add its own settings before it connects. */
+    BelayStore.Context configure(final BelayStore.Context context)
+    {
+        return context;
+    }
+
     /** The work that a command does once it is connected. */
     @FunctionalInterface
     interface Action
@@ -113,7 +119,7 @@ abstract class KvAction implements Callable<Integer>
         try
         {
             final Action action = prepare();
-            try (BelayStore connected = BelayStore.connect(context()))
+            try (BelayStore connected = BelayStore.connect(configure(context())))
             {
                 return action.run(connected);
             }

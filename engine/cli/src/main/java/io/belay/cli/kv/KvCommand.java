@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
             "status 0 is as durable as an append. Old versions stay readable for the duration belay.kv.NAME.history."},
     subcommands = {
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
-        KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvWatch.class, KvReads.History.class, KvUpgrade.class,
-        KvTransaction.class, KvResend.class, KvWrites.Compact.class, KvStatus.class},
+        KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvTransaction.class, KvWatch.class, KvReads.History.class,
+        KvExport.class, KvImport.class, KvResend.class, KvWrites.Compact.class, KvStatus.class, KvUpgrade.class},
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
 {

@@ -25,6 +25,7 @@ public final class Progress
     private final long beginNs;
     private long nextNs;
     private int length;
+    private boolean hasTotal = true;
 
     /**
      * @param out   where to display the progress, or null to display nothing.
@@ -49,6 +50,20 @@ public final class Progress
     public static Progress none()
     {
         return new Progress(null, () -> 0, 1, "");
+    }
+
+    /**
+     * @param out   where to display the progress, or null to display nothing.
+     * @param clock the clock that times the updates.
+     * @param noun  the plural name of the items that are counted.
+     * @return an instance that displays only the count and the rate, because the total amount of work is unknown.
+     */
+    public static Progress withoutTotal(final PrintWriter out, final NanoClock clock, final String noun)
+    {
+        final Progress progress = new Progress(out, clock, Long.MAX_VALUE, noun);
+        progress.hasTotal = false;
+
+        return progress;
     }
 
     /**
@@ -87,7 +102,7 @@ public final class Progress
     private String text(final long done, final long count, final long elapsedNs)
     {
         final double part = Math.min(1, (double)done / total);
-        final String text = (int)(part * 100) + "% " + count + " " + noun + ", " +
+        final String text = (hasTotal ? (int)(part * 100) + "% " : "") + count + " " + noun + ", " +
             rate(count * (double)TimeUnit.SECONDS.toNanos(1) / elapsedNs) + "/s";
         if (part < 0.01) // Too early for an estimate.
         {

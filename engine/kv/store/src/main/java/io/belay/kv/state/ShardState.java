@@ -182,7 +182,7 @@ public final class ShardState
     }
 
     /** Returns the bytes accounted for a key that has a value: its newest version, and its entry in the expiry index. */
-    static long liveCost(final int keyLength, final int versionLength, final boolean hasTtl)
+    public static long liveCost(final int keyLength, final int versionLength, final boolean hasTtl)
     {
         return cost(keyLength, versionLength) + (hasTtl ? cost(Long.BYTES + keyLength, 0) : 0);
     }

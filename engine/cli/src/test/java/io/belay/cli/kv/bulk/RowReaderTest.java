@@ -1,0 +1,275 @@
+package io.belay.cli.kv.bulk;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+
+import io.belay.clock.Hlc;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads files that other programs have written. */
+class RowReaderTest
+{
+    private static final String TABLE = "key,value\nlimit/anna,100\ndesk,Z\u00FCrich\n";
+    private static final String ROWS = "limit/anna=100 desk=Z\u00FCrich";
+
+    @TempDir
+    private Path directory;
+
+    private ParsedFile parse(final String content, final String... args) throws IOException
+    {
+        return parse(content.getBytes(UTF_8), args);
+    }
+
+    private ParsedFile parse(final byte[] content, final String... args) throws IOException
+    {
+        final Path file = Files.write(directory.resolve("rows"), content);
+
+        return ParsedFile.of(file, ParsedFile.options(file, args));
+    }
+
+    @Test
+    void shouldReadTablesAsSpreadsheetsSaveThem() throws IOException
+    {
+        for (final String table : List.of(
+            TABLE.replace(',', ';'), TABLE.replace(',', '\t'), TABLE.replace(',', '|'), TABLE.replace("\n", "\r\n"),
+            TABLE.replace('\n', '\r'), TABLE.strip(), TABLE.replace(",", ", "), TABLE.replace("\n", ",\n") + ",,\n  \n\n",
+            "sep=:\n" + TABLE.replace(',', ':'), "Limits,\n,\n# Exported: today\n" + TABLE, "```csv\n" + TABLE + "```\n",
+            "\uFEFF" + TABLE.replaceAll("[^,\n]+", "\"$0\""), TABLE.replace("key,value", "KEY ,Value "),
+            TABLE.replaceAll("(.+),(.+)", "$2,other,$1")))
+        {
+            assertEquals(ROWS, parse(table).text(), table);
+        }
+    }
+
+    @Test
+    void shouldDetectOrAcceptTheEncoding() throws IOException
+    {
+        for (final Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE))
+        {
+            assertEquals(ROWS, parse(TABLE.getBytes(charset)).text());
+            assertEquals(ROWS, parse(("\uFEFF" + TABLE).getBytes(charset)).text());
+            assertEquals("a=1", parse("\uFEFF{\"key\":\"a\",\"value\":1}".getBytes(charset)).text());
+        }
+
+        parse(TABLE.getBytes(ISO_8859_1)).assertError("line 3: the text is not valid UTF-8");
+        assertEquals(ROWS, parse(TABLE.getBytes(ISO_8859_1), "--encoding", "windows-1252").text());
+        parse("PK\3\4").assertError("save it as CSV");
+    }
+
+    @Test
+    void shouldSelectColumnsAndNeverGuessTheHeader() throws IOException
+    {
+        final String table = "name,desk,limit\nanna,4,100\n";
+
+        parse(table).assertError("line 1: no header with the key and value columns");
+        parse(table, "--key-column", "1", "--value-column", "3").assertError("--header or --no-header");
+        assertEquals("anna=100", parse(table, "--key-column", "Name", "--value-column", "3").assertNote("\"desk\"").text());
+        assertEquals("anna=4", parse(table, "--header").text());
+        assertEquals("desk=name 4=anna", parse(table, "--no-header", "--key-column", "2", "--value-column", "1").text());
+        assertEquals("anna=4", parse("Title\n" + table, "--no-header", "--skip-lines", "2").text());
+        parse(table, "--header", "--ttl-column", "life").assertError("no column \"life\"");
+        parse(table, "--no-header", "--value-column", "4").assertError("from 1 to 3");
+        parse("key,value,value\na,1,2\n").assertError("more than one column \"value\"");
+        parse("a;1,5\nb;2,5\n", "--no-header").assertError("choose with --delimiter");
+        assertEquals("a=1,5 b=2", parse("a;1,5\nb;2\n", "--no-header").text());
+        assertEquals("a=1,5", parse("a\t1,5\n", "--no-header", "--delimiter", "tab").text());
+    }
+
+    @Test
+    void shouldTakeTheFieldsOfOtherFilesLiterally() throws IOException
+    {
+        assertEquals("\\.=\\N 007='=1 folder/= #a=5\" disk b=x\0 c=1\r\n d= 1 e=C:\\",
+            parse("key,value\n\\.,\\N\n007,'=1\nfolder/,\n#a,5\" disk\nb,x\0\nc,\"1\r\n\"\nd,\" 1\"\ne,\"C:\\\"\n").text());
+        assertEquals("a=hex:00", parse("key,value\na,hex:00\n").assertNote("part of the data").text());
+        assertEquals("a=1.23457E+11", parse("key,value\na,1.23457E+11\n").assertNote("spreadsheet has rounded").text());
+        assertEquals("a=1", parse("key,value\na, 1 \n").assertNote("--keep-spaces").text());
+        assertEquals("a= 1 ", parse("key,value\na, 1 \n", "--keep-spaces").text());
+        assertEquals("a=1", parse("key,value\na,1").assertNote("if the file was cut off").text());
+    }
+
+    @Test
+    void shouldAcceptTheFirstQuoteFarBelowTheHeader() throws IOException
+    {
+        final ParsedFile parsed = parse("key,value\n" + "a,1\n".repeat(70_000) + "b,\"x, y\"\n");
+
+        assertEquals("x, y", new String(parsed.rows().get(70_000).value, UTF_8));
+    }
+
+    @Test
+    void shouldNameTheLineAndRemedyOfEachBadRow() throws IOException
+    {
+        final ParsedFile parsed = parse("key,value\r\na,\"two\r\nlines\"\r\n\r\nb,1,5\r\nc\r\n,1\r\n" +
+            "k".repeat(501) + ",1\r\nd," + "v".repeat((1 << 20) + 1) + "\r\ne,\"open\r\nf,1\r\n");
+
+        parsed.assertError("line 5: expected 2 columns, but the row has 3: put quotes around");
+        parsed.assertError("line 6: expected 2 columns, but the row has 1");
+        parsed.assertError("line 7: the key is empty");
+        parsed.assertError("line 8: the key has 501 bytes");
+        parsed.assertError("line 9: the value is longer than 1 MiB");
+        parsed.assertError("line 10: a quote is not closed");
+        parse("key,value\na,1\nb,\"1\"2\n").assertError("line 3: the row has text after a closing quote");
+        parse("key,value\na,\"").assertError("line 2: a quote is not closed");
+        parse("key,value\n" + "a\n".repeat(25)).assertError("further bad rows: 15");
+        parse("").assertError("no rows");
+        parse("key,value\n").assertError("no rows");
+    }
+
+    @Test
+    void shouldRejectARowThatNeverEnds() throws IOException
+    {
+        final String endless = "x".repeat(InputText.ROW_LENGTH_MAX + 1);
+
+        parse("key,value\na,\"" + endless).assertError("line 2: ");
+        parse("key,value\na" + ",".repeat(20_000)).assertError("line 2: ");
+        parse("{\"key\":\"" + endless).assertError("line 1: the row is too long");
+    }
+
+    @Test
+    void shouldParseExpiriesAndTtlsOnlyIfTheyAreUnambiguous() throws IOException
+    {
+        for (final String time : List.of(
+            "2999-11-21T09:30:00Z", "2999-11-21 09:30:00+00:00", "2999-11-21T15:00+0530", "2999-11-21T09:30:00.000Z+0"))
+        {
+            assertEquals(Hlc.parse("2999-11-21T09:30:00Z"), parse("key,value,expiry\na,1," + time).rows().get(0).expiry, time);
+        }
+
+        for (final String time : List.of("01/02/2999", "2999-11-21 09:30:00", "46000.5", "9999-12-31T00:00:00Z"))
+        {
+            parse("key,value,expiry\na,1," + time).assertError("line 2: the expiry");
+        }
+
+        final ParsedFile ttls = parse("key,value,ttl\na,1,90.0\nb,1,\nc,1,5 m\nd,1,7ms\n", "--ttl-unit", "s");
+        assertEquals(List.of(90_000L, 0L, 300_000L, 7L), ttls.rows().stream().map((row) -> row.ttlMs).toList());
+        for (final String ttl : List.of("90", "0s", "-1", "1.5h", "s", "999999999999999999d"))
+        {
+            parse("key,value,ttl\na,1," + ttl).assertError("line 2: the TTL");
+        }
+
+        parse("key,value,ttl,expiry\na,1,5s,2999-11-21T09:30:00Z").assertError("both an expiry and a TTL");
+    }
+
+    @Test
+    void shouldReportDuplicateAndExpiredRows() throws IOException
+    {
+        parse("key,value,expiry\na,1,\nb,1,2020-01-01T00:00:00Z\na,2,\n")
+            .assertNote("line 4: the key \"a\" also occurs in an earlier row, and the last row wins")
+            .assertNote("Expired rows: 1");
+    }
+
+    @Test
+    void shouldReadJsonLines() throws IOException
+    {
+        assertEquals("a=14136171125018501210 b=1.50 c=true d=x\u2028y A=B", parse("""
+            {"key":"a","value":14136171125018501210,"expiry":null}
+            {"value": 1.50, "key": "b", "other": [{"key": 1}]}\r
+
+            {"key":"c","value":true}
+            {"key":"d","value":"x\u2028y"}
+            {"keyHex":"41","valueHex":"42","timestamp":"2026-11-21T09:30:00.125Z+7"}""").text());
+        assertEquals("7=x", parse("{\"id\":7,\"name\":\"x\"}", "--key-column", "id", "--value-column", "name").text());
+        parse("{\"key\":7,\"value\":1}", "--ttl-column", "life").assertError("no row has the member \"life\"");
+
+        final ParsedFile parsed = parse("""
+            {"key":"a"}
+            {"key":"a","value":{}}
+            {"key":"a","value":"1","value":"2"}
+            {"key":"a","value":"1"}{"key":"b","value":"2"}
+            {"key":"a","value":"\\ud800"}
+            {"key":"a","valueHex":"f"}
+            {"key":"a","value":"1""");
+        List.of("line 1: the member \"value\" is missing", "line 2: the member \"value\" is an object", "line 3: the member",
+            "line 4: ", "half of a surrogate pair", "line 6: \"f\" is not hexadecimal", "line 7: ").forEach(parsed::assertError);
+    }
+
+    @Test
+    void shouldReadAJsonArrayOnlyIfItIsComplete() throws IOException
+    {
+        final String array = """
+            [
+              {"key": "a", "value": "],\\"\\\\", "other": [1, {}]},
+              {
+                "key": "b", "value": 2
+              }, {"key": "c", "value": 3}
+            ]""";
+
+        assertEquals("a=],\"\\ b=2 c=3", parse(array).text());
+        assertEquals(List.of(2L, 3L, 5L), parse(array).rows().stream().map((row) -> row.line).toList());
+        for (int length = 1; length < array.length(); length++)
+        {
+            parse(array.substring(0, length), "--format", "json").assertError("check that the file is complete");
+        }
+
+        parse(array.replaceFirst("\n", " // comment\n")).assertError("line 1: ");
+        parse("[{\"key\":\"a\",\"flags\":0,\"value\":\"NQ==\"}]").assertNote("not decoded from Base64");
+    }
+
+    @Test
+    void shouldReadRandomQuotedFieldsExactly() throws IOException
+    {
+        final Random random = new Random(3);
+        final StringBuilder table = new StringBuilder("key,value\n");
+        final List<String> expected = new ArrayList<>();
+        for (int i = 0; i < 20_000; i++)
+        {
+            final String value = randomText(random, List.of("\"", ",", "\r", "\n", " ", "abc", "\uD83D\uDE00"), 6);
+            table.append(i).append(",\"").append(value.replace("\"", "\"\"")).append(0 == i % 2 ? "\"\n" : "\"\r\n");
+            expected.add(i + "=" + value);
+        }
+
+        assertEquals(String.join(" ", expected), parse(table.toString()).text());
+    }
+
+    @Test
+    void shouldOnlyReportErrorsForRandomInput() throws IOException
+    {
+        final Random random = new Random(4);
+        final List<String> heads = List.of("", "key,value,ttl\n", "key;value;expiry;belay_export\n", "{\"key\":", "[{");
+        final List<String> tokens = List.of("\"", ",", ";", "\r", "\n", " ", "a", "1", "s", "\0", "\u00FF", "\\", "u",
+            "{", "}", "[", ":", "\"value\":", "text:", "hex:", "continued", "sep=", "2999-11-21T09:30:00Z", "+");
+        for (int i = 0; i < 1500; i++)
+        {
+            final String text = heads.get(i % heads.size()) + randomText(random, tokens, 12);
+            final ParsedFile parsed = parse(text.getBytes(ISO_8859_1), 0 == i % 10 ? "--no-header" : "--keep-spaces");
+
+            assertNotEquals(parsed.errors().isEmpty(), parsed.rows().isEmpty(), text);
+        }
+    }
+
+    private static String randomText(final Random random, final List<String> tokens, final int countMax)
+    {
+        return random.ints(random.nextInt(countMax + 1), 0, tokens.size()).mapToObj(tokens::get).collect(Collectors.joining());
+    }
+
+    @Test
+    void shouldNotReturnARowThatHasChangedSinceTheCheck() throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve("rows.csv"), TABLE);
+        final ImportOptions options = ParsedFile.options(file);
+        try (ImportSource source = ImportSource.of(file))
+        {
+            assertEquals(List.of(), ImportCheck.run(source, options, (count) -> { }).errors());
+            for (final String changed : List.of(TABLE.replace("100", "900"), TABLE + "a,1\n", "key"))
+            {
+                Files.writeString(file, changed);
+                final IOException failure = assertThrows(IOException.class, () -> RowReader.open(source, options));
+                assertTrue(failure.getMessage().contains("has changed"), failure::toString);
+            }
+        }
+    }
+}
