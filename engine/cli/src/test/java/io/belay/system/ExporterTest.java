@@ -20,6 +20,7 @@ import io.belay.cli.watch.CoordinatorMetrics;
 import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredStores;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
 import io.belay.fanout.BelayReader;
@@ -72,8 +73,8 @@ class ExporterTest
             final ExpectedResources expected = new ExpectedResources(none);
             final MonitoredNodes nodes = new MonitoredNodes(List.of(cluster.directoryOf(ALPHA)), null);
             final Supplier<List<String>> readers = () ->
-                Metrics.of(nodes.sample(), expected, new CoordinatorMetrics(List.of(), none), false).lines()
-                .filter((line) -> line.startsWith("belay_expected_reader")).toList();
+                Metrics.of(nodes.sample(), expected, new CoordinatorMetrics(List.of(), none), MonitoredStores.Sample.NONE, false)
+                .lines().filter((line) -> line.startsWith("belay_expected_reader")).toList();
             final RunningNode alpha = cluster.start(ALPHA);
             BelayReader.connect(reader(cluster).name("risk")).close();
             try (BelayReader unnamed = BelayReader.connect(reader(cluster)))

@@ -25,6 +25,7 @@ import io.belay.cli.watch.CoordinatorMetrics;
 import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredStores;
 import io.belay.fanout.BelayReader;
 import io.belay.files.FilesDirectory;
 import io.belay.files.cold.RecoveryPoint;
@@ -60,6 +61,7 @@ class MetricsPageTest
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     /** The metrics of all scrapes so far, by name. */
     private final Map<String, Family> families = new TreeMap<>();
+    private final MonitoredStores stores = new MonitoredStores(new Settings(), (warning) -> { });
 
     private record Family(String type, String help, Set<String> labels)
     {
@@ -74,7 +76,7 @@ class MetricsPageTest
     @Test
     void shouldListEachMetricThatTheExporterWrites() throws IOException
     {
-        final Cluster cluster = Cluster.withDriver(directory);
+        final Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE);
         closeables.push(cluster);
         final RunningNode owner = cluster.start(ALPHA);
         final RunningNode standby = cluster.start(BETA);
@@ -82,6 +84,8 @@ class MetricsPageTest
         cluster.withCoordinators(1).startCoordinator("c1");
         closeables.push(
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name("risk")));
+        closeables.push(KvSite.serve(cluster.properties(ALPHA), (message) -> { }));
+        closeables.push(stores);
         reportOldBackup(owner.directory());
         imitateDownloader(owner.directory().resolve("files"));
 
@@ -138,8 +142,9 @@ class MetricsPageTest
     private void scrape(final Path node)
     {
         final Settings settings = new Settings();
-        final String text = Metrics.of(new MonitoredNodes(List.of(node), null).sample(), new ExpectedResources(settings),
-            new CoordinatorMetrics(List.of(directory.resolve("c1")), settings), false);
+        final List<MonitoredNodes.NodeSample> nodes = new MonitoredNodes(List.of(node), null).sample();
+        final String text = Metrics.of(nodes, new ExpectedResources(settings),
+            new CoordinatorMetrics(List.of(directory.resolve("c1")), settings), stores.sample(nodes), false);
         FAMILY.matcher(text).results().forEach((found) ->
         {
             final Family family = families.computeIfAbsent(

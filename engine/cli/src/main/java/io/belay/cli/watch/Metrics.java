@@ -93,6 +93,7 @@ public final class Metrics
         final List<MonitoredNodes.NodeSample> nodes,
         final ExpectedResources expected,
         final CoordinatorMetrics coordinators,
+        final MonitoredStores.Sample stores,
         final boolean isOpenMetrics)
     {
         final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
@@ -107,6 +108,7 @@ public final class Metrics
         coordinators.write(metrics.out);
         BackupMetrics.write(running, metrics.out);
         PullerMetrics.write(nodes, metrics.out);
+        StoreMetrics.write(stores, metrics.out);
 
         return metrics.out.end();
     }

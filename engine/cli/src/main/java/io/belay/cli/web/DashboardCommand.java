@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.common.MachineOptions;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.watch.MonitoredStores;
 import io.belay.journal.OutputFile;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
@@ -24,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "dashboard",
     header = "Serves a live web dashboard of the cluster.",
-    description = "Shows the information of 'belay cluster status' with charts over time, and the readers, files, errors and " +
-        "events of this machine's nodes. The page is read-only and loads no external resources.",
+    description = "Shows the information of 'belay cluster status' with charts over time, and the readers, stores, files, " +
+        "errors and events of this machine's nodes. The page is read-only and loads no external resources.",
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the page was written (--out)",
@@ -78,7 +80,8 @@ public final class DashboardCommand implements Callable<Integer>
         }
 
         final Settings settings = options.settings();
-        try (DashboardData data = new DashboardData(settings, options.nodes(settings)))
+        try (DashboardData data = new DashboardData(settings, options.nodes(settings),
+            new MonitoredStores(settings, (warning) -> FilesAction.warn(spec.commandLine().getErr(), warning))))
         {
             server.with("/data.json", (acceptHeader) ->
             {

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import io.belay.cli.status.StatusJson;
 import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredStores;
+import io.belay.cli.watch.ReplicaReport;
 import io.belay.files.FilesDirectory;
+import io.belay.kv.Statistic;
 import io.belay.node.Settings;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.history.Event;
@@ -31,15 +34,18 @@ final class DashboardData implements AutoCloseable
 
     private final Settings settings;
     private final MonitoredNodes nodes;
+    private final MonitoredStores stores;
     /** Null if the configuration defines no nodes. In that case only this machine's nodes are shown. */
     private final ClusterPoller cluster;
     private String json;
     private long refreshedNs;
 
-    DashboardData(final Settings settings, final MonitoredNodes nodes)
+    /** Takes ownership of {@code stores}, and closes it. */
+    DashboardData(final Settings settings, final MonitoredNodes nodes, final MonitoredStores stores)
     {
         this.settings = settings;
         this.nodes = nodes;
+        this.stores = stores;
         cluster = settings.between("belay.node.", ".endpoint").isEmpty() ? null : new ClusterPoller(settings);
     }
 
@@ -51,7 +57,8 @@ final class DashboardData implements AutoCloseable
             final List<String> statuses = new ArrayList<>();
             final List<String> files = new ArrayList<>();
             final List<Event> events = new ArrayList<>();
-            for (final MonitoredNodes.NodeSample node : nodes.sample().stream().filter((each) -> null != each.status()).toList())
+            final List<MonitoredNodes.NodeSample> sample = nodes.sample();
+            for (final MonitoredNodes.NodeSample node : sample.stream().filter((each) -> null != each.status()).toList())
             {
                 statuses.add(StatusJson.of(node.status(), node.status().markets(), null));
                 files.add(files(node));
@@ -64,12 +71,28 @@ final class DashboardData implements AutoCloseable
             line.nested("cluster", view);
             line.nested("statuses", statuses);
             line.nested("files", files);
+            line.objects("stores", stores.sample(sample).replicas(), (replica) -> addReplica(line, replica));
             line.nested("events", events.stream().skip(Math.max(0, events.size() - EVENTS_MAX)).map(Event::json).toList());
             json = line.take();
             refreshedNs = System.nanoTime();
         }
 
         return json;
+    }
+
+    private static void addReplica(final JsonLine line, final ReplicaReport replica)
+    {
+        line.text("store", replica.store());
+        line.text("node", replica.node());
+        line.word("state", replica.state());
+        line.flag("healthy", replica.isHealthy());
+        line.text("problem", replica.isUp() ? replica.problem() : "is not running, or does not respond");
+        replica.get(Statistic.FORMAT).ifPresent((format) -> line.number("format", format));
+        replica.fullPercent().ifPresent((percent) -> line.number("fullPercent", percent));
+        replica.get(Statistic.EFFECTIVE_HISTORY_MS).ifPresent((ms) -> line.number("effectiveHistoryMs", ms));
+        line.flag("historyShortened", replica.isHistoryShortened());
+        replica.get(Statistic.LAG_MS).ifPresent((ms) -> line.number("lagMs", ms));
+        replica.get(Statistic.REFUSED_FULL).ifPresent((count) -> line.number("refusedFull", count));
     }
 
     private String files(final MonitoredNodes.NodeSample node)
@@ -111,6 +134,6 @@ final class DashboardData implements AutoCloseable
     @Override
     public synchronized void close()
     {
-        CloseHelper.close(cluster);
+        CloseHelper.closeAll(cluster, stores);
     }
 }

@@ -16,6 +16,7 @@ import io.belay.cli.watch.CoordinatorMetrics;
 import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.Readiness;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -31,8 +32,8 @@ import picocli.CommandLine.Spec;
     name = "metrics",
     header = "Exports the metrics of this machine's nodes to Prometheus.",
     description = {
-        "Reads the metrics from shared memory on each request, without involving the nodes. The exporter keeps running when " +
-            "nodes or the media driver restart.",
+        "Reads the metrics from shared memory on each request, without involving the nodes, and asks the replicas of key-value " +
+            "stores for theirs. The exporter keeps running when nodes, replicas or the media driver restart.",
         "  /metrics  Prometheus text format, or OpenMetrics if the client accepts it",
         "  /healthz  200 if every node is running and not stalled, otherwise 503",
         "  /readyz   200 if the peer of every node can safely be stopped, otherwise 503"},
@@ -73,11 +74,24 @@ public final class MetricsCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final Settings settings = options.settings();
+        try (MonitoredStores stores =
+            new MonitoredStores(settings, (warning) -> FilesAction.warn(spec.commandLine().getErr(), warning)))
+        {
+            return run(settings, stores);
+        }
+    }
+
+    private int run(final Settings settings, final MonitoredStores stores) throws IOException
+    {
         final MonitoredNodes nodes = options.nodes(settings);
         final ExpectedResources expected = new ExpectedResources(settings);
         final CoordinatorMetrics coordinators = new CoordinatorMetrics(coordinatorDirectories, settings);
         final Function<Boolean, String> scrape = (isOpenMetrics) ->
-            Metrics.of(nodes.sample(), expected, coordinators, isOpenMetrics);
+        {
+            final List<MonitoredNodes.NodeSample> sample = nodes.sample();
+
+            return Metrics.of(sample, expected, coordinators, stores.sample(sample), isOpenMetrics);
+        };
         if (nodes.directories().isEmpty() && coordinators.directories().isEmpty())
         {
             FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.noNodesMessage());

@@ -113,7 +113,7 @@ function addSample(sample) {
     p99: known('p99').length ? known('p99').reduce((one, other) => Math.max(one, other)) : NaN,
   });
   history.splice(0, history.length - POINTS_MAX);
-  shown = { cluster, statuses, dated, files: sample.files, events: sample.events };
+  shown = { cluster, statuses, dated, stores: sample.stores, files: sample.files, events: sample.events };
 }
 
 // Draws a line chart that is scaled from 0 to the maximum value, with gaps where the value is unknown.
@@ -214,6 +214,24 @@ function drawBackups({ cluster }) {
   ]);
 }
 
+function drawStores({ stores = [] }) {
+  const verdict = (replica) => replica.healthy ? 'well' : ['silent', 'waits'].includes(replica.state) ? 'down' : 'at-risk';
+  const span = (ms) => ms === undefined ? '?' : ms === 0 ? '0 s' : time(ms * 1e6);
+  $('#stores').hidden = !stores.length;
+  table('#stores', stores, 'None.', [
+    ['store', (replica) => replica.store, 'short'], ['node', (replica) => replica.node, 'short'],
+    ['state', (replica) => element('span', verdict(replica), replica.state), 'short'],
+    ['format', (replica) => replica.format ?? '?', 'number'],
+    ['full', (replica) => replica.fullPercent === undefined ? '?' : replica.fullPercent + ' %', 'number'],
+    ['history', (replica) => replica.historyShortened ?
+      element('span', 'at-risk', 'shortened to ' + span(replica.effectiveHistoryMs)) :
+      span(replica.effectiveHistoryMs), 'number'],
+    ['behind for', (replica) => span(replica.lagMs), 'number'],
+    ['refused as full', (replica) => replica.refusedFull ?? '?', 'number'],
+    ['problem', (replica) => replica.problem, 'wide'],
+  ]);
+}
+
 function drawMachine({ statuses, files, events }) {
   const ofAll = (name) => statuses.flatMap((node) => (node[name] ?? []).map((each) => ({ ...each, node: node.node })));
   const snapshots = (node) => node.markets.filter((market) => market.snapshotTxid > 0);
@@ -263,6 +281,7 @@ function draw(isSaved) {
   drawNodes(shown);
   drawMarkets(shown);
   drawBackups(shown);
+  drawStores(shown);
   drawMachine(shown);
 }
 
