@@ -1,6 +1,6 @@
 # Prometheus alerting rules. Severity "page" needs an immediate response; "ticket" can wait for working hours.
 # The annotation "runbook" names the page of the installed manual that describes the response.
-# Use one job per cluster, and name the first job "belay". Nodes, markets and readers are identified by job and name.
+# Use one job per cluster, and name the first job "belay". Nodes, markets, readers and stores are identified by job and name.
 groups:
   - name: belay-page
     rules:
@@ -128,6 +128,39 @@ groups:
         annotations:
           summary: "Markets with diverged logs in the cold tier: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#two-clusters-write-to-one-cold-tier"
+      # Only the owner's replica serves all clients at full speed. If a node's metrics are unavailable, BelayMetricsDown or
+      # BelayNodeMissing fires instead.
+      - alert: BelayStoreDown
+        expr: |-
+          max by (job, store) (belay_expected_store)
+          unless on (job, store) belay_kv_owner == 1
+          unless on (job) (up == 0 or belay_expected_node unless on (job, node) belay_node_up)
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "Store {{ $labels.store }} has no ready replica on the node that owns its market."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-store-process-is-down"
+      # The other reasons for a refusal are results that applications handle, such as an add that is out of bounds.
+      - alert: BelayStoreFull
+        expr: max by (job, store) (increase(belay_kv_refusals_total{reason="FULL"}[5m])) > 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "Store {{ $labels.store }} is full, and refuses writes."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-store-is-full"
+      # A replica of version 0.2 does not know that it is outdated. The range covers an outage of the upgraded replica.
+      - alert: BelayStoreReplicaOutdated
+        expr: |-
+          belay_kv_newest_format
+          < on (job, store) group_left max by (job, store) (max_over_time(belay_kv_format[1h]))
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} does not support the store's format."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-does-not-support-the-stores-format"
   - name: belay-ticket
     rules:
       # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
@@ -225,6 +258,83 @@ groups:
         annotations:
           summary: "Reader {{ $labels.reader }} is more than a minute behind, or is not running on any machine."
           runbook: "/usr/share/doc/belay/manual/runbooks/reader-lagging.md"
+      # The range keeps a replica that fails soon after each start from resetting "for".
+      - alert: BelayStoreReplicaDown
+        expr: belay_kv_ready == 0 or avg_over_time(belay_kv_ready[2m]) < 0.8 and belay_kv_ready
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} is down or not ready."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-store-process-is-down"
+      - alert: BelayStoreNearlyFull
+        expr: max by (job, store) (belay_kv_live_bytes / (belay_kv_capacity_bytes > 0)) >= 0.8
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Store {{ $labels.store }} is {{ $value | humanizePercentage }} full."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-store-is-full"
+      - alert: BelayStoreHistoryShortened
+        expr: min by (job, store) (belay_kv_effective_history_seconds < belay_kv_history_seconds)
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Store {{ $labels.store }} has shortened its history to {{ $value | humanizeDuration }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-history-is-shortened"
+      # Machines are scraped at different times, so a replica is compared with the owner's replica of a minute ago.
+      - alert: BelayStoreReplicaLags
+        expr: |-
+          (belay_kv_lag_seconds > 10
+            or belay_kv_applied_txid
+              < on (job, store) group_left max by (job, store) (belay_kv_applied_txid offset 1m and belay_kv_owner offset 1m == 1)
+          ) and belay_kv_ready == 1
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} is behind."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-lags"
+      # The range is shorter than "for", so the failures of a single failover do not fire the alert.
+      - alert: BelayStoreAppendsFailing
+        expr: increase(belay_kv_failed_appends_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} keeps failing to append."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-cannot-append"
+      # Timestamps are up to 3 s ahead after every failover.
+      - alert: BelayStoreClockAhead
+        expr: belay_kv_clock_ahead_seconds > 10
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Store {{ $labels.store }} is {{ $value | humanizeDuration }} ahead of the clock of {{ $labels.node }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-stores-clock-is-ahead"
+      # A pin within the configured history holds nothing back.
+      - alert: BelayStorePinOld
+        expr: max by (job, store) (belay_kv_oldest_pin_age_seconds > belay_kv_history_seconds)
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "A pin holds back the compaction of store {{ $labels.store }}: its age is {{ $value | humanizeDuration }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-pin-is-very-old"
+      # Covers the problems that have no alert of their own, such as snapshots that cannot be stored.
+      - alert: BelayStoreReplicaUnhealthy
+        expr: |-
+          belay_kv_healthy == 0 and belay_kv_ready == 1
+          unless belay_kv_live_bytes >= 0.8 * belay_kv_capacity_bytes
+          unless belay_kv_clock_ahead_seconds > 10
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} reports a problem: see 'belay kv status'."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-reports-another-problem"
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0

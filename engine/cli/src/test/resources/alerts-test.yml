@@ -764,3 +764,218 @@ tests:
     promql_expr_test:
       - expr: count(ALERTS{alertname="BelayFlapping",alertstate="firing"})
         eval_time: 9m
+  - name: The owner's store replica dies
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_store{job="belay",instance="b",store="risk"}', values: 1x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk"}', values: 1 1 0x18 }
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk"}', values: 1 1 0x18 }
+      - { series: 'belay_kv_owner{job="belay",instance="b",node="beta",store="risk"}', values: 0x20 }
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 1m
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStoreReplicaDown",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaDown",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+  - name: A store is configured, but no replica has ever reported
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_store{job="belay",instance="b",store="risk"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+  - name: A store replica restarts, and its market is handed over
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_store{job="belay",instance="b",store="risk"}', values: 1x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk"}', values: 1 1 0x18 }
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk"}', values: 1 1 0 1x17 }
+      - { series: 'belay_kv_owner{job="belay",instance="b",node="beta",store="risk"}', values: 0 0 0 1x17 }
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 3m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaDown",alertstate="firing"})
+        eval_time: 7m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaDown",alertstate="firing"})
+        eval_time: 8m
+  - name: A store replica fails soon after each start
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 1 0 1 0 1 0 1 0 1 0 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaDown",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+  - name: The exporter beside the owner's store replica dies
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_store{job="belay",instance="b",store="risk"}', values: 1x20 }
+      - { series: 'up{job="belay",instance="a"}', values: 1 1 0x18 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk"}', values: 1 1 stale }
+      - { series: 'belay_kv_owner{job="belay",instance="b",node="beta",store="risk"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 10m
+  - name: A store fills up with live data
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_live_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 79 79 95x25 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 100x27 }
+      - { series: 'belay_kv_refusals_total{job="belay",instance="a",node="alpha",store="risk",reason="FULL"}', values: 0x10 3x16 }
+      - { series: 'belay_kv_live_bytes{job="belay",instance="b",node="beta",store="risk"}', values: 79 79 95x25 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="b",node="beta",store="risk"}', values: 100x27 }
+      - { series: 'belay_kv_refusals_total{job="belay",instance="b",node="beta",store="risk",reason="FULL"}', values: 0x10 3x16 }
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk"}', values: 1x27 }
+      - { series: 'belay_kv_healthy{job="belay",instance="a",node="alpha",store="risk"}', values: 1 1 0x25 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreNearlyFull",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayStoreNearlyFull",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStoreFull",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreFull",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStoreFull",alertstate="firing"})
+        eval_time: 20m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaUnhealthy",alertstate="firing"})
+        eval_time: 25m
+  - name: History fills a store, adds are out of bounds, and a restart resets the counters
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_live_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 3x20 }
+      - { series: 'belay_kv_used_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 99x20 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 100x20 }
+      - { series: 'belay_kv_refusals_total{job="belay",instance="a",node="alpha",store="risk",reason="FULL"}', values: 7x5 0x14 }
+      - { series: 'belay_kv_refusals_total{job="belay",instance="a",node="alpha",store="risk",reason="OUT_OF_BOUNDS"}', values: 0+50x20 }
+      - { series: 'belay_kv_history_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 1800x20 }
+      - { series: 'belay_kv_effective_history_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 1800 100x19 }
+      - { series: 'belay_kv_live_bytes{job="belay",instance="b",node="beta",store="risk"}', values: 3x20 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="b",node="beta",store="risk"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreNearlyFull",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreFull",alertstate="firing"})
+        eval_time: 8m
+      - expr: count(ALERTS{alertname="BelayStoreHistoryShortened",alertstate="firing"})
+        eval_time: 15m
+      - expr: count(ALERTS{alertname="BelayStoreHistoryShortened",alertstate="firing"})
+        eval_time: 16m
+        exp_samples: [{ value: 1 }]
+  - name: A store is upgraded without a replica of version 0.2, and then its other replica stops
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_format{job="belay",instance="a",node="alpha",store="risk"}', values: 3x4 4x3 stale }
+      - { series: 'belay_kv_newest_format{job="belay",instance="a",node="alpha",store="risk"}', values: 4x8 stale }
+      - { series: 'belay_kv_format{job="belay",instance="b",node="beta",store="risk"}', values: 3x20 }
+      - { series: 'belay_kv_newest_format{job="belay",instance="b",node="beta",store="risk"}', values: 3x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaOutdated",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaOutdated",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStoreReplicaOutdated",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ value: 1 }]
+  - name: A store replica catches up across an upgrade
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_format{job="belay",instance="a",node="alpha",store="risk"}', values: 4x20 }
+      - { series: 'belay_kv_newest_format{job="belay",instance="a",node="alpha",store="risk"}', values: 4x20 }
+      - { series: 'belay_kv_format{job="belay",instance="b",node="beta",store="risk"}', values: 3x20 }
+      - { series: 'belay_kv_newest_format{job="belay",instance="b",node="beta",store="risk"}', values: 4x20 }
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 0x20 }
+      - { series: 'belay_kv_lag_seconds{job="belay",instance="b",node="beta",store="risk"}', values: 0+60x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaOutdated",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaLags",alertstate="firing"})
+        eval_time: 10m
+  - name: Store replicas are scraped at different times, and then the store is idle
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk"}', values: 1x30 }
+      - { series: 'belay_kv_applied_txid{job="belay",instance="a",node="alpha",store="risk"}', values: 1000+600x10 7000x19 }
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 1x30 }
+      - { series: 'belay_kv_applied_txid{job="belay",instance="b",node="beta",store="risk"}', values: 900+600x10 7000x19 }
+      - { series: 'belay_kv_lag_seconds{job="belay",instance="b",node="beta",store="risk"}', values: 0x30 }
+      - { series: 'belay_kv_history_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 1800x30 }
+      - { series: 'belay_kv_effective_history_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 1800x30 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaLags",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaLags",alertstate="firing"})
+        eval_time: 30m
+      - expr: count(ALERTS{alertname="BelayStoreHistoryShortened",alertstate="firing"})
+        eval_time: 30m
+  - name: One store replica is too slow, and the node of the other receives nothing
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk"}', values: 1x10 }
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk"}', values: 1x10 }
+      - { series: 'belay_kv_applied_txid{job="belay",instance="a",node="alpha",store="risk"}', values: 1000+600x10 }
+      - { series: 'belay_kv_lag_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 0+60x10 }
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 1x10 }
+      - { series: 'belay_kv_applied_txid{job="belay",instance="b",node="beta",store="risk"}', values: 1000x10 }
+      - { series: 'belay_kv_lag_seconds{job="belay",instance="b",node="beta",store="risk"}', values: 0x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaLags",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 2 }]
+  - name: Appends fail at one store replica during a failover, and at the other all the time
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_failed_appends_total{job="belay",instance="a",node="alpha",store="risk"}', values: 0 0 9x18 }
+      - { series: 'belay_kv_clock_ahead_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 3x20 }
+      - { series: 'belay_kv_failed_appends_total{job="belay",instance="b",node="beta",store="risk"}', values: 0x3 1+5x16 }
+      - { series: 'belay_kv_clock_ahead_seconds{job="belay",instance="b",node="beta",store="risk"}', values: 0x10 3600x9 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreAppendsFailing",alertstate="firing"})
+        eval_time: 12m
+      - expr: count(ALERTS{alertname="BelayStoreAppendsFailing",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStoreClockAhead",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreClockAhead",alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{ value: 1 }]
+  - name: A pin is never released
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_history_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 1800x95 }
+      - { series: 'belay_kv_oldest_pin_age_seconds{job="belay",instance="a",node="alpha",store="risk"}', values: 0+60x95 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStorePinOld",alertstate="firing"})
+        eval_time: 80m
+      - expr: count(ALERTS{alertname="BelayStorePinOld",alertstate="firing"})
+        eval_time: 92m
+        exp_samples: [{ value: 1 }]
+  - name: A store replica cannot store snapshots
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk"}', values: 1x20 }
+      - { series: 'belay_kv_healthy{job="belay",instance="a",node="alpha",store="risk"}', values: 1 0x19 }
+      - { series: 'belay_kv_live_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 3x20 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 100x20 }
+      - { series: 'belay_kv_ready{job="belay",instance="b",node="beta",store="risk"}', values: 0x20 }
+      - { series: 'belay_kv_healthy{job="belay",instance="b",node="beta",store="risk"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaUnhealthy",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreReplicaUnhealthy",alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{ value: 1 }]

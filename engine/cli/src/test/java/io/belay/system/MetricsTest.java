@@ -64,15 +64,15 @@ class MetricsTest
     }
 
     /** With ten appends, a backup of them, and a reader that has taken none. */
-    private void startPair()
+    private void startPair(final Cluster configured)
     {
-        cluster = Cluster.withDriver(directory).with("belay.market.failover.after", "300ms");
+        cluster = configured.with("belay.market.failover.after", "300ms");
         closeables.push(cluster);
         alpha = cluster.start(ALPHA);
         cluster.start(BETA).awaitState(BTC, "FOLLOWING");
         alpha.awaitOwner(BTC, 2);
-        closeables.push(
-            BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name(READER)));
+        closeables.push(BelayReader.connect(
+            new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name(READER).markets(BTC)));
         final Market market = cluster.connect(ALPHA).market(BTC);
         IntStream.range(0, 10).forEach((i) -> assertTrue(market.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8).isDurable()));
         backups = new BackupReporter(alpha.directory());
@@ -139,14 +139,18 @@ class MetricsTest
     @Test
     void shouldServeAllThatRulesAndPanelsNameAndTellOfADeath() throws IOException, InterruptedException
     {
-        startPair();
+        // Beta owns the store's market, so that alpha acknowledges only the ten appends.
+        startPair(KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
+            .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
+        closeables.push(KvSite.serve(cluster.properties(BETA), (message) -> { }));
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
         final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory(), "--coordinator", directory + "/c1");
         cluster.withCoordinators(1).startCoordinator("c1");
         final String reader = "{node=\"alpha\",reader=\"" + READER.replace("\\", "\\\\").replace("\"", "\\\"") + "\"} ";
         final String text = awaitLines(uri, "belay_node_up{node=\"beta\"} 1", "belay_acks_total{node=\"alpha\"} 10",
             "belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"8.589934592\"} 10",
-            "belay_market_committed_txid{node=\"beta\",market=\"BTC-USD\"} 10", "belay_reader_lag_entries" + reader + "10");
+            "belay_market_committed_txid{node=\"beta\",market=\"BTC-USD\"} 10", "belay_reader_lag_entries" + reader + "10",
+            "belay_kv_owner{node=\"beta\",store=\"limits\"} 1");
         assertTrue(text.contains("belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"0.000032768\"} 0\n"), text);
         assertFalse(text.contains("belay_sync_duration_seconds_sum{node=\"alpha\"} 0\n"), text);
         assertTrue(text.contains("belay_market_backup_info{node=\"alpha\",market=\"BTC-USD\",state=\"OLD\"} 1\n"), text);
@@ -212,7 +216,7 @@ class MetricsTest
     void shouldShowNamesAsTextInABrowserLiveAndSaved() throws IOException, InterruptedException
     {
         Programs.assumeInstalled("chromium");
-        startPair();
+        startPair(Cluster.withDriver(directory));
         final String asText = READER.replace("<", "&lt;").replace(">", "&gt;");
 
         final String live = shownBy(serve("dashboard", "--config", cluster.file(ALPHA).toString()));

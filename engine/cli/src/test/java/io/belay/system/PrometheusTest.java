@@ -151,13 +151,15 @@ class PrometheusTest
     void shouldNeverShowDeadMachinesAsHealthyNorALostExporterAsAnOutage() throws IOException
     {
         Programs.assumeInstalled("prometheus");
-        final Cluster cluster = closedLater(Cluster.withDriver(directory));
+        final Cluster cluster = closedLater(
+            Cluster.withDriver(directory).with("belay.kv.limits.markets", BTC).with("belay.kv.limits.size", "64m"));
         final Child[] exporters = Stream.of(ALPHA, BETA).map((node) -> closedLater(
             Child.belay("metrics", "--listen", "127.0.0.1:0", "--config", cluster.file(node).toString()))).toArray(Child[]::new);
         startPrometheus(exporters);
         final RunningNode alpha = cluster.start(ALPHA);
         final RunningNode beta = cluster.start(BETA);
         alpha.awaitOwner(BTC, 2);
+        closedLater(KvSite.serve(cluster.properties(ALPHA), (message) -> { }));
         closedLater(
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name("risk")));
         closedLater(new BackupReporter(alpha.directory()))
