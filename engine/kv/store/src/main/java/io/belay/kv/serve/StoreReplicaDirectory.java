@@ -111,14 +111,26 @@ final class StoreReplicaDirectory
         }
 
         final StoredSnapshot newest = store.cursor(Table.STATE).first() ? null : newestSnapshot();
-        if (null == newest)
+        if (null != newest)
         {
-            return store;
+            store.close();
+            store = restore(newest);
         }
 
-        store.close();
+        try
+        {
+            if (StoreStream.stateOf(store, marketId).isUpgraded())
+            {
+                lockOutOldRelease();
+            }
 
-        return restore(newest);
+            return store;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            store.close();
+            throw ex;
+        }
     }
 
     private LmdbStore openVerified() throws IOException

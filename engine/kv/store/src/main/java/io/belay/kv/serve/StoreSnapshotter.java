@@ -1,14 +1,5 @@
 package io.belay.kv.serve;
 
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-
 import io.belay.client.BelayClient;
 import io.belay.client.SnapshotOutcome;
 import io.belay.client.SnapshotProgress;
@@ -21,8 +12,18 @@ import io.belay.kv.lmdb.FrozenTables;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.StoreStream;
+import io.belay.kv.state.UnknownFormatException;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Stores the replica on the owner's node as a snapshot of its market. The first snapshot is taken immediately, because retention
@@ -153,6 +154,10 @@ final class StoreSnapshotter
         catch (final NoSuchFileException ex)
         {
             dueMs = Long.MAX_VALUE; // A newer snapshot has just replaced it.
+        }
+        catch (final UnknownFormatException ex)
+        {
+            dueMs = Long.MAX_VALUE; // The replica stops when it reaches the upgrade in the log.
         }
         catch (final IOException | SnapshotException | CorruptStoreException ex)
         {
