@@ -102,7 +102,7 @@
   <sbe:message name="KvUpkeep" id="41105" description="Payload of a frame in a shard: a maintenance command, which is safe to apply twice">
     <field name="session" id="1" type="int64"/>
     <field name="ticket" id="2" type="int64"/>
-    <field name="number" id="3" type="int64" description="COMPACT: the compaction limit; CAPACITY: the capacity in bytes"/>
+    <field name="number" id="3" type="int64" description="COMPACT: the compaction limit; CAPACITY: the capacity in bytes; TICK: as sent in KvTransaction, or 0"/>
     <field name="kind" id="4" type="UpkeepKind"/>
   </sbe:message>
   <!-- 0xA092 -->

@@ -264,7 +264,7 @@ final class ReadService
                 return false;
             }
 
-            if (!storeMaintenance.time().isExpiryDue(0))
+            if (!storeMaintenance.time().isExpiryDue())
             {
                 return true;
             }

@@ -36,7 +36,9 @@ public final class StoreMaintenance
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** The interval between KvTime frames while the TTL clock is paused. It is below {@link TtlClock#PAUSED_MARGIN}. */
     private static final long PAUSED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(150);
-    /** How long a replica on another node leaves an expiry to the owner's replica. */
+    /** While keys have a TTL, this bounds the age of the last frame, and thus the error of a replica that applies it late. */
+    private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    /** How long a replica on another node leaves an expiry or a paused clock to the owner's replica. */
     private static final long STANDBY_DELAY_MS = 1_000;
     private static final int COMPACTIONS_PER_HISTORY = 8;
 
@@ -62,6 +64,8 @@ public final class StoreMaintenance
     private long sentNs;
     private long timeSentNs;
     private long checkedNs;
+    /** When the TTL clock last needed no frame from this standby replica, or was set by another replica. */
+    private long clockTendedNs;
     /** The ticket from which on a KvTime frame corrects the TTL clock after a possible jump, or 0 if none is needed. */
     private long correctionTicket;
     /** The cutoff of the round of compaction in progress, or 0. */
@@ -88,6 +92,7 @@ public final class StoreMaintenance
         checkedNs = nowNs;
         sentNs = nowNs;
         timeSentNs = nowNs;
+        clockTendedNs = nowNs;
     }
 
     /**
@@ -122,10 +127,15 @@ public final class StoreMaintenance
 
     public void onResult(final CommandResult result)
     {
+        time.onApplied();
         if (session == result.session())
         {
             applied = Math.max(applied, Math.min(sent, result.ticket()));
             correctionTicket = applied >= correctionTicket ? 0 : correctionTicket;
+        }
+        else if (store.ttlClock().setAt() == state.clock())
+        {
+            clockTendedNs = nowNs;
         }
     }
 
@@ -151,7 +161,8 @@ public final class StoreMaintenance
             scheduleCompaction();
         }
 
-        if (applied < sent && nowNs - sentNs < RETRY_INTERVAL_NS)
+        // The estimate of the TTL clock includes the frames that were replayed only from the cycle after catching up.
+        if ((applied < sent && nowNs - sentNs < RETRY_INTERVAL_NS) || (state.isUpgraded() && !time.isLive()))
         {
             return;
         }
@@ -161,7 +172,7 @@ public final class StoreMaintenance
             send(formatEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).capacity(config.capacity())
                 .format((short)config.format()).creates(BooleanType.T).limit());
         }
-        else if (0 != correctionTicket || (isOwner && isTimeDue()))
+        else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()))
         {
             sendTime();
         }
@@ -169,7 +180,7 @@ public final class StoreMaintenance
         {
             send(UpkeepKind.CAPACITY, config.capacity());
         }
-        else if (!sendCompaction() && (applied < requested || isExpiryDue()))
+        else if (!sendCompaction() && (applied < requested || isExpiryDue() || isHeartbeatDue()))
         {
             sendTick();
         }
@@ -182,6 +193,7 @@ public final class StoreMaintenance
         final boolean mayJump = !isOwner || time.hasWallClockStepped() || (isPaused && !wasPaused);
         isOwner = isOwnerNow;
         wasPaused = isPaused;
+        clockTendedNs = !isOwner && isPaused && time.isLive() && store.expiryIndex().hasTtl() ? clockTendedNs : nowNs;
         if (!isOwner)
         {
             correctionTicket = 0;
@@ -192,6 +204,12 @@ public final class StoreMaintenance
         }
     }
 
+    /** Returns whether keys are waiting for a paused TTL clock that no other replica advances. */
+    private boolean isClockAbandoned()
+    {
+        return nowNs - clockTendedNs >= TimeUnit.MILLISECONDS.toNanos(STANDBY_DELAY_MS);
+    }
+
     /** Returns whether the TTL clock should be paused, advanced while it is paused, or resumed. */
     private boolean isTimeDue()
     {
@@ -200,7 +218,7 @@ public final class StoreMaintenance
             return false;
         }
 
-        final long ahead = state.clock() - time.wallClock();
+        final long ahead = time.aheadSpan();
 
         return store.ttlClock().isPaused() ? ahead <= 0 || store.expiryIndex().hasTtl() : ahead > 2 * TtlClock.AHEAD_MAX;
     }
@@ -210,12 +228,18 @@ public final class StoreMaintenance
         if (!isOwner)
         {
             return state.isUpgraded() && nowNs - sentNs >= TimeUnit.MILLISECONDS.toNanos(STANDBY_DELAY_MS) &&
-                time.isLive() && time.isExpiryDue(Hlc.of(STANDBY_DELAY_MS, 0));
+                time.isLive() && time.isExpiryOverdue(Hlc.of(STANDBY_DELAY_MS, 0));
         }
 
         final boolean hasBacklog = Version.NEVER != store.expiryIndex().nextUpTo(store.ttlClock().now());
 
-        return hasBacklog || (nowNs - sentNs >= EXPIRY_INTERVAL_NS && time.isExpiryDue(0));
+        return hasBacklog || (nowNs - sentNs >= EXPIRY_INTERVAL_NS && time.isExpiryDue());
+    }
+
+    private boolean isHeartbeatDue()
+    {
+        return isOwner && state.isUpgraded() && time.idleNs() >= HEARTBEAT_INTERVAL_NS &&
+            nowNs - sentNs >= RETRY_INTERVAL_NS && store.expiryIndex().hasTtl();
     }
 
     /** Begins a round of compaction once the oldest entry has outlived the history by an eighth, to save frames. */
@@ -254,15 +278,16 @@ public final class StoreMaintenance
         return true;
     }
 
+    /** A standby replica avoids KvTime frames, because only the owner's wall clock shows whether the timestamps stand still. */
     private void sendTick()
     {
-        if (store.ttlClock().isPaused())
+        if (store.ttlClock().isPaused() && (isOwner || isClockAbandoned()))
         {
             sendTime();
         }
         else
         {
-            send(UpkeepKind.TICK, 0);
+            send(UpkeepKind.TICK, state.isUpgraded() ? time.presentTimestamp() : 0);
         }
     }
 

@@ -5,14 +5,14 @@ import io.belay.kv.state.ShardState;
 import io.belay.kv.state.TtlClock;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
-import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvTimeEncoder;
 
 import java.util.concurrent.TimeUnit;
 
 /**
  * A replica's own measurement of the {@link TtlClock}: the value that it would have now if it had run at the rate of this
- * process's monotonic clock. Every error makes the estimate lower, so that no TTL is cut short.
+ * process's monotonic clock. The estimate never exceeds the start of a TTL plus the time since that TTL was observed, so every
+ * error makes keys live longer.
  * <p>
  * The exception is the time before the replica first caught up with its log. It was not observed, so the wall clock is trusted.
  */
@@ -27,43 +27,35 @@ final class TtlClockEstimate
     private final VersionedStore store;
     private final ShardState state;
     private final TtlClock ttlClock;
-    /** The estimate is the lower of two values that both run with the monotonic clock: the best one seen, and this limit. */
-    private final Reading newestTtl = new Reading();
-    private final Reading best = new Reading();
     private boolean isLive;
     private boolean isFromWallClock;
     private boolean hasWallClockStepped;
     private long nowNs;
     private long nowMs;
+    /** The estimate at the monotonic time {@link #readingNs}. */
+    private long reading;
+    private long readingNs;
     private long basis;
+    private long basisNs;
     private long seenEpoch;
     private long seenSetAt;
-    private long seenTtlTimestamp;
-    private long sentValue;
-
-    /** A value that the TTL clock had reached by a monotonic time. */
-    private static final class Reading
-    {
-        private long value;
-        private long timeNs;
-
-        void set(final long newValue, final long newTimeNs)
-        {
-            value = newValue;
-            timeNs = newTimeNs;
-        }
-
-        long at(final long laterNs)
-        {
-            return value + (laterNs - timeNs) / NS_PER_STEP * UNITS_PER_STEP;
-        }
-    }
+    /** The lowest start of the TTLs that have begun since the last observation. */
+    private long lowestTtlStart = Version.NEVER;
 
     TtlClockEstimate(final VersionedStore store)
     {
         this.store = store;
         state = store.state();
         ttlClock = store.ttlClock();
+    }
+
+    /** Must be called after each applied message. */
+    void onApplied()
+    {
+        if (ttlClock.lastTtlTimestamp() == state.clock())
+        {
+            lowestTtlStart = Math.min(lowestTtlStart, ttlClock.lastTtlStart());
+        }
     }
 
     /**
@@ -86,38 +78,42 @@ final class TtlClockEstimate
             onFrames();
         }
 
+        basisNs = basis == state.clock() ? basisNs : nowNs;
         basis = state.clock();
         seenEpoch = state.epoch();
         seenSetAt = ttlClock.setAt();
-        seenTtlTimestamp = ttlClock.lastTtlTimestamp();
+        lowestTtlStart = Version.NEVER;
     }
 
     private void startFromWallClock()
     {
-        isFromWallClock = true;
-        best.set(Math.max(ttlClock.now(), wallClock() - ttlClock.offset()), nowNs);
         // A TTL that began while the clock was paused does not show when it began.
         final boolean isAgeUnknown = ttlClock.isPaused() && ttlClock.lastTtlTimestamp() > ttlClock.setAt() &&
             ttlClock.lastTtlStart() > ttlClock.now();
-        newestTtl.set(isAgeUnknown ? ttlClock.lastTtlStart() : 2 * StoreFormat.TIMESTAMP_MAX, nowNs);
+        isFromWallClock = true;
+        set(Math.min(wallClock() - ttlClock.offset(), isAgeUnknown ? ttlClock.lastTtlStart() : Version.NEVER));
     }
 
     private void onFrames()
     {
-        final long applied = ttlClock.now();
+        // Following every frame would lose its latency. A paused clock is known to be behind, unless it has just been set.
         final boolean wasSet = seenSetAt != ttlClock.setAt();
-        // While the clock is paused, this replica's own frames tell it nothing new, and following them would lose their latency.
-        if (ttlClock.isPaused() ? wasSet && applied != sentValue :
-            wasSet || isFromWallClock || seenEpoch != state.epoch() || applied > best.at(nowNs))
+        if (ttlClock.isPaused() ? wasSet && isFromWallClock : wasSet || isFromWallClock || seenEpoch != state.epoch())
         {
-            best.set(applied, nowNs);
             isFromWallClock = false;
+            set(ttlClock.now());
         }
-
-        if (seenTtlTimestamp != ttlClock.lastTtlTimestamp())
+        else if (value() > lowestTtlStart || value() < ttlClock.now())
         {
-            newestTtl.set(ttlClock.lastTtlStart(), nowNs);
+            set(Math.min(value(), lowestTtlStart));
         }
+    }
+
+    /** The applied value of the clock is always safe, so the estimate is never lower. */
+    private void set(final long newValue)
+    {
+        reading = Math.max(ttlClock.now(), newValue);
+        readingNs = nowNs;
     }
 
     /** Returns whether the replica has caught up at some time, so that it observes frames as they are committed. */
@@ -128,13 +124,25 @@ final class TtlClockEstimate
 
     long value()
     {
-        return Math.min(best.at(nowNs), newestTtl.at(nowNs));
+        return reading + (nowNs - readingNs) / NS_PER_STEP * UNITS_PER_STEP;
     }
 
     /** Returns the wall-clock time as a timestamp. */
     long wallClock()
     {
         return Hlc.of(nowMs, 0);
+    }
+
+    /** Returns how far the timestamps are ahead of the wall clock. Frames applied since that clock was read do not count. */
+    long aheadSpan()
+    {
+        return basis - wallClock();
+    }
+
+    /** Returns the time since the last frame was observed. */
+    long idleNs()
+    {
+        return nowNs - basisNs;
     }
 
     /** Returns whether the wall clock was set between the last two cycles. */
@@ -146,22 +154,30 @@ final class TtlClockEstimate
     /** Returns a lower bound of the timestamp that a frame would get now if no clock had jumped. */
     long presentTimestamp()
     {
-        return ttlClock.isPaused() ? state.clock() : Math.max(state.clock(), value() + ttlClock.offset());
+        return ttlClock.isPaused() || seenSetAt != ttlClock.setAt() ? state.clock() :
+            Math.max(state.clock(), value() + ttlClock.offset());
     }
 
-    /** Returns whether a frame that is appended now would expire a key that was due at least the given span ago. */
-    boolean isExpiryDue(final long overdueSpan)
+    /** Returns whether a frame that the owner's replica appends now would expire a key. */
+    boolean isExpiryDue()
     {
-        final long expected = ttlClock.isPaused() ? value() : wallClock() - ttlClock.offset() - 1;
+        return hasExpiryUpTo(Math.max(ttlClock.now(), ttlClock.isPaused() ? value() : wallClock() - ttlClock.offset() - 1));
+    }
 
-        return Version.NEVER != store.expiryIndex().nextUpTo(Math.max(expected, ttlClock.now()) - overdueSpan);
+    /** Returns whether a key was due to expire at least the given span ago. This does not depend on the wall clock. */
+    boolean isExpiryOverdue(final long span)
+    {
+        return hasExpiryUpTo(value() - span);
+    }
+
+    private boolean hasExpiryUpTo(final long limit)
+    {
+        return Version.NEVER != store.expiryIndex().nextUpTo(limit);
     }
 
     /** Fills in a KvTime frame that is about to be appended. */
     void encode(final KvTimeEncoder frame)
     {
-        sentValue = value();
-        best.set(sentValue, nowNs);
-        frame.ttlClock(sentValue).basis(basis).wallClock(wallClock());
+        frame.ttlClock(value()).basis(basis).wallClock(wallClock());
     }
 }

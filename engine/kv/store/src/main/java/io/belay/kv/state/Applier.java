@@ -229,12 +229,18 @@ public final class Applier
         }
     }
 
-    /** Returns a timestamp that had been reached when a message was sent. Only a KvTransaction states it. */
+    /** Returns a timestamp that had been reached when a message was sent. A KvTransaction or a tick states it. */
     private long sentTimestamp(final int template, final long timestamp)
     {
         if (KvTransactionDecoder.TEMPLATE_ID == template)
         {
             return commandOps.sent;
+        }
+
+        if (KvUpkeepDecoder.TEMPLATE_ID == template && UpkeepKind.TICK == maintenanceFrame.kind() &&
+            0 != maintenanceFrame.number())
+        {
+            return maintenanceFrame.number();
         }
 
         return !ttlClock.isNewEpoch() ? timestamp : KvCommandDecoder.TEMPLATE_ID == template ? timestamp - FAILOVER_JUMP_MAX : 0;

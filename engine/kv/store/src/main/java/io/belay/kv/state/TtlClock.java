@@ -91,13 +91,15 @@ public final class TtlClock
     /** Applies a KvTime frame. Must be called before the store's clock is advanced to the frame's timestamp. */
     void set(final KvTimeDecoder frame, final long timestamp)
     {
-        // A TTL that the sender has not seen may have begun just now, so none of it may be used up.
-        final long claimed = state.lastTtlTimestamp > frame.basis() ? Math.min(frame.ttlClock(), state.lastTtlStart) :
-            frame.ttlClock();
+        // A TTL that the sender has not seen may have begun just now, so none of it may be used up. If the sender has not seen
+        // the last KvTime either, such a TTL may have begun at a lower value than the newest one.
+        final long limit = state.lastTtlTimestamp <= frame.basis() ? Version.NEVER :
+            state.ttlSetAt <= frame.basis() ? state.lastTtlStart : now();
+        final long claimed = Math.min(frame.ttlClock(), limit);
         final long value = Math.max(now(), claimed);
         final boolean isStandingStill = timestamp - frame.wallClock() > AHEAD_MAX;
         state.ttlPausedAt = isStandingStill ? value : 0;
-        state.ttlOffset = (isStandingStill ? frame.wallClock() : timestamp) - value;
+        state.ttlOffset = isStandingStill ? frame.wallClock() - claimed : timestamp - value;
         state.ttlSetAt = timestamp;
         state.clockEpoch = state.epoch;
     }
