@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.Operation;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.FuzzRun;
@@ -17,18 +19,23 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Random frames go to a copy on the heap, to one in LMDB and to a model. The copies crash, each at its own times. */
+/**
+ * Random frames go to a replica on the heap, to one in LMDB and to a model. The replicas crash, each at its own times. The store
+ * has format 3 until a given step.
+ */
 class ApplierModelTest
 {
     private static final int STEPS = 700;
@@ -46,14 +53,14 @@ class ApplierModelTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = { 1L << 30, 30_000 })
-    void shouldAnswerAndReadAsTheModelDoes(final long capacity)
+    @CsvSource({ "1073741824, -1", "30000, -1", "1073741824, 0", "12000, 0", "1073741824, 200", "20000, 200" })
+    void shouldAnswerAndReadAsTheModelDoes(final long capacity, final int upgradeStep)
     {
         FuzzRun.of("commands at a capacity of " + capacity, 3, (random) ->
         {
             try (Run run = new Run(random, capacity))
             {
-                run.run();
+                run.run(upgradeStep);
             }
 
             return false;
@@ -61,6 +68,8 @@ class ApplierModelTest
 
         assertTrue(codes.containsAll(Set.of(ResultCode.DONE, ResultCode.CONFLICT, ResultCode.COMPACTED)), codes::toString);
         assertEquals(capacity < 1 << 20, codes.contains(ResultCode.FULL));
+        assertEquals(upgradeStep >= 0, codes.containsAll(
+            Set.of(ResultCode.OUT_OF_ORDER, ResultCode.OUT_OF_BOUNDS, ResultCode.NOT_A_NUMBER)), codes::toString);
     }
 
     private final class Run implements AutoCloseable
@@ -72,6 +81,9 @@ class ApplierModelTest
         private final List<Logged> log = new ArrayList<>();
         private final List<Logged> commands = new ArrayList<>();
         private final List<Long> starts = new ArrayList<>();
+        private final List<Long> sequences = new ArrayList<>();
+        /** Maps each pinned timestamp to the end of its pin. */
+        private final NavigableMap<Long, Long> pins = new TreeMap<>();
         private final MemoryStore memory = new MemoryStore();
         private TestShard onHeap = new TestShard(memory);
         private LmdbStore file;
@@ -90,22 +102,31 @@ class ApplierModelTest
             inFile = new TestShard(file);
         }
 
-        void run() throws IOException
+        void run(final int upgradeStep) throws IOException
         {
             apply(TestCommand.upkeep(UpkeepKind.CAPACITY, capacity));
             for (int step = 0; step < STEPS; step++)
             {
                 hlc += Hlc.of(random.nextInt(4), 0) - Hlc.of(1, 0); // It may stand still, and go back.
-                switch (random.nextInt(50))
+                if (step == upgradeStep)
+                {
+                    model.upgrade(apply(TestCommand.upgrade(StoreFormat.NEWEST)).timestamp());
+                }
+
+                switch (random.nextInt(onHeap.state.isUpgraded() ? 53 : 50))
                 {
                     case 0 -> compact(anyTimestamp());
                     case 1 -> assertNull(apply("no command".getBytes(UTF_8)));
                     case 2, 3, 4 -> repeat();
                     case 5 -> (random.nextBoolean() ? onHeap : inFile).store.commit();
                     case 6 -> crash();
+                    case 50 -> setTime();
+                    case 51, 52 -> pin();
                     default -> command();
                 }
 
+                followCompaction();
+                checkChangesAndLiveBytes();
                 read(anyTimestamp());
                 if (0 == step % 350)
                 {
@@ -114,6 +135,7 @@ class ApplierModelTest
             }
 
             readAllThatIsKept();
+            hlc += Hlc.of(1_000, 0); // All pins end.
             compact(Long.MAX_VALUE);
             read(clock);
             assertEquals(model.scan("", "", clock).size(), onHeap.state.keys);
@@ -130,8 +152,10 @@ class ApplierModelTest
             assertEquals(response, inFile.apply(frame, hlc));
             assertEquals(onHeap.summary(), inFile.summary());
             log.add(new Logged(new UnsafeBuffer(frame), hlc, response));
+            final long previous = clock;
             clock = null == response ? clock : Math.max(hlc, clock + 1);
             assertEquals(clock, onHeap.state.clock);
+            model.expire(previous, clock, onHeap.store.ttlClock());
 
             return response;
         }
@@ -139,8 +163,10 @@ class ApplierModelTest
         private void compact(final long wanted)
         {
             final TestShard.Response response = apply(TestCommand.upkeep(UpkeepKind.COMPACT, wanted));
-            limit = Math.max(limit, Math.min(wanted, clock));
+            pins.entrySet().removeIf((pin) -> pin.getValue() <= clock || pin.getKey() < limit);
+            limit = Math.max(limit, Math.min(wanted, pins.isEmpty() ? clock : pins.firstKey() - 1));
             assertEquals(limit, response.timestamp());
+            followCompaction();
             if (Compactor.SWEEP_MAX == response.count())
             {
                 read(limit);
@@ -148,28 +174,108 @@ class ApplierModelTest
             }
         }
 
+        /** Only lack of space raises the limit without a compaction frame. */
+        private void followCompaction()
+        {
+            final long compacted = onHeap.state.compacted;
+            assertTrue(compacted == limit || (isTight && limit < compacted && compacted <= clock));
+            limit = compacted;
+        }
+
+        /** Pauses or resumes the TTL clock, and changes its offset. */
+        private void setTime()
+        {
+            apply(TestCommand.time(onHeap.store.ttlClock().now() + Hlc.of(random.nextInt(10), 0), clock - random.nextInt(2),
+                0 == random.nextInt(4) ? hlc - Hlc.of(100, 0) : hlc));
+        }
+
+        private void pin()
+        {
+            final long timestamp = random.nextBoolean() && !pins.isEmpty() ? pins.lastKey() : recentTimestamp();
+            final int durationMs = random.nextInt(3) * random.nextInt(50);
+            final ResultCode code = apply(TestCommand.pin(1, timestamp, durationMs)).code();
+            assertEquals(0 != durationMs && timestamp < limit ? ResultCode.COMPACTED : ResultCode.DONE, code);
+            pins.put(timestamp, clock + Hlc.of(durationMs, 0));
+        }
+
+        private void checkChangesAndLiveBytes()
+        {
+            if (onHeap.state.isUpgraded())
+            {
+                assertTrue(onHeap.state.changesAfter <= Math.max(limit, onHeap.state.upgradedAt));
+                final long after = Math.max(onHeap.state.changesAfter, 0 == random.nextInt(50) ? 0 : recentTimestamp());
+                assertEquals(model.changesAfter(after), inFile.changesAfter(after));
+                assertEquals(model.liveBytes(clock), onHeap.state.liveBytes);
+            }
+        }
+
+        /** Links a command to a predecessor at times, and returns false if that one was never sent. */
+        private boolean link(final TestCommand command)
+        {
+            final int last = commands.size() - 1;
+            final int choice = random.nextInt(20);
+            if (0 == choice)
+            {
+                command.after(Long.MAX_VALUE, clock);
+            }
+            else if (choice < 10 && last >= 0 && starts.get(last) >= limit)
+            {
+                command.after(sequences.get(last), starts.get(last));
+            }
+
+            return 0 != choice;
+        }
+
         private void command()
         {
             final long start = 0 == random.nextInt(20) ? limit - Long.signum(limit) : recentTimestamp();
             final TestCommand command = new TestCommand();
+            final boolean isTransaction = onHeap.state.isUpgraded() && 0 != random.nextInt(5);
             for (int i = random.nextInt(5); i > 0; i--)
             {
-                addOp(command, start);
+                if (isTransaction && 0 == random.nextInt(3))
+                {
+                    addNewOp(command);
+                }
+                else
+                {
+                    addOp(command, start);
+                }
             }
 
-            final TestShard.Response response = apply(command.frame(log.size(), start));
+            final boolean isInOrder = !isTransaction || link(command);
+            final long sequence = log.size();
+            final TestShard.Response response =
+                apply(isTransaction ? command.transaction(sequence, start, hlc) : command.frame(sequence, start));
             final String conflict = model.conflict(command, start, clock);
-            final ResultCode code = start < limit ? ResultCode.COMPACTED : null != conflict ? ResultCode.CONFLICT :
-                isTight && ResultCode.FULL == response.code() ? ResultCode.FULL : ResultCode.DONE;
-            final int count = ResultCode.DONE == code ? model.write(command, clock) : 0;
-            assertEquals(new TestShard.Response(code, clock, count, ResultCode.CONFLICT == code ? conflict : ""), response);
-            codes.add(code);
-            commands.add(log.get(log.size() - 1));
-            starts.add(start);
+            final ResultCode rejection = start < limit ? ResultCode.COMPACTED : !isInOrder ? ResultCode.OUT_OF_ORDER :
+                null != conflict ? ResultCode.CONFLICT : null;
+            assertEquals(null == rejection ?
+                model.write(command, clock, onHeap.store.ttlClock(), isTight && ResultCode.FULL == response.code()) :
+                new TestShard.Response(rejection, clock, 0, ResultCode.CONFLICT == rejection ? conflict : ""), response);
+            codes.add(response.code());
+            if (isInOrder)
+            {
+                commands.add(log.get(log.size() - 1));
+                starts.add(start);
+                sequences.add(sequence);
+            }
+        }
 
-            final long compacted = onHeap.state.compacted;
-            assertTrue(compacted == limit || (isTight && limit < compacted && compacted <= clock));
-            limit = compacted;
+        /** Uses few keys, so that adds meet the other writes of their command. */
+        private void addNewOp(final TestCommand command)
+        {
+            final String key = List.of("a", "aa", "ab", "b").get(random.nextInt(4));
+            final long number = 0 == random.nextInt(5) ? random.nextLong() : random.nextInt(21) - 10;
+            final long expiry = clock + Hlc.of(random.nextInt(30), 0) - Hlc.of(5, 0);
+            switch (random.nextInt(8))
+            {
+                case 0 -> command.add(Operation.PUT_KEEPING_TTL, key, Long.toString(number), 0);
+                case 1 -> command.add(Operation.PUT_UNTIL, key, Long.toString(number), expiry);
+                case 2 -> command.add(Operation.EXPIRE_AT, key, "", expiry);
+                case 3 -> command.increment(key, number, -10, 10);
+                default -> command.increment(key, number);
+            }
         }
 
         private void addOp(final TestCommand command, final long start)
@@ -228,7 +334,8 @@ class ApplierModelTest
                     assertEquals(commands.get(index).response, response);
                 }
 
-                assertEquals(digest, onHeap.state.digest);
+                // From format 4 any frame can expire keys, and the list of changes shows that it has done nothing else.
+                assertTrue(digest == onHeap.state.digest || onHeap.state.isUpgraded());
             }
         }
 

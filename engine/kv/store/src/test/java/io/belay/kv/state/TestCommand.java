@@ -1,22 +1,31 @@
 package io.belay.kv.state;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvBundleEncoder;
 import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.KvFormatEncoder;
+import io.belay.sbe.kv.KvPinEncoder;
+import io.belay.sbe.kv.KvTimeEncoder;
+import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.Operation;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** Makes the frames of a shard. A character of a key or a value is one byte, so that text sorts as keys do. */
 public final class TestCommand
@@ -24,8 +33,10 @@ public final class TestCommand
     public static final long SESSION = 7;
 
     final List<Op> ops = new ArrayList<>();
+    long previousSequence;
+    long previousStart;
 
-    record Op(OpKind kind, String key, String value, long number)
+    record Op(Operation kind, String key, String value, long number)
     {
     }
 
@@ -36,7 +47,37 @@ public final class TestCommand
 
     public TestCommand add(final OpKind kind, final String key, final String value, final long number)
     {
+        return add(Operation.get(kind.value()), key, value, number);
+    }
+
+    public TestCommand add(final Operation kind, final String key, final String value, final long number)
+    {
         ops.add(new Op(kind, key, value, number));
+        return this;
+    }
+
+    public TestCommand put(final String key, final String value, final long ttlMs)
+    {
+        return add(Operation.PUT, key, value, ttlMs);
+    }
+
+    public TestCommand increment(final String key, final long addend)
+    {
+        return increment(key, addend, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    public TestCommand increment(final String key, final long addend, final long min, final long max)
+    {
+        final ByteBuffer bounds = ByteBuffer.allocate(StoreFormat.BOUNDS_LENGTH).order(LITTLE_ENDIAN).putLong(min).putLong(max);
+
+        return add(Operation.ADD, key, new String(bounds.array(), ISO_8859_1), addend);
+    }
+
+    /** Names the command that must be decided before this one. Only a KvTransaction can do that. */
+    public TestCommand after(final long sequence, final long start)
+    {
+        previousSequence = sequence;
+        previousStart = start;
         return this;
     }
 
@@ -64,6 +105,27 @@ public final class TestCommand
         final StringBuilder bytes = new StringBuilder();
         for (final Op op : ops)
         {
+            rows.next().number(op.number).valueLength(op.value.length()).keyLength(op.key.length())
+                .kind(OpKind.get(op.kind.value()));
+            bytes.append(op.key).append(op.value);
+        }
+
+        command.putBytes(bytes.toString().getBytes(ISO_8859_1), 0, bytes.length());
+
+        return Arrays.copyOf(buffer.byteArray(), command.limit());
+    }
+
+    /** Encodes the first attempt of a KvTransaction. */
+    public byte[] transaction(final long sequence, final long start, final long sent)
+    {
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final KvTransactionEncoder command = new KvTransactionEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        final KvTransactionEncoder.OpsEncoder rows = command.session(SESSION).ticket(sequence).client(SESSION).sequence(sequence)
+            .start(start).sent(sent).previousStart(previousStart).previousSequence(previousSequence).attempt(1)
+            .opsCount(ops.size());
+        final StringBuilder bytes = new StringBuilder();
+        for (final Op op : ops)
+        {
             rows.next().number(op.number).valueLength(op.value.length()).keyLength(op.key.length()).kind(op.kind);
             bytes.append(op.key).append(op.value);
         }
@@ -71,6 +133,45 @@ public final class TestCommand
         command.putBytes(bytes.toString().getBytes(ISO_8859_1), 0, bytes.length());
 
         return Arrays.copyOf(buffer.byteArray(), command.limit());
+    }
+
+    /** Encodes a KvFormat that creates a store. */
+    public static byte[] create(final int format, final long capacity)
+    {
+        return format(format, BooleanType.T, capacity);
+    }
+
+    /** Encodes a KvFormat that upgrades a store. */
+    public static byte[] upgrade(final int format)
+    {
+        return format(format, BooleanType.F, 0);
+    }
+
+    private static byte[] format(final int format, final BooleanType creates, final long capacity)
+    {
+        final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + KvFormatEncoder.BLOCK_LENGTH];
+        new KvFormatEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
+            .session(SESSION).capacity(capacity).format((short)format).creates(creates);
+
+        return frame;
+    }
+
+    public static byte[] pin(final long id, final long timestamp, final long durationMs)
+    {
+        final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + KvPinEncoder.BLOCK_LENGTH];
+        new KvPinEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
+            .session(SESSION).pin(id).timestamp(timestamp).durationMs(durationMs);
+
+        return frame;
+    }
+
+    public static byte[] time(final long ttlClock, final long basis, final long wallClock)
+    {
+        final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + KvTimeEncoder.BLOCK_LENGTH];
+        new KvTimeEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
+            .session(SESSION).ttlClock(ttlClock).basis(basis).wallClock(wallClock);
+
+        return frame;
     }
 
     public static byte[] upkeep(final UpkeepKind kind, final long number)

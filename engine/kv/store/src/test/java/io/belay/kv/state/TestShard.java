@@ -3,7 +3,9 @@ package io.belay.kv.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.belay.clock.Hlc;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvStateDecoder;
+import io.belay.sbe.kv.KvStateExtensionDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
@@ -11,7 +13,12 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** A store with its applier, which a test gives frames. */
 public final class TestShard
@@ -25,10 +32,15 @@ public final class TestShard
     private Consumer<CommandResult> listener = (result) -> { };
     private Response response;
     private long hlc;
+    private long epoch;
 
-    /** A verdict that stays. */
-    public record Response(ResultCode code, long timestamp, int count, String key)
+    /** A copy of a {@link CommandResult}. */
+    public record Response(ResultCode code, long timestamp, int count, String key, List<Long> sums)
     {
+        public Response(final ResultCode code, final long timestamp, final int count, final String key)
+        {
+            this(code, timestamp, count, key, List.of());
+        }
     }
 
     public TestShard(final OrderedStore tables)
@@ -37,11 +49,28 @@ public final class TestShard
         state = store.state();
         applier = new Applier(store, this::onVerdict);
         hlc = Math.max(FIRST_HLC, state.hlc);
+        epoch = Math.max(1, state.epoch);
+    }
+
+    /** Creates a store of the newest format on the heap. */
+    public static TestShard created(final long capacity)
+    {
+        final TestShard shard = new TestShard(new MemoryStore());
+        shard.apply(TestCommand.create(StoreFormat.NEWEST, capacity));
+
+        return shard;
+    }
+
+    /** Sets the epoch of the following frames. */
+    public void epoch(final long next)
+    {
+        epoch = next;
     }
 
     private void onVerdict(final CommandResult result)
     {
-        response = new Response(result.code(), result.timestamp(), result.count(), TestCommand.text(result.key()));
+        response = new Response(result.code(), result.timestamp(), result.count(), TestCommand.text(result.key()),
+            IntStream.range(0, result.sums().capacity() / Long.BYTES).mapToObj(result::sum).toList());
         listener.accept(result);
     }
 
@@ -74,7 +103,7 @@ public final class TestShard
     Response decide(final byte[] frame, final long at)
     {
         response = null;
-        applier.apply(1, state.txid + 2, state.txid + 1, at, new UnsafeBuffer(frame), 0, frame.length);
+        applier.apply(epoch, state.txid + 2, state.txid + 1, at, new UnsafeBuffer(frame), 0, frame.length);
 
         return response;
     }
@@ -87,7 +116,50 @@ public final class TestShard
     /** As a new command that has started now. */
     public Response apply(final TestCommand command)
     {
-        return apply(command.frame(state.txid + 1, state.clock));
+        return apply(frameOf(command));
+    }
+
+    /** Encodes a new command as a current client would for the store's format. */
+    public byte[] frameOf(final TestCommand command)
+    {
+        return state.isUpgraded() ? command.transaction(state.txid + 1, state.clock, hlc) :
+            command.frame(state.txid + 1, state.clock);
+    }
+
+    /** Raises the compaction limit, and removes everything that it can. */
+    public void compact(final long limit)
+    {
+        int count;
+        do
+        {
+            count = upkeep(UpkeepKind.COMPACT, limit).count();
+        }
+        while (Compactor.SWEEP_MAX == count);
+    }
+
+    /** Lists the changes after a timestamp as key=value, key DELETE or key EXPIRE. */
+    public List<String> changesAfter(final long timestamp)
+    {
+        final List<String> changes = new ArrayList<>();
+        final ChangeCursor cursor = new ChangeCursor(store);
+        for (boolean isAtChange = cursor.seekAfter(timestamp); isAtChange; isAtChange = cursor.next())
+        {
+            final DirectBuffer version = cursor.version();
+            changes.add(TestCommand.text(cursor.key()) + (Version.isExpiryTombstone(version) ? " EXPIRE" :
+                Version.isTombstone(version) ? " DELETE" : "=" + TestCommand.text(version).substring(Version.HEAD_LENGTH)));
+        }
+
+        return changes;
+    }
+
+    /** Commits, and returns a snapshot. */
+    public byte[] snapshot() throws IOException
+    {
+        store.commit();
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StoreStream.write(store.tables(), MARKET_ID, out);
+
+        return out.toByteArray();
     }
 
     public Response upkeep(final UpkeepKind kind, final long number)
@@ -119,9 +191,11 @@ public final class TestShard
     /** All of its state, and so by the digest all that it holds. */
     public String summary()
     {
-        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[ShardState.LENGTH]);
-        state.encode(bytes);
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[2 * ShardState.LENGTH + KvStateExtensionDecoder.BLOCK_LENGTH]);
+        state.store(bytes);
+        final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
-        return new KvStateDecoder().wrapAndApplyHeader(bytes, 0, new MessageHeaderDecoder()).toString();
+        return new KvStateDecoder().wrapAndApplyHeader(bytes, 0, header).toString() +
+            (state.isUpgraded() ? new KvStateExtensionDecoder().wrapAndApplyHeader(bytes, ShardState.LENGTH, header) : "");
     }
 }

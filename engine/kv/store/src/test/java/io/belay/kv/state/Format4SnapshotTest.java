@@ -1,0 +1,116 @@
+package io.belay.kv.state;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.clock.Hlc;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.wire.FuzzRun;
+import io.belay.wire.MessageCorruptor;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+class Format4SnapshotTest
+{
+    private final TestShard shard = TestShard.created(1 << 20);
+    private byte[] add;
+    private byte[] stream;
+
+    @BeforeEach
+    void writeEachTable() throws IOException
+    {
+        final long first =
+            shard.apply(TestCommand.putting("a", "1").put("b", "").put("c", "", 5).put("d", "", 9_000)).timestamp();
+        shard.apply(TestCommand.pin(1, first, 60_000));
+        shard.passMs(10);
+        add = shard.frameOf(new TestCommand().increment("a", 2).delete("b"));
+        shard.apply(add);
+        shard.apply(TestCommand.time(shard.state.clock, shard.state.clock, first - Hlc.of(3_000, 0)));
+        stream = shard.snapshot();
+        Stream.of(Table.values()).forEach((table) -> assertTrue(shard.store.tables().cursor(table).first(), table::name));
+    }
+
+    private static TestShard loaded(final byte[] bytes, final OrderedStore target) throws IOException
+    {
+        StoreStream.load(new ByteArrayInputStream(bytes), TestShard.MARKET_ID, target);
+
+        return new TestShard(target);
+    }
+
+    @Test
+    void shouldCarryEveryTableAndThePausedClockIntoLmdbAndBack(@TempDir final Path directory) throws IOException
+    {
+        try (LmdbStore file = LmdbStore.open(directory, 1 << 20, Runnable::run))
+        {
+            file.expectKeysInOrder();
+            final TestShard copy = loaded(stream, file);
+            file.commit();
+
+            assertArrayEquals(stream, copy.snapshot());
+            assertTrue(copy.store.ttlClock().isPaused());
+            assertEquals(List.of("a=1", "b=", "c=", "d=", "c EXPIRE", "a=3", "b DELETE"), copy.changesAfter(0));
+            assertEquals(List.of(3L), copy.apply(add).sums());
+            assertEquals(shard.applier.compactor().oldestPin(), copy.applier.compactor().oldestPin());
+        }
+    }
+
+    /** Snapshots outlive versions, and all replicas must count alike. */
+    @Test
+    void shouldWriteTheAgreedBytes() throws NoSuchAlgorithmException
+    {
+        assertEquals("BELAYKV4", new String(stream, 0, 8, US_ASCII));
+        assertEquals("e8461a53db3f9b8ba89c5978486b81df6967001f6477b9dfb8aedda1795f3cfb",
+            HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));
+    }
+
+    /** A corrupt format number must not look like a newer format, which would stop the replica instead of rebuilding it. */
+    @Test
+    void shouldTakeEachAlteredByteOfTheMagicAndTheStateForCorruption()
+    {
+        final int stateEnd = 16 + ByteBuffer.wrap(stream).getInt(11);
+        for (int i = 0; i < stateEnd; i++)
+        {
+            final byte[] altered = stream.clone();
+            altered[i] ^= 1;
+            assertThrows(CorruptStoreException.class,
+                () -> StoreStream.stateOf(new ByteArrayInputStream(altered), TestShard.MARKET_ID), "byte " + i);
+        }
+    }
+
+    @Test
+    void shouldRefuseASnapshotOfANewerFormat()
+    {
+        assertThrows(UnknownFormatException.class, () -> loaded(FutureFormat.snapshot(), new MemoryStore()));
+    }
+
+    @Test
+    void shouldRefuseADamagedSnapshotOrLoadTheSameEntries()
+    {
+        FuzzRun.of("snapshots of format 4", 100, (random) ->
+        {
+            try
+            {
+                assertEquals(shard.summary(), loaded(new MessageCorruptor(random).of(stream), new MemoryStore()).summary());
+                return false;
+            }
+            catch (final CorruptStoreException ex)
+            {
+                return true;
+            }
+        });
+    }
+}
