@@ -4,6 +4,8 @@ import io.belay.clock.Hlc;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,11 +55,15 @@ final class ExpirySimulation
     private long sequence;
     private long reportedPresent;
 
-    private record Append(long arrivalMs, byte[] frame, Key key)
+    private record Append(long arrivalMs, DirectBuffer frame, Key key)
     {
+        Append(final long arrivalMs, final byte[] frame, final Key key)
+        {
+            this(arrivalMs, new UnsafeBuffer(frame), key);
+        }
     }
 
-    private record LogEntry(long receivedMs, long committedMs, long epoch, long hlc, byte[] frame)
+    private record LogEntry(long receivedMs, long committedMs, long epoch, long hlc, DirectBuffer frame)
     {
     }
 
@@ -154,7 +160,7 @@ final class ExpirySimulation
             {
                 final LogEntry entry = log.get((int)shard.state.txid());
                 shard.epoch(entry.epoch);
-                shard.apply(entry.frame, entry.hlc);
+                shard.apply(entry.frame.byteArray(), entry.hlc);
             }
 
             hasCaughtUp = true;
@@ -269,7 +275,7 @@ final class ExpirySimulation
         excuseSmallJump();
         log.add(new LogEntry(nowMs, nowMs + STEP_MS * random.nextInt(3), epoch, hlc, append.frame));
         reference.epoch(epoch);
-        reference.apply(append.frame, hlc);
+        reference.apply(append.frame.byteArray(), hlc);
         for (final Iterator<Key> keys = living.values().iterator(); keys.hasNext();)
         {
             final Key key = keys.next();

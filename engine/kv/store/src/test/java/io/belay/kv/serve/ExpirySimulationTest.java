@@ -168,7 +168,7 @@ class ExpirySimulationTest
             final long lateMs = key.expiredMs - Math.max(key.writtenMs + key.ttlMs, simulation.lastPauseEndMs(key.expiredMs));
 
             assertTrue(key.lateMs() + key.excusedMs >= -1, message);
-            assertTrue(lateMs <= LATE_MS + key.outageMs + 250 * Long.signum(lateMsPerFault) + faultCount * lateMsPerFault,
+            assertTrue(lateMs <= LATE_MS + key.outageMs + 250L * Long.signum(lateMsPerFault) + faultCount * lateMsPerFault,
                 message);
         }
     }

@@ -12,6 +12,7 @@ import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.lmdb.StoreFullException;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.junit.jupiter.api.AfterEach;
@@ -282,6 +283,28 @@ class StoreReplicaDirectoryTest
         compact();
 
         assertEquals(0, shard.state.used(), () -> "after " + commitCount + " commits and " + packCount + " packings");
+    }
+
+    /** Format 4 keeps the file at its limit all the time, because it removes only as much history as it must. */
+    @ParameterizedTest
+    @CsvSource({ "150, 200, 1", "150, 200, 100", "1400, 20, 100", "2100, 20, 100", "300000, 1, 100" })
+    void shouldTakeSteadyOverwritesWithoutRepacking(final int length, final int batch, final int livePercent) throws IOException
+    {
+        final Random random = new Random(length);
+        final String value = "v".repeat(length);
+        apply(TestCommand.create(StoreFormat.NEWEST, CONFIG.capacity()));
+        final List<List<String>> batches = fill(random, () -> value, batch);
+        final int keptCount = batches.size() * livePercent / 100;
+        delete(batches.subList(keptCount, batches.size()));
+        for (int i = 0; i < 2 * batches.size(); i++)
+        {
+            final TestCommand command = new TestCommand();
+            batches.get(random.nextInt(keptCount)).forEach((key) -> command.put(key, value));
+            assertEquals(ResultCode.DONE, apply(command));
+        }
+
+        assertTrue(shard.state.used() > CONFIG.capacity() * 85 / 100 && shard.state.used() <= CONFIG.capacity() * 9 / 8);
+        assertEquals(0, packCount, () -> "after " + commitCount + " commits");
     }
 
     @Test

@@ -2,15 +2,12 @@ package io.belay.kv.serve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
-
 import io.belay.kv.state.TestCommand;
+import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvWatchEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadKind;
@@ -20,6 +17,11 @@ import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** A KvPage, decoded. Its items are keys with what has come of their values. */
 record TestPage(KvCode code, long timestamp, List<Map.Entry<String, String>> items, String resume)
@@ -52,5 +54,19 @@ record TestPage(KvCode code, long timestamp, List<Map.Entry<String, String>> ite
         return new KvReadEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
             .session(TestCommand.SESSION).ticket(1).countMax(Integer.MAX_VALUE).mode(ReadMode.APPLIED).kind(kind)
             .putFrom(TestCommand.bytes(from), 0, from.length()).putTo(TestCommand.bytes(to), 0, to.length());
+    }
+
+    /** Encodes a watch that waits as long as the replica allows. Its fields may still be changed. */
+    static KvWatchEncoder watch(final String from, final String to, final long timestamp, final String lastKey)
+    {
+        return new KvWatchEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+            .session(TestCommand.SESSION).ticket(1).timestamp(timestamp).waitMs(60_000).keysOnly(BooleanType.F)
+            .putFrom(TestCommand.bytes(from), 0, from.length()).putTo(TestCommand.bytes(to), 0, to.length())
+            .putLastKey(TestCommand.bytes(lastKey), 0, lastKey.length());
+    }
+
+    List<String> keys()
+    {
+        return items.stream().map(Map.Entry::getKey).toList();
     }
 }

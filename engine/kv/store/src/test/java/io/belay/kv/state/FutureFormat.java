@@ -31,7 +31,10 @@ public final class FutureFormat
         final UnsafeBuffer value = new UnsafeBuffer(new byte[1024]);
         final int length = state.store(value);
 
-        return ByteBuffer.allocate(16 + length).put(("BELAYKV" + FORMAT).getBytes(US_ASCII)).put((byte)Table.STATE.number())
-            .putShort((short)1).putInt(length).put((byte)FORMAT).put(value.byteArray(), 0, length).array();
+        final byte[] snapshot = new byte[16 + length];
+        ByteBuffer.wrap(snapshot).put(("BELAYKV" + FORMAT).getBytes(US_ASCII)).put((byte)Table.STATE.number())
+            .putShort((short)1).putInt(length).put((byte)FORMAT).put(value.byteArray(), 0, length);
+
+        return snapshot;
     }
 }

@@ -22,7 +22,6 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -68,9 +67,11 @@ public final class TestCommand
 
     public TestCommand increment(final String key, final long addend, final long min, final long max)
     {
-        final ByteBuffer bounds = ByteBuffer.allocate(StoreFormat.BOUNDS_LENGTH).order(LITTLE_ENDIAN).putLong(min).putLong(max);
+        final UnsafeBuffer bounds = new UnsafeBuffer(new byte[StoreFormat.BOUNDS_LENGTH]);
+        bounds.putLong(0, min, LITTLE_ENDIAN);
+        bounds.putLong(Long.BYTES, max, LITTLE_ENDIAN);
 
-        return add(Operation.ADD, key, new String(bounds.array(), ISO_8859_1), addend);
+        return add(Operation.ADD, key, text(bounds), addend);
     }
 
     /** Names the command that must be decided before this one. Only a KvTransaction can do that. */

@@ -1,0 +1,223 @@
+package io.belay.kv.serve;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.belay.kv.Statistic;
+import io.belay.kv.state.TestCommand;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvHelloEncoder;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvStatisticsDecoder;
+import io.belay.sbe.kv.KvStatisticsRequestEncoder;
+import io.belay.sbe.kv.KvStatusDecoder;
+import io.belay.sbe.kv.KvWatchEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.transport.OutboundStream;
+import io.belay.wire.Defect;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** One session of a {@link TestReplica}. It is the stream on which the replica responds. */
+final class TestClient implements OutboundStream
+{
+    final List<TestPage> pages = new ArrayList<>();
+    final Map<Statistic, Long> statistics = new EnumMap<>(Statistic.class);
+    final Map<String, Long> conflictsByPrefix = new HashMap<>();
+    final long session;
+    String trouble;
+    boolean isReplicaReady;
+    boolean isConnected = true;
+    /** False for a client that does not read, so that its stream is full. */
+    boolean isReading = true;
+    /** False to only count the responses, which allocates nothing. */
+    boolean isDecoding = true;
+    int offerCount;
+    private final TestReplica replica;
+    private long ticket;
+
+    TestClient(final TestReplica replica, final long session)
+    {
+        this.replica = replica;
+        this.session = session;
+    }
+
+    /** Requests the status and the statistics, and runs the replica. */
+    TestClient refresh()
+    {
+        final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        final KvHelloEncoder hello = new KvHelloEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, header)
+            .session(session).streamId((int)session).follows(BooleanType.T).endpoint("");
+        final KvStatisticsRequestEncoder request =
+            new KvStatisticsRequestEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, header).session(session);
+        replica.send(hello.buffer(), hello.limit());
+        replica.send(request.buffer(), request.limit());
+        replica.settle();
+
+        return this;
+    }
+
+    long statistic(final Statistic statistic)
+    {
+        return refresh().statistics.get(statistic);
+    }
+
+    /** Sends a request for the changes after a position. */
+    void watch(final String from, final String to, final long timestamp, final String lastKey)
+    {
+        final KvWatchEncoder watch = TestPage.watch(from, to, timestamp, lastKey).session(session).ticket(++ticket);
+        replica.send(watch.buffer(), watch.limit());
+    }
+
+    void watchKey(final String key, final long timestamp)
+    {
+        watch(key, key + '\0', timestamp, "");
+    }
+
+    void get(final String key)
+    {
+        final KvReadEncoder read = TestPage.read(ReadKind.GET, key, "").session(session).ticket(++ticket);
+        replica.send(read.buffer(), read.limit());
+    }
+
+    /** Runs the replica, and returns the pages that have arrived since the last call. */
+    List<TestPage> takePages()
+    {
+        replica.settle();
+        final List<TestPage> taken = List.copyOf(pages);
+        pages.clear();
+
+        return taken;
+    }
+
+    TestPage takePage()
+    {
+        final List<TestPage> taken = takePages();
+        assertEquals(1, taken.size());
+
+        return taken.get(0);
+    }
+
+    @Override
+    public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        offerCount++;
+        if (isReading && isDecoding)
+        {
+            decode(buffer, offset, length);
+        }
+
+        return isReading;
+    }
+
+    private void decode(final DirectBuffer buffer, final int offset, final int length)
+    {
+        assertEquals(Defect.NONE, MessageGuard.check(buffer, offset, length));
+        final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
+        if (KvPageDecoder.TEMPLATE_ID == header.templateId())
+        {
+            pages.add(TestPage.of(buffer, offset, length));
+        }
+        else if (KvStatusDecoder.TEMPLATE_ID == header.templateId())
+        {
+            final KvStatusDecoder status = new KvStatusDecoder().wrapAndApplyHeader(buffer, offset, header);
+            isReplicaReady = BooleanType.T == status.ready();
+            status.skipState();
+            status.skipNode();
+            status.skipMarket();
+            trouble = status.trouble();
+        }
+        else if (KvStatisticsDecoder.TEMPLATE_ID == header.templateId())
+        {
+            decodeStatistics(new KvStatisticsDecoder().wrapAndApplyHeader(buffer, offset, header));
+        }
+    }
+
+    private void decodeStatistics(final KvStatisticsDecoder decoder)
+    {
+        final KvStatisticsDecoder.ValuesDecoder values = decoder.values();
+        Stream.of(Statistic.values()).forEach((statistic) -> statistics.put(statistic, values.next().value()));
+        final List<Map.Entry<Integer, Long>> rows = new ArrayList<>();
+        decoder.prefixes().forEach((row) -> rows.add(Map.entry((int)row.length(), row.conflicts())));
+        final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
+        decoder.wrapBytes(bytes);
+        int offset = 0;
+        for (final Map.Entry<Integer, Long> row : rows)
+        {
+            conflictsByPrefix.put(TestCommand.text(bytes).substring(offset, offset + row.getKey()), row.getValue());
+            offset += row.getKey();
+        }
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return isConnected;
+    }
+
+    @Override
+    public void close()
+    {
+        isConnected = false;
+    }
+
+    @Override
+    public boolean claim(final int length)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MutableDirectBuffer buffer()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int offset()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void commit()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void abort()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int claimLengthMax()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int messageLengthMax()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int sourceId()
+    {
+        throw new UnsupportedOperationException();
+    }
+}

@@ -1,0 +1,280 @@
+package io.belay.kv.serve;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.clock.Hlc;
+import io.belay.fanout.NodeFollower;
+import io.belay.fanout.ReadPosition;
+import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.OrderedStore;
+import io.belay.kv.state.ShardState;
+import io.belay.kv.state.TestCommand;
+import io.belay.kv.state.TestShard;
+import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.ResultCode;
+import io.belay.transport.InboundStream;
+import io.belay.transport.MessageHandler;
+import io.belay.transport.OutboundStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a {@link ReplicaCycle} on the owner's node, in simulated time and without Aeron. */
+final class TestReplica implements ReplicaCycle.Host
+{
+    static final long HISTORY_MS = 24_000;
+
+    final List<String> logged = new ArrayList<>();
+    final VersionedStore store;
+    final ShardState state;
+    /** The code of the last command. */
+    ResultCode code;
+    /** How far the timestamps of frames are ahead of the wall clock. */
+    long aheadMs;
+    private final StoreConfig config;
+    private final TestFollower follower = new TestFollower();
+    private final TestLog log = new TestLog();
+    private final Requests requests = new Requests();
+    private final List<TestClient> clients = new ArrayList<>();
+    private ReplicaCycle cycle;
+    private long nowMs;
+    private long sequence;
+
+    private static final class Requests implements InboundStream
+    {
+        private final Deque<DirectBuffer> queue = new ArrayDeque<>();
+
+        @Override
+        public int poll(final MessageHandler handler, final int countLimit)
+        {
+            int count = 0;
+            for (; count < countLimit && !queue.isEmpty(); count++)
+            {
+                final DirectBuffer request = queue.remove();
+                assertTrue(handler.onMessage(request, 0, request.capacity(), 1));
+            }
+
+            return count;
+        }
+
+        @Override
+        public int sourceCount()
+        {
+            return 1;
+        }
+
+        @Override
+        public void close()
+        {
+            queue.clear();
+        }
+    }
+
+    TestReplica()
+    {
+        this(new MemoryStore(), 64 << 20, StoreFormat.NEWEST);
+    }
+
+    /** Creates the store, and runs until it is ready. */
+    TestReplica(final OrderedStore tables, final long sizeBytes, final int format)
+    {
+        config = new StoreConfig("stock", "stock", sizeBytes, TimeUnit.MILLISECONDS.toNanos(HISTORY_MS), 1, format);
+        store = new VersionedStore(tables, TestShard.MARKET_ID);
+        state = store.state();
+        restart();
+        run(100);
+    }
+
+    /** Discards everything but the tables. */
+    void restart()
+    {
+        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity("alpha", List.of(), -++sequence), store, log, this,
+            TimeUnit.MILLISECONDS.toNanos(nowMs));
+    }
+
+    TestClient connect()
+    {
+        clients.add(new TestClient(this, clients.size() + 1));
+
+        return clients.get(clients.size() - 1).refresh();
+    }
+
+    void send(final DirectBuffer request, final int length)
+    {
+        requests.queue.add(new UnsafeBuffer(request, 0, length));
+    }
+
+    long wallMs()
+    {
+        return Hlc.millis(TestShard.FIRST_HLC) + nowMs;
+    }
+
+    /** Commits a frame, which the replica has yet to apply. */
+    void append(final byte[] frame)
+    {
+        follower.append(frame, Hlc.of(wallMs() + aheadMs, 0));
+    }
+
+    /** Commits a command, and returns its frame. */
+    byte[] append(final TestCommand command)
+    {
+        final byte[] frame = state.isUpgraded() ? command.transaction(++sequence, state.clock(), Hlc.of(wallMs(), 0)) :
+            command.frame(++sequence, state.clock());
+        append(frame);
+
+        return frame;
+    }
+
+    /** Applies a command, and returns the store's clock. */
+    long apply(final TestCommand command)
+    {
+        append(command);
+        settle();
+
+        return state.clock();
+    }
+
+    long put(final String key, final String value)
+    {
+        return apply(TestCommand.putting(key, value));
+    }
+
+    /** Runs one duty cycle, and returns whether the replica is busy. */
+    boolean doWork()
+    {
+        try
+        {
+            return ReplicaCycle.BUSY == cycle.doWork(TimeUnit.MILLISECONDS.toNanos(nowMs), wallMs());
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Runs until the replica is idle, while no time passes. */
+    void settle()
+    {
+        for (int i = 0; doWork() || !log.frames.isEmpty(); i++)
+        {
+            assertTrue(i < 10_000, "the replica never becomes idle");
+            while (!log.frames.isEmpty())
+            {
+                append(log.frames.remove());
+            }
+        }
+    }
+
+    void passMs(final long ms)
+    {
+        nowMs += ms;
+    }
+
+    void run(final long ms)
+    {
+        for (int i = 0; i < ms / 50; i++)
+        {
+            passMs(50);
+            settle();
+        }
+    }
+
+    @Override
+    public OutboundStream open(final String endpoint, final int streamId)
+    {
+        return clients.get(streamId - 1);
+    }
+
+    @Override
+    public int pollRequests(final StoreServer server, final long nowNs)
+    {
+        return server.poll(requests, true, nowNs);
+    }
+
+    @Override
+    public NodeFollower openReader(final ReadPosition from)
+    {
+        return follower;
+    }
+
+    @Override
+    public String onUnreadable(final RuntimeException failure, final long txid)
+    {
+        throw failure;
+    }
+
+    @Override
+    public void onReadable()
+    {
+        logged.add("resumed");
+    }
+
+    @Override
+    public void onResult(final CommandResult result)
+    {
+        code = result.isCommand() ? result.code() : code;
+    }
+
+    @Override
+    public void wakeClients()
+    {
+        // The clients do not sleep.
+    }
+
+    @Override
+    public void letOthersRun()
+    {
+        // There is only one thread.
+    }
+
+    @Override
+    public boolean hasTransactionSpace()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean mayCommit()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean isSnapshotDue(final boolean isOwner, final long nowNs, final long timeMs)
+    {
+        return false;
+    }
+
+    @Override
+    public void storeSnapshot()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long snapshotTxid()
+    {
+        return 0;
+    }
+
+    @Override
+    public String snapshotProblem()
+    {
+        return "";
+    }
+
+    @Override
+    public void log(final String text)
+    {
+        logged.add(text);
+    }
+}
