@@ -87,9 +87,8 @@ final class TtlClockEstimate
 
     private void startFromWallClock()
     {
-        // A TTL that began while the clock was paused does not show when it began.
-        final boolean isAgeUnknown = ttlClock.isPaused() && ttlClock.lastTtlTimestamp() > ttlClock.setAt() &&
-            ttlClock.lastTtlStart() > ttlClock.now();
+        // A paused clock that has not passed the start of the newest TTL does not show when that TTL began.
+        final boolean isAgeUnknown = ttlClock.isPaused() && ttlClock.lastTtlStart() >= ttlClock.now();
         isFromWallClock = true;
         set(Math.min(wallClock() - ttlClock.offset(), isAgeUnknown ? ttlClock.lastTtlStart() : Version.NEVER));
     }

@@ -93,13 +93,15 @@ public final class TtlClock
     {
         // A TTL that the sender has not seen may have begun just now, so none of it may be used up. If the sender has not seen
         // the last KvTime either, such a TTL may have begun at a lower value than the newest one.
-        final long limit = state.lastTtlTimestamp <= frame.basis() ? Version.NEVER :
-            state.ttlSetAt <= frame.basis() ? state.lastTtlStart : now();
+        final boolean isOvertaken = state.ttlSetAt > frame.basis();
+        final long limit = state.lastTtlTimestamp <= frame.basis() ? Version.NEVER : isOvertaken ? now() : state.lastTtlStart;
         final long claimed = Math.min(frame.ttlClock(), limit);
         final long value = Math.max(now(), claimed);
         final boolean isStandingStill = timestamp - frame.wallClock() > AHEAD_MAX;
         state.ttlPausedAt = isStandingStill ? value : 0;
-        state.ttlOffset = isStandingStill ? frame.wallClock() - claimed : timestamp - value;
+        // A replica that starts derives its estimate from the offset, so an outdated frame must not lower that.
+        state.ttlOffset = !isStandingStill ? timestamp - value :
+            Math.max(frame.wallClock() - claimed, isOvertaken ? state.ttlOffset : Long.MIN_VALUE);
         state.ttlSetAt = timestamp;
         state.clockEpoch = state.epoch;
     }

@@ -96,11 +96,21 @@ class TtlClockTest
         shard.apply(time);
         shard.passMs(500);
         shard.put("a", "");
-        final long before = clock.now();
+        final List<Long> before = List.of(clock.now(), clock.offset());
 
         shard.apply(time);
 
-        assertEquals(List.of(before, 0L), List.of(clock.now(), clock.offset()));
+        assertEquals(before, List.of(clock.now(), clock.offset()));
+    }
+
+    @Test
+    void shouldNotLetAnOvertakenKvTimeLowerTheOffset()
+    {
+        shard.apply(TestCommand.time(written, written, written - SECOND));
+
+        shard.apply(TestCommand.time(written, written, written - 2 * SECOND));
+
+        assertEquals(-SECOND, clock.offset());
     }
 
     @Test
