@@ -36,6 +36,7 @@ final class ReadService
     private static final long DEADLINE_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long BACKOFF_NS_MIN = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long BACKOFF_NS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LEASE_POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long FUTURE_MAX = Hlc.of(5_000, 0);
     private static final int NOT_YET = 0;
 
@@ -51,6 +52,7 @@ final class ReadService
     private final KvWatchDecoder watchRequest = new KvWatchDecoder();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
     private int pendingCount;
+    private boolean isAboutToBeReady;
     private long nowNs;
     private long deadlinesCheckedNs;
     private long leaseHitCount;
@@ -160,11 +162,12 @@ final class ReadService
         }
     }
 
-    /** Does a bounded amount of work for a session, and returns whether it stopped only because of that bound. */
+    /** Does a bounded amount of work for a session, and returns whether more can be done in the next duty cycle. */
     boolean serve(final ClientSession session)
     {
         int pageCount = 0;
         int visitCount = 0;
+        isAboutToBeReady = false;
         final boolean isBlocked = 0 != session.backoffNs && nowNs - session.blockedNs < session.backoffNs;
         for (int remaining = isBlocked ? 0 : session.queue.size(); remaining > 0; remaining--)
         {
@@ -195,7 +198,7 @@ final class ReadService
             }
         }
 
-        return false;
+        return isAboutToBeReady;
     }
 
     private boolean send(final PendingRead read, final int length)
@@ -261,6 +264,8 @@ final class ReadService
         {
             if (!replica.hasConsumed(read.leasedPosition))
             {
+                // The entries are committed, so the next poll normally has them. Control entries would not wake the thread.
+                isAboutToBeReady |= nowNs - read.receivedNs < LEASE_POLL_NS;
                 return false;
             }
 
