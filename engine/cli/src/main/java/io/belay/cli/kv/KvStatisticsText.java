@@ -55,7 +55,7 @@ final class KvStatisticsText
         if (replica.isHistoryShortened())
         {
             print("history shortened to " + text(replica.get(Statistic.EFFECTIVE_HISTORY_MS), KvStatisticsText::time) + " of " +
-                "the configured " + text(historyMs, KvStatisticsText::setting) + ", to make room for writes. Reads of the " +
+                "the configured " + text(historyMs, KvStatisticsText::setting) + ", to free space for writes. Reads of the " +
                 "past, watches, pins and resends reach back only that far: raise belay.kv." + replica.store() + ".size if they " +
                 "need more");
         }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * because the store deduplicates commands. This class reads no clock and does not use Aeron.
  * <p>
  * From format 4 each attempt names the preceding command that has no response yet. The store applies the attempt only if it has
- * decided that one, so commands take effect in the order of submission whichever appends are lost.
+ * decided that command, so commands take effect in the order of submission whichever appends are lost.
  */
 final class PendingCommands implements ShardLog.Listener
 {

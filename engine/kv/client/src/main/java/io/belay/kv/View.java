@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * }</pre>
  * <p>
  * A view holds no resources on the replica and need not be closed. Once compaction has passed its timestamp, reads fail with
- * {@link Result#COMPACTED}; {@link #pin} prevents that. A scan that takes longer than a second pins its timestamp by itself until
+ * {@link Result#COMPACTED}; {@link #pin} prevents that. A scan that takes longer than a second is pinned automatically until
  * it ends, if the store has format 4 and the client can reach the market's owner. Not thread-safe.
  */
 public final class View extends Reads

@@ -91,7 +91,7 @@ public final class SharedMarketStates
             return deletedEntriesSummary;
         }
 
-        /** Returns the last epoch whose read lease this process has given up for good, or {@link Epoch#NONE}. */
+        /** Returns the last epoch whose read lease this process has permanently revoked, or {@link Epoch#NONE}. */
         public long surrenderedLeaseEpoch()
         {
             return surrenderedLeaseEpoch;

@@ -12,7 +12,7 @@ final class StoreHealth
     /** The fill level at which a warning is logged, and the level below which the warning is rearmed. */
     private static final int FULL_PERCENT = 90;
     private static final int REARM_PERCENT = 75;
-    /** Timestamps are up to 3 s ahead after every failover, which is no problem. */
+    /** Timestamps are up to 3 s ahead after every failover, which is normal. */
     private static final long AHEAD_MS_MAX = 10_000;
 
     private final StoreConfig config;
@@ -53,7 +53,7 @@ final class StoreHealth
         isShortenedLogged = isReady && effectiveHistoryMs() < historyMs();
         if (isShortenedLogged && !wasShortened)
         {
-            logger.accept("has shortened its history to " + effectiveHistoryMs() / 1000 + " s to make room for writes. Reads " +
+            logger.accept("has shortened its history to " + effectiveHistoryMs() / 1000 + " s to free space for writes. Reads " +
                 "of the past, watches, pins and resends reach back only that far: raise belay.kv." + config.name() +
                 ".size if they need more");
         }

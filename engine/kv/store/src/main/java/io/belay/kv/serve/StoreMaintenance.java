@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * Appends a replica's own maintenance frames, one at a time. Each of them is a read barrier (a <i>tick</i> in the wire format):
  * once it is applied, the replica has everything that was committed before it was sent. The replica on the owner's node also
  * creates the store, sets its capacity, runs compaction, and advances its clocks so that keys expire. Another replica advances
- * the clocks only if that one has failed to do so.
+ * the clocks only if the owner's replica has failed to do so.
  */
 public final class StoreMaintenance
 {
@@ -278,7 +278,7 @@ public final class StoreMaintenance
         return true;
     }
 
-    /** A standby replica avoids KvTime frames, because only the owner's wall clock shows whether the timestamps stand still. */
+    /** A standby replica avoids KvTime frames, because only the owner's wall clock shows whether the timestamps stall. */
     private void sendTick()
     {
         if (store.ttlClock().isPaused() && (isOwner || isClockAbandoned()))

@@ -6,17 +6,17 @@ import org.agrona.DirectBuffer;
 
 /**
  * The replicated clock against which TTLs are measured. It never runs faster than real time, although commit timestamps do: they
- * jump ahead at a failover and when the owner's wall clock is set forward, and stand still until the wall clock has caught up.
+ * jump ahead at a failover and when the owner's wall clock is set forward, and stall until the wall clock has caught up.
  * <p>
  * Normally the clock is the commit timestamp minus a constant offset. It is <i>paused</i> whenever the timestamps may have
- * jumped or are standing still. It is then advanced only by KvTime frames, which a replica derives from its monotonic clock,
+ * jumped or have stalled. It is then advanced only by KvTime frames, which a replica derives from its monotonic clock,
  * until one of them shows that the timestamps follow the wall clock again. In format 3 the clock equals the commit timestamp.
  */
 public final class TtlClock
 {
     /** Added to a TTL that begins while the clock is paused. Other TTLs are extended if KvTime frames are further apart. */
     public static final long PAUSED_MARGIN = Hlc.of(250, 0);
-    /** Timestamps count as standing still if they are further ahead of the wall clock than this. */
+    /** Timestamps count as stalled if they are further ahead of the wall clock than this. */
     public static final long AHEAD_MAX = Hlc.of(50, 0);
 
     /** A command's timestamp counts as a jump if it is this much later than the time at which its client sent it. */
@@ -97,10 +97,10 @@ public final class TtlClock
         final long limit = state.lastTtlTimestamp <= frame.basis() ? Version.NEVER : isOvertaken ? now() : state.lastTtlStart;
         final long claimed = Math.min(frame.ttlClock(), limit);
         final long value = Math.max(now(), claimed);
-        final boolean isStandingStill = timestamp - frame.wallClock() > AHEAD_MAX;
-        state.ttlPausedAt = isStandingStill ? value : 0;
+        final boolean isStalled = timestamp - frame.wallClock() > AHEAD_MAX;
+        state.ttlPausedAt = isStalled ? value : 0;
         // A replica that starts derives its estimate from the offset, so an outdated frame must not lower that.
-        state.ttlOffset = !isStandingStill ? timestamp - value :
+        state.ttlOffset = !isStalled ? timestamp - value :
             Math.max(frame.wallClock() - claimed, isOvertaken ? state.ttlOffset : Long.MIN_VALUE);
         state.ttlSetAt = timestamp;
         state.clockEpoch = state.epoch;

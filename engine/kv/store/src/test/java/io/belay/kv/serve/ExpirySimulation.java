@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Two machines with a replica each, one log, and a client, in simulated true time. Each machine has its own wall clock. The
- * timestamps follow the owner's, jump ahead at a failover, and stand still while that clock is behind them.
+ * timestamps follow the owner's, jump ahead at a failover, and stall while that clock is behind them.
  */
 final class ExpirySimulation
 {

@@ -107,7 +107,7 @@ class ApplierModelTest
             apply(TestCommand.upkeep(UpkeepKind.CAPACITY, capacity));
             for (int step = 0; step < STEPS; step++)
             {
-                hlc += Hlc.of(random.nextInt(4), 0) - Hlc.of(1, 0); // It may stand still, and go back.
+                hlc += Hlc.of(random.nextInt(4), 0) - Hlc.of(1, 0); // It may stall, and go back.
                 if (step == upgradeStep)
                 {
                     model.upgrade(apply(TestCommand.upgrade(StoreFormat.NEWEST)).timestamp());
