@@ -150,11 +150,21 @@ final class TtlClockEstimate
         return hasWallClockStepped;
     }
 
-    /** Returns a lower bound of the timestamp that a frame would get now if no clock had jumped. */
+    /**
+     * Returns a lower bound of the timestamp that a frame would get now if no clock had jumped. A value that is too high hides a
+     * jump from a TTL that begins later. The estimate is therefore not used while no TTL limits it, and is limited by the wall
+     * clock unless that is behind the log.
+     */
     long presentTimestamp()
     {
-        return ttlClock.isPaused() || seenSetAt != ttlClock.setAt() ? state.clock() :
-            Math.max(state.clock(), value() + ttlClock.offset());
+        if (ttlClock.isPaused() || seenSetAt != ttlClock.setAt() || !store.expiryIndex().hasTtl())
+        {
+            return state.clock();
+        }
+
+        final long measured = Math.max(state.clock(), value() + ttlClock.offset());
+
+        return wallClock() < state.clock() ? measured : Math.min(measured, wallClock());
     }
 
     /** Returns whether a frame that the owner's replica appends now would expire a key. */
