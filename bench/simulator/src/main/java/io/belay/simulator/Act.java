@@ -62,7 +62,7 @@ enum Act
     CLOCK_DRIFT(10, false, SimActs::driftClock, Mix::disturbsLeases),
     LEASE_SETTING(6, false, SimActs::configureLeases, Mix::disturbsLeases),
     /** Without this, a node would rarely take over while the previous owner's lease is still valid. */
-    SUDDEN_PROMOTION(6, true, SimActs::promoteSuddenly, Mix::disturbsLeases),
+    SUDDEN_PROMOTION(6, true, SimActs::promoteSuddenly, Mix::hasLeases),
     ENTRIES(60, true, (acts) -> acts.files().append(), Mix.FILES::equals),
     SYNC(40, true, (acts) -> acts.files().sync(), Mix.FILES::equals),
     HOUSEKEEPING(30, true, (acts) -> acts.files().runHousekeeping(), Mix.FILES::equals),
@@ -90,11 +90,13 @@ enum Act
     ANNOUNCEMENT(10, true, (acts) -> acts.pulls().announce(), Mix.PULLS::equals),
     PULLER_DEATH(6, false, (acts) -> acts.pulls().killOrStart(), Mix.PULLS::equals),
     DISTURBED_PULL(30, true, (acts) -> acts.pulls().disturb(), Mix.PULLS::equals),
-    STORE_WORK(60, true, (acts) -> acts.store().work(), Mix.KV::equals),
-    STORE_USE(120, true, (acts) -> acts.store().use(), Mix.KV::equals),
-    STORE_COMMIT(12, true, (acts) -> acts.store().commit(), Mix.KV::equals),
-    COPY_DEATH_OR_START(8, true, (acts) -> acts.store().killOrStart(), Mix.KV::equals),
-    DISTURBED_STORE_USE(30, false, (acts) -> acts.store().disturb(), Mix.KV::equals);
+    STORE_WORK(60, true, (acts) -> acts.store().work(), Mix::hasStore),
+    STORE_USE(120, true, (acts) -> acts.store().use(), Mix::hasStore),
+    STORE_COMMIT(12, true, (acts) -> acts.store().commit(), Mix::hasStore),
+    /** Without this, a replica would rarely be behind its leased position when a read arrives. */
+    STORE_LAG(6, true, (acts) -> acts.store().lag(), Mix::hasStore),
+    COPY_DEATH_OR_START(8, true, (acts) -> acts.store().killOrStart(), Mix::hasStore),
+    DISTURBED_STORE_USE(30, false, (acts) -> acts.store().disturb(), Mix::hasStore);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;
@@ -146,7 +148,8 @@ enum Act
     {
         final boolean isWanted = random.nextBoolean() || isAlways;
         final int randomWeight = 1 + random.nextInt(weightMax);
-        final int share = mix.storesSnapshots() || (Mix.KV == mix && !isAlways) ? (randomWeight + 3) / 4 : randomWeight;
+        final boolean isRarer = mix.storesSnapshots() || (mix.hasStore() && (!isAlways || SUDDEN_PROMOTION == this));
+        final int share = isRarer ? (randomWeight + 3) / 4 : randomWeight;
 
         return !isIn(mix) || !isWanted ? 0 : isNormalOperation() ? weightMax : share * faultIntensity;
     }

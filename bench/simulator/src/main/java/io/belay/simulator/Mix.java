@@ -57,7 +57,11 @@ enum Mix
     /** Like SPARES, with leases as in LEASES. */
     LEASES_ARBITER(3),
     /** Like THREE_NODES, with leases as in LEASES. */
-    LEASES_MANUAL(3);
+    LEASES_MANUAL(3),
+    /** Like ARBITER, with a store as in KV. */
+    KV_ARBITER(2),
+    /** Like CHANGES, with a store as in KV. */
+    KV_MANUAL(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
@@ -79,7 +83,7 @@ enum Mix
     boolean isOperated()
     {
         return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this ||
-            LEASES_MANUAL == this;
+            LEASES_MANUAL == this || KV_MANUAL == this;
     }
 
     /** Returns whether standbys take over automatically. */
@@ -91,7 +95,7 @@ enum Mix
     /** Returns whether the coordinators decide which node of a market may run at W=1. */
     boolean isArbitrated()
     {
-        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this;
+        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this;
     }
 
     /** Returns whether a disk may lose fsynced data. */
@@ -134,13 +138,19 @@ enum Mix
     /** Returns whether any market has read leases. The nodes' monotonic clocks then drift. */
     boolean hasLeases()
     {
-        return KV == this || disturbsLeases();
+        return hasStore() || disturbsLeases();
     }
 
     /** Returns whether all markets have read leases, and some faults are aimed at them. */
     boolean disturbsLeases()
     {
         return LEASES == this || LEASES_ARBITER == this || LEASES_MANUAL == this;
+    }
+
+    /** Returns whether the first market holds a key-value store. */
+    boolean hasStore()
+    {
+        return KV == this || KV_ARBITER == this || KV_MANUAL == this;
     }
 
     boolean storesSnapshots()

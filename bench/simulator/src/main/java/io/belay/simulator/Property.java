@@ -67,11 +67,22 @@ enum Property
     FIRST("a retried command gets its first response"),
     /** Responses, pages and keys equal those of a reference model that applies the committed frames. */
     MODEL("store responses match the committed log"),
-    /**
-     * No read is older than an earlier response to the same client, and no linearizable read is older than an earlier response to
-     * any client.
-     */
-    SEEN("reads reflect acknowledged writes"),
+    /** No read is older than an earlier response to the same client. */
+    SEEN("reads reflect the client's own responses"),
+    /** A linearizable read reflects every command that any replica had applied before it began, with or without a lease. */
+    LINEARIZABLE("linearizable reads reflect acknowledged writes"),
+    /** In format 4, a client's commands and gets take effect in the order of submission, unless their outcome is unknown. */
+    ORDERED("a client's commands take effect in order"),
+    /** A watch receives exactly the model's changes, in order, and fails only if compaction has passed a later change. */
+    WATCHED("a watch misses no change"),
+    /** Compaction stays below every pin that is in force, unless the store is short of space. */
+    PINNED("compaction respects pins"),
+    /** In format 4, a command is refused as FULL if, and only if, the keys with a value would exceed the capacity. */
+    FILLED("only live data fills a store"),
+    /** In format 4, a key lives for at least its TTL in true time, with the exceptions in {@link SimExpiry}. */
+    LASTS("no key expires early"),
+    /** In format 4, once all faults are healed, each key expires soon after its TTL has passed. */
+    EXPIRES("keys expire once faults are healed"),
     /** The position of a valid read lease covers every frame that anyone has observed as committed; see {@link SimLeases}. */
     LEASED("a read under a lease is never stale"),
     /** Once all faults are healed, an owner holds its read lease at least 95% of the time, and never if a replica disables it. */

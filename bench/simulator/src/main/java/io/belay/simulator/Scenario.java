@@ -77,7 +77,13 @@ enum Scenario
     /** LEASED: the owner's wall clock is set back as a partition begins. */
     LEASE_WALL_CLOCK_SET_BACK(Mix.LEASES, (script) -> script.leases().setWallClockBack()),
     /** LEASED: a grant reaches the owner only after the standby has taken over. */
-    LEASE_LATE_GRANT(Mix.LEASES, (script) -> script.leases().deliverGrantLate());
+    LEASE_LATE_GRANT(Mix.LEASES, (script) -> script.leases().deliverGrantLate()),
+    /** LINEARIZABLE: a read under a lease arrives while the owner's replica is far behind the standby's. */
+    STORE_READ_AT_A_LAGGING_REPLICA(Mix.KV, (script) -> script.store().readAtALaggingReplica()),
+    /** LASTS: after a failover to a node whose clock is ahead, a command reaches the log before any KvTime frame. */
+    STORE_WRITE_FIRST_AFTER_A_FAILOVER(Mix.KV, (script) -> script.store().writeFirstAfterAFailover()),
+    /** LASTS: a KvTime frame follows a command with a TTL that its sender has not seen. */
+    STORE_TIME_BEHIND_A_TTL(Mix.KV, (script) -> script.store().sendTimeBehindATtl());
 
     private final Mix mix;
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimScript.

@@ -40,6 +40,8 @@ final class SimEntry
     int disks;
     /** One bit for each journal that has appended the entry, fsynced or not. Tracked only with early acknowledgements. */
     int journals;
+    /** The true time at which the owner sent the entry first. */
+    long sentNs;
     private final byte[] bytes;
 
     SimEntry(final byte[] bytes)

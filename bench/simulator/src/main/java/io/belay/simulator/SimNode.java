@@ -209,6 +209,11 @@ final class SimNode
         nanoOffset += beforeNs - nanoTime();
     }
 
+    int driftPerMille()
+    {
+        return driftPerMille;
+    }
+
     long wallMs()
     {
         return isWallStopped ? stoppedWallMs : world.wallMs() + wallOffsetMs;

@@ -38,6 +38,11 @@ final class SimScript
     {
         world.becomeLossy();
         world.nodes().forEach(SimNode::start);
+        if (null != world.store())
+        {
+            world.store().startForScenario();
+        }
+
         settle();
         append(alpha, 8);
         steps.accept(this);
@@ -48,6 +53,12 @@ final class SimScript
     SimLeaseScript leases()
     {
         return new SimLeaseScript(world);
+    }
+
+    /** Returns the steps of the scenarios about the key-value store. */
+    SimStoreScript store()
+    {
+        return new SimStoreScript(world);
     }
 
     void dieUnattended()

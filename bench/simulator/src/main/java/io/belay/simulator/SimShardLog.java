@@ -25,8 +25,11 @@ final class SimShardLog implements ShardLog
 
     private SimNode node;
     private long connectNs;
+    private boolean isNextAppendLost;
+    private long appendCount;
 
-    private record Sent(SimAppend append, long sinceNs)
+    /** @param append null if the append was lost on its way. */
+    private record Sent(long sequence, SimAppend append, long sinceNs)
     {
     }
 
@@ -65,10 +68,20 @@ final class SimShardLog implements ShardLog
 
         final byte[] bytes = new byte[length];
         buffer.getBytes(0, bytes);
-        final SimAppend append = clients.get(node).append(marketId, bytes);
-        open.add(new Sent(append, world.nowNs()));
+        open.add(new Sent(++appendCount, isNextAppendLost ? null : clients.get(node).append(marketId, bytes), world.nowNs()));
+        if (isNextAppendLost)
+        {
+            isNextAppendLost = false;
+            world.inject(Fault.LOST_MESSAGES, () -> "an append of a store client to " + node + " is lost");
+        }
 
-        return append.sequence;
+        return appendCount;
+    }
+
+    /** Makes the next append vanish while later ones arrive, as it can when the owner changes. */
+    void loseNextAppend()
+    {
+        isNextAppendLost = true;
     }
 
     @Override
@@ -76,13 +89,17 @@ final class SimShardLog implements ShardLog
     {
         for (final Sent sent : List.copyOf(open))
         {
-            if (sent.append.isAnswered() || world.nowNs() - sent.sinceNs >= OUTCOME_NS)
+            final SimAppend append = sent.append;
+            if (null != append && append.isDurable())
             {
                 open.remove(sent);
-                node = sent.append.isDurable() ? node : null;
-                listener.onOutcome(sent.append.sequence,
-                    sent.append.isDurable() ? sent.append.entry.txid : OutcomeKind.REFUSED == sent.append.outcome ? REFUSED : 0,
-                    sent.append.isDurable() ? sent.append.w : 0);
+                listener.onOutcome(sent.sequence, append.entry.txid, append.w);
+            }
+            else if ((null != append && append.isAnswered()) || world.nowNs() - sent.sinceNs >= OUTCOME_NS)
+            {
+                open.remove(sent);
+                node = null;
+                listener.onOutcome(sent.sequence, null != append && OutcomeKind.REFUSED == append.outcome ? REFUSED : 0, 0);
             }
         }
     }

@@ -1,14 +1,9 @@
 package io.belay.simulator;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.List;
-
+import io.belay.clock.Hlc;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
+import io.belay.kv.Statistic;
 import io.belay.kv.serve.ReplicaCycle;
 import io.belay.kv.serve.StoreConfig;
 import io.belay.kv.serve.StoreServer;
@@ -17,11 +12,37 @@ import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.VersionedStore;
+import io.belay.replication.OwnerView;
+import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvStatisticsDecoder;
+import io.belay.sbe.kv.KvStatisticsEncoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.transport.OutboundStream;
+import io.belay.wire.Entry;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Hosts the production {@link ReplicaCycle} for one incarnation of a store process, and checks everything that it applies. */
 final class SimStoreReplica implements ReplicaCycle.Host
 {
+    /** The rows of the {@link Tally} for linearizable reads. */
+    static final String LEASE_HIT = "lease hit";
+    static final String DEGRADED_LEASE_HIT = "lease hit at W=1";
+    static final String SUCCESSOR_LEASE_HIT = "lease hit after a change of owner";
+    static final String LEASE_MISS = "lease miss";
+
+    private static final int STATISTICS_LENGTH_MAX = 4096;
+
     final SimNode node;
 
     private final SimWorld world;
@@ -34,6 +55,10 @@ final class SimStoreReplica implements ReplicaCycle.Host
     private final SimReceiver requests;
     private final List<SimShard.Step> steps = new ArrayList<>();
 
+    private boolean isStarting = true;
+    private boolean hasSentPage;
+    private long leaseHitCount;
+    private long leaseMissCount;
     private boolean isCommitDue;
     private boolean isSnapshotDue;
     private long pauseEndNs;
@@ -48,10 +73,10 @@ final class SimStoreReplica implements ReplicaCycle.Host
         marketId = shard.market.definition.marketId();
         write();
         store = new VersionedStore(tables, marketId);
-        shard.checkState(this, store.state());
+        shard.checkState(this, store);
         log = new SimShardLog(world, shard.market);
         cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.name(), List.of(), -world.store().nextSession()),
-            store, log, this, world.nowNs());
+            store, log, this, node.nanoTime());
         requests = world.network().toStore(node.nodeId).listen(node.nodeId, null, SimReceiver.ALL_SOURCES);
         world.trace(() -> this + " starts after txid " + txid());
     }
@@ -88,16 +113,60 @@ final class SimStoreReplica implements ReplicaCycle.Host
             return;
         }
 
+        final boolean wasReady = cycle.isReady();
+        final long ttlByWallClock = Hlc.of(node.wallMs(), 0) - store.ttlClock().offset();
         try
         {
-            cycle.doWork(world.nowNs(), world.wallMs());
+            cycle.doWork(node.nanoTime(), node.wallMs());
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
         }
 
-        shard.checkState(this, store.state());
+        shard.checkState(this, store);
+        if (isStarting && (wasReady || cycle.isReady()))
+        {
+            // The replica trusts its wall clock in the cycle in which it catches up, and in the next one.
+            isStarting = !wasReady;
+            shard.expiry.onWallClockTrusted(ttlByWallClock);
+        }
+
+        if (hasSentPage)
+        {
+            hasSentPage = false;
+            countLeaseReads();
+        }
+    }
+
+    /** Adds the linearizable reads of the last cycle to the tally, as the replica's statistics report them. */
+    private void countLeaseReads()
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[STATISTICS_LENGTH_MAX]);
+        cycle.describe(new KvStatisticsEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()));
+        final Map<Statistic, Long> values = new EnumMap<>(Statistic.class);
+        final KvStatisticsDecoder.ValuesDecoder rows =
+            new KvStatisticsDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()).values();
+        Stream.of(Statistic.values()).forEach((statistic) -> values.put(statistic, rows.next().value()));
+        for (; leaseMissCount < values.get(Statistic.LEASE_MISSES); leaseMissCount++)
+        {
+            world.tally().onStoreAnswer(LEASE_MISS);
+        }
+
+        final OwnerView owner = node.owned.get(marketId);
+        for (; leaseHitCount < values.get(Statistic.LEASE_HITS); leaseHitCount++)
+        {
+            world.tally().onStoreAnswer(LEASE_HIT);
+            if (null != owner && 1 == owner.w())
+            {
+                world.tally().onStoreAnswer(DEGRADED_LEASE_HIT);
+            }
+
+            if (SimWorld.ALPHA != node.nodeId)
+            {
+                world.tally().onStoreAnswer(SUCCESSOR_LEASE_HIT);
+            }
+        }
     }
 
     /** Marks the open transaction as full, so that the replica commits before its next frame. */
@@ -148,7 +217,8 @@ final class SimStoreReplica implements ReplicaCycle.Host
     @Override
     public OutboundStream open(final String endpoint, final int streamId)
     {
-        return world.network().fromStore(streamId).open(node.nodeId, (message) -> { });
+        return world.network().fromStore(streamId).open(node.nodeId,
+            (message) -> hasSentPage |= KvPageDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0));
     }
 
     @Override

@@ -97,6 +97,7 @@ final class SimWire
             return;
         }
 
+        entry.sentNs = world.nowNs();
         if (!entry.isFrame())
         {
             world.trace(() -> owner + " writes to " + market + ": " + entry + (entry.isEpochStart() ?

@@ -87,7 +87,7 @@ final class SimWorld implements AutoCloseable
         }
 
         leases = new SimLeases(this);
-        store = Mix.KV == mix ? new SimStore(this) : null;
+        store = mix.hasStore() ? new SimStore(this) : null;
     }
 
     private void addMarkets()

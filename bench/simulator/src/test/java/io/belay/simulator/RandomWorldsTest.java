@@ -1,12 +1,20 @@
 package io.belay.simulator;
 
+import static io.belay.simulator.SimStoreReplica.DEGRADED_LEASE_HIT;
+import static io.belay.simulator.SimStoreReplica.LEASE_HIT;
+import static io.belay.simulator.SimStoreReplica.LEASE_MISS;
+import static io.belay.simulator.SimStoreReplica.SUCCESSOR_LEASE_HIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.List;
+import java.util.Map;
 
 /** Random worlds keep every property, and a seed is always the same world. */
 class RandomWorldsTest
@@ -14,6 +22,8 @@ class RandomWorldsTest
     private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 20);
     /** A world of files takes as long as about a hundred others. */
     private static final int SEEDS_PER_FILES = 10;
+    /** Fewer worlds may all lack a degraded market, or a lease. */
+    private static final int LEASE_SHARE_SEEDS_MIN = 20;
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
 
     @ParameterizedTest
@@ -21,11 +31,25 @@ class RandomWorldsTest
     void shouldKeepEveryProperty(final Mix mix)
     {
         final int count = Mix.FILES == mix ? Math.max(1, SEED_COUNT / SEEDS_PER_FILES) : SEED_COUNT;
+        final Tally tally = new Tally();
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
         {
             final SimRun run = SimRun.of(Schedule.of(seed, mix), false);
             assertNull(run.violation(), "seed " + seed + " of " + mix);
+            tally.add(run.tally());
         }
+
+        if (mix.hasStore() && count >= LEASE_SHARE_SEEDS_MIN)
+        {
+            assertLeasesServeManyReads(tally.storeAnswers);
+        }
+    }
+
+    /** Otherwise the worlds would check only reads that take a barrier. */
+    private static void assertLeasesServeManyReads(final Map<String, Long> counts)
+    {
+        assertTrue(counts.keySet().containsAll(List.of(LEASE_HIT, DEGRADED_LEASE_HIT, SUCCESSOR_LEASE_HIT)), counts::toString);
+        assertTrue(counts.get(LEASE_HIT) >= (counts.get(LEASE_HIT) + counts.getOrDefault(LEASE_MISS, 0L)) / 3, counts::toString);
     }
 
     @ParameterizedTest

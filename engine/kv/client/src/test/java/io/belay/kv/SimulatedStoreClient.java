@@ -80,10 +80,48 @@ public final class SimulatedStoreClient
         return !cycle.pendingCommands.isFull() && cycle.isWritable(nowNs);
     }
 
-    /** Each of these three answers the ticket. */
+    public boolean hasLogOpened()
+    {
+        return cycle.hasLogOpened();
+    }
+
+    public boolean isUpgraded()
+    {
+        return cycle.replicas.isUpgraded();
+    }
+
+    /** Returns the ticket, as do the other methods that submit something. */
     public long submit(final Batch batch, final long start)
     {
         return cycle.submit(batch, start);
+    }
+
+    public long submitLater(final Batch batch, final long nowNs)
+    {
+        return cycle.submitLater(batch, nowNs);
+    }
+
+    /** Submits a KvCommand whatever the store's format is, as a client of release 4599dc31 does. */
+    public long submitInOldFormat(final Batch batch, final long start)
+    {
+        cycle.pendingCommands.update(false, 0);
+        return cycle.submit(batch, start);
+    }
+
+    public long submitGet(final byte[] key)
+    {
+        return cycle.pendingGets.add(key);
+    }
+
+    /** @param durationMs 0 to release the pin. */
+    public long submitPin(final long timestamp, final long durationMs)
+    {
+        return cycle.pendingCommands.addPin(1, timestamp, durationMs, false);
+    }
+
+    public long submitUpgrade()
+    {
+        return cycle.pendingCommands.addUpgrade();
     }
 
     public long submitAgain(final byte[] command)
@@ -107,17 +145,52 @@ public final class SimulatedStoreClient
     public KvPageDecoder page(final long nowNs)
     {
         cycle.readRequests.doWork(nowNs);
-        if (!cycle.pageReader.hasArrived())
+
+        return pageOf(cycle.pageReader);
+    }
+
+    private static KvPageDecoder pageOf(final PageReader reader)
+    {
+        if (!reader.hasArrived())
         {
             return null;
         }
 
-        if (KvCode.DONE == cycle.pageReader.page().code())
+        if (KvCode.DONE == reader.page().code())
         {
-            cycle.pageReader.open(0);
+            reader.open(0);
         }
 
-        return cycle.pageReader.page().sbeRewind();
+        return reader.page().sbeRewind();
+    }
+
+    public Changes openChanges()
+    {
+        cycle.watchCount++;
+        return new Changes();
+    }
+
+    /** The requests and pages of one watch. */
+    public final class Changes
+    {
+        private final PageReader reader = new PageReader(cycle.readRequests, () -> { });
+
+        public void request(final Range range, final long timestamp, final byte[] lastKey, final int waitMs)
+        {
+            reader.requestChanges(range, timestamp, lastKey, waitMs);
+        }
+
+        /** Returns the page of the last request, or null if it has not arrived. */
+        public KvPageDecoder page()
+        {
+            return pageOf(reader);
+        }
+
+        public void close()
+        {
+            cycle.watchCount--;
+            reader.cancel();
+        }
     }
 
     public long seen()
