@@ -16,7 +16,7 @@ record PlantedFault(String name, String breaks, Enum<?> where, long seed, List<E
     /**
      * One change to a source file.
      *
-     * @param source      file name, which must be unique in the repository.
+     * @param source      file name, preceded by its directory if the name is not unique in the repository.
      * @param text        text to replace, which must occur exactly once.
      * @param replacement the new text.
      */

@@ -576,7 +576,7 @@ final class PlantedFaults
                 "refusals[index] = RefusalCode.NONE == refusals[index] ? RefusalCode.NONE : refusal;",
                 "refusals[index] = refusal;")),
         fault("overtake-what-was-refused", "S4: retried appends keep their order", Mix.TRADERS, 42,
-            edit("ClientSession",
+            edit("client/ClientSession",
                 "refusalsSeen == refusals.get(marketId)",
                 "refusalsSeen <= refusals.get(marketId)"),
             LATE_APPENDS_TAKEN),
