@@ -57,6 +57,18 @@ final class TestFollower implements NodeFollower
     }
 
     @Override
+    public long leasedPosition()
+    {
+        return NO_LEASE;
+    }
+
+    @Override
+    public boolean hasConsumed(final long position)
+    {
+        return frames.isEmpty();
+    }
+
+    @Override
     public String nodeName()
     {
         return "alpha";
