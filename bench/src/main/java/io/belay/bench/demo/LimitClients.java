@@ -89,7 +89,7 @@ final class LimitClients
             long reserved = 0;
             while (!isStopRequested)
             {
-                final long amount = 1 + random.nextInt(AMOUNT_MAX);
+                final long amount = 1L + random.nextInt(AMOUNT_MAX);
                 final long addend = reserved >= amount && 0 == random.nextInt(4) ? amount : -amount;
                 final Answer answer = store.commit(batch.clear().add(KEY_BYTES, addend, 0, LIMIT));
                 adds.add(new Add(addend, answer.result(), answer.timestamp(), answer.sumCount() > 0 ? answer.sum() : 0));

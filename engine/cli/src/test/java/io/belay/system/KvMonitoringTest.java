@@ -279,7 +279,7 @@ class KvMonitoringTest
         {
             final String text = awaitSamples(sample("up", ALPHA, 1), sample("up", BETA, 1));
             assertEquals(1, valueOf(text, "clients", ALPHA), text);
-            assertEquals(txid, valueOf(text, "applied_txid", ALPHA), text);
+            assertEquals((double)txid, valueOf(text, "applied_txid", ALPHA), text);
         }
 
         awaitSamples(sample("lag_seconds", BETA, 0));
