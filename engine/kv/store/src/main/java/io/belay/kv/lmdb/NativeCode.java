@@ -23,6 +23,7 @@ public final class NativeCode
 {
     private static final int O_WRONLY = 1;
     private static final int ENOSPC = 28;
+    private static final int EDQUOT = 122;
     private static final int WRITE_AND_WAIT = 7;
     private static final int MADV_WILLNEED = 3;
     /** The kernel shortens a request that exceeds the disk's read-ahead window, which is this long by default. */
@@ -147,9 +148,10 @@ public final class NativeCode
         final int error = 0 == libC.fallocate(descriptor, 0, 0, length) ? 0 :
             LastError.getLastError(jnr.ffi.Runtime.getRuntime(libC));
         libC.close(descriptor);
-        if (ENOSPC == error)
+        if (ENOSPC == error || EDQUOT == error)
         {
-            throw new IOException(length + " bytes cannot be reserved for " + file + ": the disk is full");
+            throw new IOException(length + " bytes cannot be reserved for " + file + ": " +
+                (ENOSPC == error ? "the disk is full" : "the disk quota is exceeded"));
         }
 
         if (0 != error)

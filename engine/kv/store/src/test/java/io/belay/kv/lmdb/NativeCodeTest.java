@@ -86,6 +86,14 @@ class NativeCodeTest
         assertTrue(output.contains("the disk is full"), output);
     }
 
+    @Test
+    void shouldReportAnExceededQuota() throws IOException
+    {
+        final String output = growWhileFallocateFails("EDQUOT");
+
+        assertTrue(output.contains("the disk quota is exceeded"), output);
+    }
+
     private String selectedBuild(final String architecture, final String library, final String userChoice) throws IOException
     {
         final Properties properties = new Properties();
