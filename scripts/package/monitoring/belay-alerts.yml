@@ -324,10 +324,11 @@ groups:
           summary: "A pin holds back the compaction of store {{ $labels.store }}: its age is {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-pin-is-very-old"
       # Covers the problems that have no alert of their own, such as snapshots that cannot be stored.
+      # A replica reports its fill level as a problem only from 90 %.
       - alert: BelayStoreReplicaUnhealthy
         expr: |-
           belay_kv_healthy == 0 and belay_kv_ready == 1
-          unless belay_kv_live_bytes >= 0.8 * belay_kv_capacity_bytes
+          unless belay_kv_live_bytes >= 0.9 * belay_kv_capacity_bytes
           unless belay_kv_clock_ahead_seconds > 10
         for: 15m
         labels:

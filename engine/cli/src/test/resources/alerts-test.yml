@@ -979,3 +979,14 @@ tests:
       - expr: count(ALERTS{alertname="BelayStoreReplicaUnhealthy",alertstate="firing"})
         eval_time: 17m
         exp_samples: [{ value: 1 }]
+  - name: A replica of a store that is 85 % full cannot store snapshots
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk"}', values: 1x20 }
+      - { series: 'belay_kv_healthy{job="belay",instance="a",node="alpha",store="risk"}', values: 1 0x19 }
+      - { series: 'belay_kv_live_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 85x20 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="a",node="alpha",store="risk"}', values: 100x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaUnhealthy",alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{ value: 1 }]
