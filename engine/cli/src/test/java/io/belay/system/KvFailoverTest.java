@@ -203,7 +203,7 @@ class KvFailoverTest
     void shouldNotTakeTheDataOfAReplicaThatIsCutOffForCurrent()
     {
         final BelayStore cutOff = kv.connect(kv.context(STORE).copy(owner).timeoutNs(BRIEF_NS));
-        store.put("trading", "open");
+        final long opened = store.put("trading", "open");
         awaitEqual(store);
         crash(owner);
         store.put("trading", "halted");
@@ -219,8 +219,11 @@ class KvFailoverTest
                 })).getSuppressed()).contains(thrown));
         }
 
-        // The guide recommends this read to a watcher, whose polls cannot tell such a replica from a quiet range.
         awaitFailure(Result.NO_OWNER, "could not confirm", () -> cutOff.current().timestamp());
+        try (Watch watch = cutOff.watch(Range.key("trading"), opened))
+        {
+            awaitFailure(Result.NO_STORE, "is waiting for its node", () -> watch.poll(KvSite.TIMEOUT_NS));
+        }
     }
 
     /** Interrupts a put once its thread is in a method, and returns the failure. */

@@ -59,8 +59,9 @@ final class FailureMessages
         final StoreReplicaConnection replica = cycle.replicas.selected();
 
         return null == replica ? noStore() : new StoreException(Result.NO_STORE, "the replica at node '" +
-            replica.status().node() + "' has not responded to a watch" + within(context.timeoutNs) + ": it has not reached the " +
-            "watch's timestamp, or has too many watches. Check 'belay kv status'");
+            replica.status().node() + "' has not responded to a watch" + within(context.timeoutNs) + ": it " +
+            (replica.status().trouble().isEmpty() ? "has not reached the watch's timestamp, or has too many watches" :
+            replica.status().trouble()) + ". Check 'belay kv status'");
     }
 
     StoreException unsupported(final String feature)

@@ -31,9 +31,9 @@ import java.util.function.BooleanSupplier;
  * The client fetches one page of changes ahead, and the replica buffers nothing. A watch that is not polled therefore costs no
  * memory, but fails with {@link Result#COMPACTED} once compaction has removed a change after its position.
  * <p>
- * Like {@link BelayStore#applied}, a watch sees what its replica has applied. If that replica is cut off from the market's owner
- * and the client can reach no other, polls return nothing. To tell that from a quiet range, make a linearizable read from time
- * to time: {@code store.current().timestamp()} fails with {@link Result#NO_OWNER} at such a replica.
+ * Like {@link BelayStore#applied}, a watch sees what its replica has applied. If a network partition cuts that replica's node
+ * off from the owner and the client can reach no other replica, polls return nothing. To tell that from a quiet range, make a
+ * linearizable read from time to time: {@code store.current().timestamp()} fails with {@link Result#NO_OWNER} there.
  * <p>
  * One thread at a time may poll a watch. Other threads can use the store meanwhile, and any thread may close the watch.
  */

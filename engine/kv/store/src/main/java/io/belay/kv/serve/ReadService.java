@@ -297,7 +297,8 @@ final class ReadService
             return NOT_YET; // The client knows of the upgrade from another replica.
         }
 
-        final int length = pages.writeChanges(out, watch, nowNs - watch.deadlineNs < 0);
+        // Without its node the replica cannot tell that nothing has changed. It stays silent, and the client reports that.
+        final int length = pages.writeChanges(out, watch, nowNs - watch.deadlineNs < 0 || !replica.hasNode());
         if (NOT_YET == length)
         {
             waitingWatches.add(watch);

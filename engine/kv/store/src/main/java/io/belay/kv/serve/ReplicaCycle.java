@@ -332,6 +332,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     }
 
     @Override
+    public boolean hasNode()
+    {
+        return null != reader && !reader.nodeName().isEmpty();
+    }
+
+    @Override
     public long leasedPosition()
     {
         return null == reader ? NodeFollower.NO_LEASE : reader.leasedPosition();

@@ -89,6 +89,9 @@ public final class StoreServer implements AutoCloseable
          */
         boolean isReady();
 
+        /** Returns whether the replica is reading the log of a running node. */
+        boolean hasNode();
+
         /** See {@link NodeFollower#leasedPosition}. */
         long leasedPosition();
 

@@ -99,6 +99,12 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Override
+    public boolean hasNode()
+    {
+        return true;
+    }
+
+    @Override
     public long leasedPosition()
     {
         return leasedPosition;

@@ -12,6 +12,7 @@ import java.util.Deque;
 final class TestFollower implements NodeFollower
 {
     private final Deque<CommittedFrame> frames = new ArrayDeque<>();
+    boolean hasNode = true;
     private long txid;
 
     void append(final byte[] frame, final long hlc)
@@ -71,7 +72,7 @@ final class TestFollower implements NodeFollower
     @Override
     public String nodeName()
     {
-        return "alpha";
+        return hasNode ? "alpha" : "";
     }
 
     @Override

@@ -41,7 +41,7 @@ final class TestReplica implements ReplicaCycle.Host
     /** How far the timestamps of frames are ahead of the wall clock. */
     long aheadMs;
     private final StoreConfig config;
-    private final TestFollower follower = new TestFollower();
+    final TestFollower follower = new TestFollower();
     private final TestLog log = new TestLog();
     private final Requests requests = new Requests();
     private final List<TestClient> clients = new ArrayList<>();

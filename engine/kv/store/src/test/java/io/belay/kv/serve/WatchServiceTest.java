@@ -90,6 +90,19 @@ class WatchServiceTest
         assertEquals(new TestPage(KvCode.DONE, written, List.of(), ""), client.takePage());
     }
 
+    @Test
+    void shouldNotReportAQuietRangeWhileItsNodeIsDown()
+    {
+        client.watchKey("a", start);
+        replica.follower.hasNode = false;
+        replica.run(4_500);
+        assertEquals(List.of(), client.takePages());
+
+        replica.follower.hasNode = true;
+        replica.run(100);
+        assertEquals(new TestPage(KvCode.DONE, start, List.of(), ""), client.takePage());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = { 0, 100 })
     void shouldContinueInsideATimestampWhenAPageIsFull(final int valueLength)
