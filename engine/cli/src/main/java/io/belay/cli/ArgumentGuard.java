@@ -1,16 +1,18 @@
 package io.belay.cli;
 
-import java.io.File;
-import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+import java.io.File;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Prevents a command from exiting with status 0 after it has taken a key, a value or a name for something else. Picocli rejects
@@ -76,6 +78,16 @@ final class ArgumentGuard
         if (takesData)
         {
             requireSettings(command);
+        }
+    }
+
+    /** Explains how to pass data that picocli has rejected as an unknown option. */
+    static void printRemedy(final ParameterException ex, final PrintWriter err)
+    {
+        if (ex instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption() &&
+            takesData(ex.getCommandLine().getCommandSpec()))
+        {
+            err.println("If this is data, put -- before the arguments that begin with a minus sign.");
         }
     }
 

@@ -296,6 +296,7 @@ public final class Belay implements Callable<Integer>
         err.println("belay: " + (isNoCommand ?
             "unknown command '" + ((UnmatchedArgumentException)ex).getUnmatched().get(0) + "'" : ex.getMessage()));
         UnmatchedArgumentException.printSuggestions(ex, err);
+        ArgumentGuard.printRemedy(ex, err);
         err.print(refused.getHelp().fullSynopsis());
         err.println("Run '" + refused.getCommandSpec().qualifiedName() + " --help' for more information.");
         err.flush();

@@ -331,12 +331,21 @@ class KvOperationsTest
         final Answer acquired = store.commit(new Batch().expect(lock, 0).put(lock, name, Duration.ofSeconds(10)));
         if (acquired.isDone())
         {
-            final long token = acquired.timestamp();
-            // A write to this store takes effect only while the lock is held.
-            store.commit(new Batch().expect(lock, token).put("settlement/state", "running"));
-            // Renewing creates a new version of the key. Its timestamp is the token from then on.
-            final Answer renewed = store.commit(new Batch().expect(lock, token).expire(lock, Duration.ofSeconds(10)));
-            store.commit(new Batch().expect(lock, renewed.timestamp()).delete(lock));
+            long token = acquired.timestamp();
+            for (final String step : List.of("netting", "payments", "done"))
+            {
+                // The write takes effect only while the lock is held, and renews it. Its timestamp is the next token.
+                final Answer answer = store.commit(
+                    new Batch().expect(lock, token).expire(lock, Duration.ofSeconds(10)).put("settlement/state", step));
+                if (!answer.isDone())
+                {
+                    throw new IllegalStateException("the lock was lost before " + step);
+                }
+
+                token = answer.timestamp();
+            }
+
+            store.commit(new Batch().expect(lock, token).delete(lock)); // Releases the lock, unless another holder has it by now.
         }
     }
 
@@ -345,7 +354,8 @@ class KvOperationsTest
     {
         final String recipe = Files.readString(Path.of("../docs/guides/key-value-store.md"))
             .replaceFirst("(?s).*### A lock with a fencing token.*?```java\n(.*?)```.*", "$1");
-        assertTrue(Files.readString(Path.of("src/test/java/io/belay/system/KvOperationsTest.java")).contains(recipe.indent(8)),
+        final String indented = recipe.replaceAll("(?m)^(?=.)", " ".repeat(8));
+        assertTrue(Files.readString(Path.of("src/test/java/io/belay/system/KvOperationsTest.java")).contains(indented),
             "runLockRecipe must have the code of the guide");
 
         store.put("lock/settlement", "ben");
@@ -355,8 +365,8 @@ class KvOperationsTest
 
         final Watch watch = store.watch(Range.key("lock/settlement"));
         runLockRecipe(bytes("anna"));
-        assertEquals("running", store.get("settlement/state").text());
-        assertEquals("[PUT lock/settlement=anna, PUT lock/settlement=anna, DELETE lock/settlement]", take(watch, 3).toString());
+        assertEquals("done", store.get("settlement/state").text());
+        assertEquals("[" + "PUT lock/settlement=anna, ".repeat(4) + "DELETE lock/settlement]", take(watch, 5).toString());
     }
 
     @Test

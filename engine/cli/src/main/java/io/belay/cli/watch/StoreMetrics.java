@@ -45,7 +45,7 @@ final class StoreMetrics
     private void state()
     {
         flag("belay_kv_up", "the store's replica responds", ReplicaReport::isUp);
-        flag("belay_kv_ready", "the replica has caught up with its node and serves clients", ReplicaReport::isReady);
+        flag("belay_kv_ready", "the replica serves clients; if its node is down, only stale reads", ReplicaReport::isReady);
         flag("belay_kv_healthy", "the replica is ready, and 'belay kv status' shows no problem for it", ReplicaReport::isHealthy);
         flag("belay_kv_owner", "the replica is ready, and its node owns the store's market",
             (replica) -> replica.isReady() && replica.status().isOwner());

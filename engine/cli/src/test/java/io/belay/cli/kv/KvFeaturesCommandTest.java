@@ -191,6 +191,7 @@ class KvFeaturesCommandTest
         assertEquals("70\n", out("add", "n", -30, "--min", 0, "--max", 70));
         assertEquals("", expect(1, "value 70, and the sum would be out of bounds", kv("add", "n", -71, "--min", 0)).out());
         expect(1, "would not fit", kv("add", "n", Long.MAX_VALUE));
+        expect(2, "put -- before", kv("add", "n", "-1,50"));
         expect(0, "{\"sum\":\"-9223372036854775738\",\"timestamp\":", kv("add", "n", Long.MIN_VALUE, "--json"));
         expect(2, "is not a whole number", kv("add", "n", "0.5"));
         expect(2, "is above the upper bound", kv("add", "n", 1, "--min", 1, "--max", -1));

@@ -109,7 +109,7 @@ final class FailureMessages
             case OVERFLOW -> "the command has changed nothing, because an add to key '" + key + "', whose value is " +
                 answer.sum() + ", would not fit into a 64-bit integer";
             case NOT_A_NUMBER -> "the command has changed nothing, because it adds to key '" + key + "', whose value is not a " +
-                "64-bit integer such as 42 or -7: put a number there, or delete the key";
+                "64-bit integer such as 42 or -7. Check the value: a fraction, even as in 20.0, needs a transaction";
             case UNKNOWN -> "outcome unknown, the command may or may not have been applied: " + (0 != answer.timestamp() ?
                 "compaction has removed its result. Read its keys to find out" : null != closeReason ? closeReason :
                 notWritable().getMessage());

@@ -147,4 +147,10 @@ public final class Pin implements AutoCloseable
             // The store is unreachable or closed. An exception would hide the result of the work that the pin has protected.
         }
     }
+
+    @Override
+    public String toString()
+    {
+        return "pin at " + Timestamps.text(timestamp);
+    }
 }
