@@ -3,6 +3,7 @@ package io.belay.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -81,13 +82,13 @@ final class ArgumentGuard
         }
     }
 
-    /** Explains how to pass data that picocli has rejected as an unknown option. */
+    /** Explains how to pass data that picocli has taken for an unknown option, and has rejected or skipped. */
     static void printRemedy(final ParameterException ex, final PrintWriter err)
     {
-        if (ex instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption() &&
+        if ((ex instanceof UnmatchedArgumentException || ex instanceof MissingParameterException) &&
             takesData(ex.getCommandLine().getCommandSpec()))
         {
-            err.println("If this is data, put -- before the arguments that begin with a minus sign.");
+            err.println("If an argument begins with a minus sign but is not an option, put -- before it.");
         }
     }
 
