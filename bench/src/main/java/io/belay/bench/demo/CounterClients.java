@@ -1,23 +1,20 @@
 package io.belay.bench.demo;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
-
 import io.belay.bench.process.RunException;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Item;
 import io.belay.kv.Reads;
 import io.belay.kv.Result;
 import io.belay.kv.StoreException;
-import io.belay.node.cli.ExitCodes;
+
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Clients that increment shared keys in a key-value store, each on its own thread, and count their successful transactions.
@@ -37,7 +34,7 @@ final class CounterClients
     /** The transient failures: nothing was changed, and the next transaction may succeed. */
     private static final List<Result> TRANSIENT = List.of(Result.CONFLICT, Result.NO_OWNER, Result.NO_STORE);
 
-    private final List<CompletableFuture<Void>> clients = new ArrayList<>();
+    private final ClientThreads clients = new ClientThreads("demo-counter");
     private final AtomicLongArray counts = new AtomicLongArray(KEYS.size());
     private final AtomicLong unknownCount = new AtomicLong();
     private volatile boolean isStopRequested;
@@ -58,12 +55,7 @@ final class CounterClients
             final BelayStore.Context context =
                 0 == i % 2 ? contexts.get() : contexts.get().timeoutNs(TimeUnit.MILLISECONDS.toNanos(SHORT_TIMEOUT_MS));
             final SplittableRandom random = new SplittableRandom(seed + i);
-            clients.add(CompletableFuture.runAsync(() -> run(context, random), (client) ->
-            {
-                final Thread thread = new Thread(client, "demo-counter");
-                thread.setDaemon(true);
-                thread.start();
-            }));
+            clients.start(() -> run(context, random));
         }
     }
 
@@ -139,19 +131,7 @@ final class CounterClients
 
     void requireNoFailure() throws RunException
     {
-        requireNoFailure(clients);
-    }
-
-    static void requireNoFailure(final List<CompletableFuture<Void>> clients) throws RunException
-    {
-        for (final CompletableFuture<Void> client : clients)
-        {
-            final Throwable failure = client.handle((none, thrown) -> thrown).getNow(null);
-            if (null != failure)
-            {
-                throw new RunException(ExitCodes.NOT_DURABLE, "a key-value client failed: " + failure.getMessage(), failure);
-            }
-        }
+        clients.requireNoFailure();
     }
 
     /** Asks each client to stop once it knows the result of its last transaction. */
@@ -162,7 +142,7 @@ final class CounterClients
 
     boolean haveStopped()
     {
-        return clients.stream().allMatch(CompletableFuture::isDone);
+        return clients.haveStopped();
     }
 
     /** Asks each client to stop without resolving an unknown result. */

@@ -8,14 +8,11 @@ import io.belay.kv.Item;
 import io.belay.kv.Range;
 import io.belay.kv.Result;
 import io.belay.kv.Watch;
-import io.belay.support.thread.Daemons;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,14 +35,14 @@ final class LimitClients
     /** All clients send their adds on the same tick, at which transactions would conflict. */
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final List<CompletableFuture<Void>> clients = new ArrayList<>();
+    private final ClientThreads clients = new ClientThreads("demo-limit");
+    private final ClientThreads watcher = new ClientThreads("demo-limit");
     private final Queue<Add> adds = new ConcurrentLinkedQueue<>();
     private final Queue<Version> watched = new ConcurrentLinkedQueue<>();
     /** The latest commit timestamp that any client has received. */
     private final LongAccumulator acknowledged = new LongAccumulator(Math::max, 0);
     private final AtomicLong readCount = new AtomicLong();
     private final AtomicLong staleReadCount = new AtomicLong();
-    private CompletableFuture<Void> watcher = CompletableFuture.completedFuture(null);
     private volatile long watchedUpTo;
     private volatile boolean isStopRequested;
     private volatile boolean isAbandoned;
@@ -68,17 +65,12 @@ final class LimitClients
     void start(final BelayStore store, final Supplier<BelayStore.Context> contexts, final long seed)
     {
         final long timestamp = store.put(KEY, Long.toString(LIMIT));
-        watcher = runAsync(() -> watch(contexts.get(), timestamp));
+        watcher.start(() -> watch(contexts.get(), timestamp));
         for (int i = 0; i < CLIENT_COUNT; i++)
         {
             final SplittableRandom random = new SplittableRandom(seed + i);
-            clients.add(runAsync(() -> reserve(contexts.get(), random)));
+            clients.start(() -> reserve(contexts.get(), random));
         }
-    }
-
-    private static CompletableFuture<Void> runAsync(final Runnable client)
-    {
-        return CompletableFuture.runAsync(client, (task) -> Daemons.create("demo-limit", task::run).start());
     }
 
     private void reserve(final BelayStore.Context context, final SplittableRandom random)
@@ -157,8 +149,8 @@ final class LimitClients
 
     void requireNoFailure() throws RunException
     {
-        CounterClients.requireNoFailure(clients);
-        CounterClients.requireNoFailure(List.of(watcher));
+        clients.requireNoFailure();
+        watcher.requireNoFailure();
     }
 
     /** Asks each client to stop after its next response. The watcher continues. */
@@ -169,7 +161,7 @@ final class LimitClients
 
     boolean haveStopped()
     {
-        return clients.stream().allMatch(CompletableFuture::isDone);
+        return clients.haveStopped();
     }
 
     /** Asks the clients and the watcher to stop. */
