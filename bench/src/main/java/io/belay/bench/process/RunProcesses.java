@@ -1,12 +1,5 @@
 package io.belay.bench.process;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.result.BenchJson;
@@ -14,6 +7,15 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The child processes of one run. They exit when this object is closed, and also if this process dies for any reason.
@@ -32,13 +34,17 @@ public final class RunProcesses implements AutoCloseable
     public static final List<String> FILES_ADD_FLAGS = List.of(
         "-XX:Tier4InvocationThreshold=500000", "-XX:Tier4MinInvocationThreshold=500000", "-XX:Tier4BackEdgeThreshold=5000000");
 
-    private static final List<String> MONITORING_PREFIX = List.of("nice", "-n", "19");
-    private static final List<String> BACKGROUND_PREFIX = List.of("nice", "-n", "10");
+    private static final String NICE = "nice";
+    private static final List<String> MONITORING_PREFIX = List.of(NICE, "-n", "19");
+    private static final List<String> BACKGROUND_PREFIX = List.of(NICE, "-n", "10");
     private static final long READY_TIMEOUT_MS = 60_000;
+    /** Beside eight busy threads on two cores, a process at nice 10 gets 3 % of a core, and its JVM needs a minute to start. */
+    private static final long LOW_PRIORITY_READY_TIMEOUT_MS = 10 * READY_TIMEOUT_MS;
 
     private final JavaCommand java;
     private final RunDirectories directories;
     private final List<ChildProcess> children = new ArrayList<>();
+    private final Set<ChildProcess> lowPriorityChildren = ConcurrentHashMap.newKeySet();
     private Pauser pauser;
     private boolean isClosed;
 
@@ -122,6 +128,10 @@ public final class RunProcesses implements AutoCloseable
             final ChildProcess child =
                 ChildProcess.start(name, command, readyPrefix, directories.log(name), listener);
             children.add(child);
+            if (NICE.equals(command.get(0)))
+            {
+                lowPriorityChildren.add(child);
+            }
 
             return child;
         }
@@ -216,7 +226,8 @@ public final class RunProcesses implements AutoCloseable
      */
     public void awaitReady(final ChildProcess child) throws RunException, InterruptedException
     {
-        if (!child.awaitReady(READY_TIMEOUT_MS))
+        final long timeoutMs = lowPriorityChildren.contains(child) ? LOW_PRIORITY_READY_TIMEOUT_MS : READY_TIMEOUT_MS;
+        if (!child.awaitReady(timeoutMs))
         {
             if (child.awaitExit(1000))
             {
@@ -224,7 +235,7 @@ public final class RunProcesses implements AutoCloseable
             }
 
             throw new RunException(ExitCodes.NOT_DURABLE, child.name() + " is not ready after " +
-                READY_TIMEOUT_MS / 1000 + " s; see " + directories.log(child.name()));
+                timeoutMs / 1000 + " s; see " + directories.log(child.name()) + ", which ends with: " + child.lastOutput());
         }
     }
 
