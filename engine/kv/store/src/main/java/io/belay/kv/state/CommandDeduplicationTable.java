@@ -20,11 +20,19 @@ final class CommandDeduplicationTable
     private static final int KEY_OFFSET = COUNT_OFFSET + Integer.BYTES;
     /** Set in the code of a result that has sums. They follow the key, and the entry ends with the key's length. */
     private static final int SUMS_FLAG = 0x80;
+    private static final long UNKNOWN = -1;
 
     private final VersionedStore store;
     private final ScratchBuffer id = new ScratchBuffer(ID_LENGTH);
     private final ScratchBuffer value = new ScratchBuffer(KEY_OFFSET + ScratchBuffer.KEY_BYTES + CommandResult.SUMS_BYTES);
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
+    /**
+     * The highest id that has been in the table, once it is known. It only saves lookups: the next command of a busy client has
+     * a higher id, and names this one as its predecessor.
+     */
+    private long highestStart = UNKNOWN;
+    private long highestClient;
+    private long highestSequence;
 
     CommandDeduplicationTable(final VersionedStore store)
     {
@@ -46,7 +54,8 @@ final class CommandDeduplicationTable
     /** Returns whether the command is a duplicate, and if so loads its original result. */
     boolean lookUp(final CommandOps command, final CommandResult result)
     {
-        final DirectBuffer stored = store.tables().get(Table.ANSWERS, idOf(command.start, command.client, command.sequence));
+        final DirectBuffer stored = compareToHighest(command.start, command.client, command.sequence) > 0 ? null :
+            store.tables().get(Table.ANSWERS, idOf(command.start, command.client, command.sequence));
         if (null == stored)
         {
             return false;
@@ -68,15 +77,44 @@ final class CommandDeduplicationTable
         return true;
     }
 
+    private int compareToHighest(final long start, final long client, final long sequence)
+    {
+        if (UNKNOWN == highestStart)
+        {
+            final Tables.Cursor last = store.tables().cursor(Table.ANSWERS);
+            if (!last.last())
+            {
+                return 1;
+            }
+
+            highestStart = last.key().getLong(0, ByteOrder.BIG_ENDIAN);
+            highestClient = last.key().getLong(Long.BYTES, ByteOrder.BIG_ENDIAN);
+            highestSequence = last.key().getLong(2 * Long.BYTES, ByteOrder.BIG_ENDIAN);
+        }
+
+        return start != highestStart ? Long.compareUnsigned(start, highestStart) :
+            client != highestClient ? Long.compareUnsigned(client, highestClient) :
+            Long.compareUnsigned(sequence, highestSequence);
+    }
+
     /** Returns whether the command has no predecessor, or one that is known to have been decided. */
     boolean isInOrder(final CommandOps command)
     {
+        // Compaction removes only the results that started below its limit.
         return 0 == command.previousSequence ||
+            (command.previousStart >= store.state().compacted &&
+            0 == compareToHighest(command.previousStart, command.client, command.previousSequence)) ||
             null != store.tables().get(Table.ANSWERS, idOf(command.previousStart, command.client, command.previousSequence));
     }
 
     void save(final CommandOps command, final CommandResult result)
     {
+        if (compareToHighest(command.start, command.client, command.sequence) > 0)
+        {
+            highestStart = command.start;
+            highestClient = command.client;
+            highestSequence = command.sequence;
+        }
         final boolean hasSums = result.sums().capacity() > 0;
         value.buffer.putByte(0, (byte)(result.code.value() | (hasSums ? SUMS_FLAG : 0)));
         value.buffer.putLong(TIMESTAMP_OFFSET, result.timestamp, LITTLE_ENDIAN);
