@@ -119,8 +119,6 @@ final class ReplicaSelector implements AutoCloseable
             probe(nowNs);
         }
 
-        sendHellos();
-
         return count;
     }
 

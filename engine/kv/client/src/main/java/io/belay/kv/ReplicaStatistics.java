@@ -2,6 +2,7 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvStatisticsDecoder;
 
 import java.util.ArrayList;
@@ -41,9 +42,10 @@ public final class ReplicaStatistics
         final Iterator<Statistic> statistics = List.of(Statistic.values()).iterator();
         for (final KvStatisticsDecoder.ValuesDecoder row : message.values())
         {
-            if (statistics.hasNext())
+            final Statistic statistic = statistics.hasNext() ? statistics.next() : null;
+            if (null != statistic && StoreFormat.UNKNOWN_STATISTIC != row.value())
             {
-                values.put(statistics.next(), row.value());
+                values.put(statistic, row.value());
             }
         }
 
@@ -91,8 +93,8 @@ public final class ReplicaStatistics
      * Returns one gauge or counter.
      *
      * @param statistic the value to return.
-     * @return the value, or nothing if the replica has not reported it. {@link Statistic#FORMAT} and
-     *         {@link Statistic#NEWEST_FORMAT} are known for replicas of every version.
+     * @return the value, or nothing if the replica has not reported it. Replicas of every version report
+     *         {@link Statistic#NEWEST_FORMAT}, and {@link Statistic#FORMAT} unless they have failed.
      */
     public OptionalLong get(final Statistic statistic)
     {

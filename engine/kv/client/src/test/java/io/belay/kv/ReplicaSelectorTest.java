@@ -145,6 +145,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         for (int i = 0; i < 4; i++)
         {
             replicaSelector.poll(this, nowNs);
+            replicaSelector.sendHellos();
             places.values().forEach((copy) -> copy.requests.poll(copy::onHello, copy.isStopped ? 0 : 10));
         }
 

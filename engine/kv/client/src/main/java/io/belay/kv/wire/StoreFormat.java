@@ -21,6 +21,9 @@ public final class StoreFormat
     /** The maximum number of open watches of one client. */
     public static final int WATCHES_MAX = 16_384;
 
+    /** Sent instead of a gauge or counter that a replica does not know, because it cannot read its data. */
+    public static final long UNKNOWN_STATISTIC = -1;
+
     private StoreFormat()
     {
     }

@@ -57,6 +57,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private final FrameHandler onFrame = this::onFrame;
     private NodeFollower reader;
     private String readerProblem = "";
+    private boolean hasFailed;
     private boolean hasCaughtUp;
     private boolean isOwner;
     private int announcedFormat;
@@ -205,6 +206,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     void reportProblem(final String problem, final long timeNs)
     {
         readerProblem = problem;
+        hasFailed = true;
         host.pollRequests(server, timeNs);
         server.respond(timeNs);
         host.wakeClients();
@@ -366,6 +368,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
 
     private long valueOf(final Statistic statistic)
     {
+        if (hasFailed && Statistic.NEWEST_FORMAT != statistic)
+        {
+            return StoreFormat.UNKNOWN_STATISTIC;
+        }
         return switch (statistic)
         {
             case FORMAT -> store.state().format();
