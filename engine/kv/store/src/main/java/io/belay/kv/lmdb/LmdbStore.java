@@ -2,6 +2,29 @@ package io.belay.kv.lmdb;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.belay.kv.state.CorruptStoreException;
+import io.belay.kv.state.OrderedStore;
+import io.belay.kv.state.Table;
+import io.belay.kv.state.Tables;
+import io.belay.kv.wire.Keys;
+import io.belay.support.file.DurableFiles;
+import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlags;
+import org.lmdbjava.DirectBufferProxy;
+import org.lmdbjava.Env;
+import org.lmdbjava.EnvFlags;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.LmdbException;
+import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.PutFlags;
+import org.lmdbjava.Stat;
+import org.lmdbjava.Txn;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -14,27 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-
-import io.belay.kv.state.CorruptStoreException;
-import io.belay.kv.state.OrderedStore;
-import io.belay.kv.state.Table;
-import io.belay.kv.state.Tables;
-import io.belay.support.file.DurableFiles;
-import org.agrona.BitUtil;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.LongHashSet;
-import org.lmdbjava.Dbi;
-import org.lmdbjava.DbiFlags;
-import org.lmdbjava.DirectBufferProxy;
-import org.lmdbjava.Env;
-import org.lmdbjava.EnvFlags;
-import org.lmdbjava.GetOp;
-import org.lmdbjava.LmdbException;
-import org.lmdbjava.LmdbNativeException;
-import org.lmdbjava.PutFlags;
-import org.lmdbjava.Stat;
-import org.lmdbjava.Txn;
 
 /**
  * Stores the tables in one preallocated LMDB file. Each commit becomes a {@link Checkpoint}, which another thread fsyncs and
@@ -80,6 +82,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      * search.
      */
     private final Map<Table, org.lmdbjava.Cursor<DirectBuffer>> pointCursors = new EnumMap<>(Table.class);
+    /** For each table that grows at its end, a key that no key in it exceeds. */
+    private final Map<Table, UnsafeBuffer> highestKeys = new EnumMap<>(Table.class);
     private Txn<DirectBuffer> transaction;
     private Txn<DirectBuffer> storedPin;
     private Txn<DirectBuffer> nextPin;
@@ -261,12 +265,48 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         recordWrite(table, key.capacity() + value.capacity());
         try
         {
-            pointCursor(table).put(key, value, putFlags);
+            pointCursor(table).put(key, value, isAfterLast(table, key) ? APPEND_FLAGS : putFlags);
         }
         catch (final Env.MapFullException ex)
         {
             throw new StoreFullException(ex);
         }
+    }
+
+    /** Returns whether a key extends a table that grows at its end. LMDB then needs no search, and copies no page to split it. */
+    private boolean isAfterLast(final Table table, final DirectBuffer key)
+    {
+        if (!growsAtEnd(table))
+        {
+            return false;
+        }
+
+        UnsafeBuffer highest = highestKeys.get(table);
+        if (null == highest)
+        {
+            highest = new UnsafeBuffer(new byte[env.getMaxKeySize()]);
+            highestKeys.put(table, highest);
+            copyKey(pointCursor(table).last() ? pointCursor(table).key() : key, highest);
+        }
+
+        final boolean isAfterLast = Keys.compare(key, highest) > 0;
+        if (isAfterLast)
+        {
+            copyKey(key, highest);
+        }
+
+        return isAfterLast;
+    }
+
+    private static void copyKey(final DirectBuffer key, final UnsafeBuffer target)
+    {
+        key.getBytes(0, target.byteArray(), 0, key.capacity());
+        target.wrap(target.byteArray(), 0, key.capacity());
+    }
+
+    private static boolean growsAtEnd(final Table table)
+    {
+        return Table.ANSWERS == table || Table.HISTORY == table;
     }
 
     @Override
@@ -285,7 +325,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
 
     private void recordWrite(final Table table, final int length)
     {
-        randomWriteCount += Table.ANSWERS == table || Table.HISTORY == table ? 0 : 1;
+        randomWriteCount += growsAtEnd(table) ? 0 : 1;
         writtenBytes += length + Long.BYTES;
     }
 
