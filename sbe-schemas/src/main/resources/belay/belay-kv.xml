@@ -81,6 +81,29 @@
       <validValue name="OUT_OF_BOUNDS">7</validValue>
       <validValue name="NOT_A_NUMBER">8</validValue>
       <validValue name="OVERFLOW">9</validValue>
+      <validValue name="LOCKED">10</validValue>
+      <validValue name="WRONG_SHARD">11</validValue>
+      <validValue name="UNROUTABLE">12</validValue>
+      <validValue name="ABORTED">13</validValue>
+    </enum>
+    <enum name="RangeStep" encodingType="uint8">
+      <validValue name="BEGIN">0</validValue>
+      <validValue name="FENCE">1</validValue>
+      <validValue name="RELEASE">2</validValue>
+      <validValue name="ACQUIRE">3</validValue>
+      <validValue name="CANCEL">4</validValue>
+      <validValue name="DISCARD">5</validValue>
+      <validValue name="PURGE">6</validValue>
+      <validValue name="RULES">7</validValue>
+    </enum>
+    <enum name="ReadSubject" encodingType="uint8">
+      <validValue name="KEYS">0</validValue>
+      <validValue name="EXPORT">1</validValue>
+      <validValue name="CLOCK">2</validValue>
+      <validValue name="RANGES">3</validValue>
+      <validValue name="MAP">4</validValue>
+      <validValue name="LOCKS">5</validValue>
+      <validValue name="DECISIONS">6</validValue>
     </enum>
   </types>
   <!-- 0xA090 -->
@@ -270,6 +293,8 @@
     <field name="ttlSetAt" id="9" type="int64" description="Timestamp of the last KvTime"/>
     <field name="lastTtlStart" id="10" type="int64" description="The value of the TTL clock from which the newest TTL counts"/>
     <field name="lastTtlTimestamp" id="11" type="int64" description="Commit timestamp of the newest TTL"/>
+    <field name="lead" id="12" type="int64" description="How far other shards have raised the clock above this shard's own timestamps"/>
+    <field name="importCount" id="13" type="int64" description="Number of KvImport frames applied for the current transfer"/>
   </sbe:message>
   <!-- 0xA0B1 -->
   <sbe:message name="KvStatisticsRequest" id="41137" description="Requests a KvStatistics before the session's next KvStatus">
@@ -285,5 +310,116 @@
       <field name="length" id="24" type="uint8"/>
     </group>
     <data name="bytes" id="30" type="bytesEncoding" description="Each key prefix"/>
+  </sbe:message>
+  <!-- In the following messages a shard is named by its market, except that the first shard has the empty name. -->
+  <!-- 0xA0B3 -->
+  <sbe:message name="KvPrepare" id="41139" description="Payload of a frame in a shard, from format 4: validates a secondary's part of a transaction, and locks its keys">
+    <field name="primaryStart" id="1" type="int64" description="With the command's client and primarySequence, the id of the KvCommit"/>
+    <field name="primarySequence" id="2" type="int64"/>
+    <data name="primary" id="30" type="textEncoding" description="The shard that decides the transaction"/>
+    <data name="command" id="31" type="bytesEncoding" description="A KvTransaction"/>
+  </sbe:message>
+  <!-- 0xA0B4 -->
+  <sbe:message name="KvCommit" id="41140" description="Payload of a frame in a shard, from format 4: the primary's part of a transaction, which also decides it">
+    <field name="floor" id="1" type="int64" description="The highest prepare timestamp; the commit timestamp is above it"/>
+    <data name="secondaries" id="30" type="textEncoding" description="The prepared shards, each followed by a line feed"/>
+    <data name="command" id="31" type="bytesEncoding" description="A KvTransaction"/>
+  </sbe:message>
+  <!-- 0xA0B5 -->
+  <sbe:message name="KvAbort" id="41141" description="Payload of a frame in a shard, from format 4: aborts a transaction at its primary, unless it is decided">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="start" id="3" type="int64" description="With client and sequence, the id of the transaction's KvCommit"/>
+    <field name="client" id="4" type="int64"/>
+    <field name="sequence" id="5" type="int64"/>
+  </sbe:message>
+  <!-- 0xA0B6 -->
+  <sbe:message name="KvResolve" id="41142" description="Payload of a frame in a shard, from format 4: applies or discards a secondary's part of a transaction, and unlocks it">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="start" id="3" type="int64" description="With client and sequence, the id of the transaction's KvCommit"/>
+    <field name="client" id="4" type="int64"/>
+    <field name="sequence" id="5" type="int64"/>
+    <field name="timestamp" id="6" type="int64" description="The commit timestamp; 0 if the transaction is aborted"/>
+  </sbe:message>
+  <!-- 0xA0B7 -->
+  <sbe:message name="KvForget" id="41143" description="Payload of a frame in a shard, from format 4: removes decisions for which no secondary has locks">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <data name="ids" id="30" type="bytesEncoding" description="Start, client and sequence of each transaction, as big-endian int64"/>
+  </sbe:message>
+  <!-- 0xA0B8 -->
+  <sbe:message name="KvAdvance" id="41144" description="Payload of a frame in a shard, from format 4: raises the clock to a timestamp of another shard">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="floor" id="3" type="int64"/>
+    <field name="sent" id="4" type="int64" description="As in KvTransaction"/>
+  </sbe:message>
+  <!-- 0xA0B9 -->
+  <sbe:message name="KvRangeStep" id="41145" description="Payload of a frame in a shard, from format 4: one idempotent step of the transfer of a range">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="transfer" id="3" type="int64" description="The version of the shard map that has started the transfer"/>
+    <field name="timestamp" id="4" type="int64" description="BEGIN: the source's clock; ACQUIRE: the timestamp of the RELEASE; PURGE: ranges released up to it are deleted"/>
+    <field name="step" id="5" type="RangeStep"/>
+    <data name="from" id="30" type="bytesEncoding"/>
+    <data name="to" id="31" type="bytesEncoding" description="Exclusive end of the key range; empty for no end"/>
+    <data name="peer" id="32" type="textEncoding" description="BEGIN: the source; RELEASE: the destination"/>
+    <data name="unroutable" id="33" type="bytesEncoding" description="BEGIN, RULES: the ranges that partition rules close"/>
+  </sbe:message>
+  <!-- 0xA0BA -->
+  <sbe:message name="KvImport" id="41146" description="Payload of a frame in a shard, from format 4: copies keys to the destination of a transfer">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <field name="transfer" id="3" type="int64"/>
+    <field name="number" id="4" type="int64" description="Numbers the imports of a transfer, from 1"/>
+    <group name="items" id="20" dimensionType="groupSizeEncoding">
+      <field name="timestamp" id="21" type="int64" description="Timestamp of the version; 0 deletes the key"/>
+      <field name="ttl" id="22" type="int64" description="The remaining TTL as a difference of timestamps; 0 for none"/>
+      <field name="valueOffset" id="23" type="uint32" description="Unless 0, the part is appended to the value imported so far"/>
+      <field name="partLength" id="24" type="uint32"/>
+      <field name="keyLength" id="25" type="uint16"/>
+    </group>
+    <data name="bytes" id="30" type="bytesEncoding" description="Key and value part of each item"/>
+  </sbe:message>
+  <!-- 0xA0BB -->
+  <sbe:message name="KvMap" id="41147" description="Payload of a frame in a shard, from format 4: replaces the shard map if its version is the next one">
+    <field name="session" id="1" type="int64"/>
+    <field name="ticket" id="2" type="int64"/>
+    <data name="shardMap" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA0BC -->
+  <sbe:message name="KvShardRequest" id="41148" description="A KvRead or KvWatch of a client that knows that the store is sharded">
+    <field name="timestampMax" id="1" type="int64" description="A read that chooses its timestamp stays at or below this one"/>
+    <field name="advanceTo" id="2" type="int64" description="A timestamp of another shard, to which the replica raises the clock if necessary"/>
+    <field name="rangesVersion" id="3" type="int64" description="The version that the shard's range table must have; -1 for any"/>
+    <field name="subject" id="4" type="ReadSubject"/>
+    <data name="request" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA0BD -->
+  <sbe:message name="KvRefusal" id="41149" description="The response to a read that a shard cannot serve; also precedes the KvResult of a command that has met a lock">
+    <field name="ticket" id="1" type="int64"/>
+    <field name="timestamp" id="2" type="int64" description="The replica's clock"/>
+    <field name="ageMs" id="3" type="int64" description="LOCKED: the age of the lock"/>
+    <field name="code" id="4" type="ResultCode" description="LOCKED, WRONG_SHARD or UNROUTABLE"/>
+    <field name="read" id="5" type="BooleanType" description="Whether the ticket is that of a read or watch, not of a command"/>
+    <data name="key" id="30" type="bytesEncoding"/>
+    <data name="primary" id="31" type="textEncoding" description="LOCKED: the shard that decides the lock's transaction"/>
+  </sbe:message>
+  <!-- 0xA0BE -->
+  <sbe:message name="KvShardInfo" id="41150" description="Precedes each KvStatus of a store that is sharded or has several markets">
+    <field name="sharded" id="1" type="BooleanType" description="Whether the shard has taken part in a transfer, or has partition rules"/>
+    <field name="absent" id="2" type="BooleanType" description="Whether the node is known to have no frame of this shard"/>
+    <data name="markets" id="30" type="textEncoding" description="The markets of the store in the replica's configuration, separated by commas"/>
+  </sbe:message>
+  <!-- 0xA0BF -->
+  <sbe:message name="KvAddressedCommand" id="41151" description="What an application keeps of a command with an unknown outcome, unless it is a plain command of the first shard">
+    <field name="count" id="1" type="int64" description="Number of keys that the secondaries change"/>
+    <group name="sums" id="20" dimensionType="groupSizeEncoding" description="The sums of the secondaries, in the order of the adds">
+      <field name="value" id="21" type="int64"/>
+      <field name="index" id="22" type="uint16" description="Position among all adds of the transaction"/>
+    </group>
+    <data name="shard" id="30" type="textEncoding" description="The shard that has received the command"/>
+    <data name="command" id="31" type="bytesEncoding" description="A KvCommand, KvTransaction or KvCommit"/>
   </sbe:message>
 </sbe:messageSchema>

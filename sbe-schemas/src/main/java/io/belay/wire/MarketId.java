@@ -31,6 +31,17 @@ public final class MarketId
     }
 
     /**
+     * Checks the syntax of a market name.
+     *
+     * @param name the text to check.
+     * @return true if {@link #of} accepts it.
+     */
+    public static boolean isName(final String name)
+    {
+        return NAME.matcher(name).matches();
+    }
+
+    /**
      * Derives the id of a market. This method allocates, so call it once and keep the result.
      *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens, underscores or slashes, starting with a letter or digit.
@@ -39,7 +50,7 @@ public final class MarketId
      */
     public static long of(final String name)
     {
-        if (!NAME.matcher(name).matches())
+        if (!isName(name))
         {
             throw new IllegalArgumentException("market name '" + name + "' is not 1 to " + NAME_LENGTH_MAX +
                 " letters, digits or ._/- starting with a letter or digit");

@@ -70,6 +70,15 @@ public final class KvSite implements AutoCloseable
         return cluster.with("belay.markets", BTC + "," + String.join(",", stores));
     }
 
+    /** Gives the only store further markets, which a split can turn into shards. */
+    public KvSite withSpareMarkets(final String... markets)
+    {
+        final String all = STORE + "," + String.join(",", markets);
+        cluster.with("belay.kv." + STORE + ".markets", all).with("belay.markets", BTC + "," + all);
+
+        return this;
+    }
+
     /** Both nodes, and their stores in this process. */
     public KvSite start()
     {

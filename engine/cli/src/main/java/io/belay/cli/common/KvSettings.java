@@ -54,9 +54,9 @@ public final class KvSettings
     public ProcessConfig process()
     {
         final NodeConfig node = NodeConfig.from(settings);
-        final List<StoreConfig> stores = keys.stores().stream().map((store) -> new StoreConfig(
-            store.name(), store.market(), store.sizeBytes(), store.historyNs(), store.snapshotIntervalNs(), store.format()))
-            .toList();
+        final List<StoreConfig> stores = keys.stores().stream().flatMap((store) -> store.markets().stream().map((market) ->
+            new StoreConfig(store.name(), market, store.sizeBytes(), store.historyNs(), store.snapshotIntervalNs(),
+                store.format(), store.markets()))).toList();
         if (stores.isEmpty())
         {
             throw new ConfigException("no store is configured: set belay.kv.NAME.markets to a market that only this store uses");

@@ -2,6 +2,8 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.kv.wire.StoreFormat;
+
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -18,6 +20,10 @@ public final class Answer
     private static final byte[] NO_KEY = {};
     private static final long[] NO_SUMS = {};
 
+    /** The shard that has responded, or that the command was waiting for. */
+    String shard = StoreFormat.FIRST_SHARD;
+    /** Whether the command has changed nothing and must be sent to another shard. The result is then CONFLICT. */
+    boolean isRedirected;
     private long ticket;
     private Result result = Result.UNKNOWN;
     private long timestamp;
@@ -28,6 +34,7 @@ public final class Answer
     private long[] sums = NO_SUMS;
     private int sumCount;
     private Item item;
+    private StoreLock lock;
 
     Answer()
     {
@@ -44,6 +51,8 @@ public final class Answer
         w = 0;
         sumCount = 0;
         item = null;
+        lock = null;
+        isRedirected = false;
 
         return this;
     }
@@ -52,12 +61,26 @@ public final class Answer
     Answer set(final Answer other)
     {
         reset(other.ticket, other.result, other.timestamp, other.count).key(other.key).command(other.command).w(other.w)
-            .item(other.item);
+            .item(other.item).lock(other.lock);
+        shard = other.shard;
+        isRedirected = other.isRedirected;
         for (int i = 0; i < other.sumCount; i++)
         {
             addSum(other.sums[i]);
         }
 
+        return this;
+    }
+
+    Answer ticket(final long newTicket)
+    {
+        ticket = newTicket;
+        return this;
+    }
+
+    Answer lock(final StoreLock blockingLock)
+    {
+        lock = blockingLock;
         return this;
     }
 
@@ -218,6 +241,16 @@ public final class Answer
     public Item item()
     {
         return item;
+    }
+
+    /**
+     * Returns the lock that has blocked the command or the read.
+     *
+     * @return the lock if the result is {@link Result#LOCKED} and the cause is a transaction, otherwise null.
+     */
+    public StoreLock lock()
+    {
+        return lock;
     }
 
     /**

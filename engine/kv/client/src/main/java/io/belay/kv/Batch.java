@@ -4,9 +4,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvTransactionEncoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.Operation;
 import org.agrona.ExpandableArrayBuffer;
@@ -51,6 +53,7 @@ public final class Batch
     private final byte[] bounds = new byte[StoreFormat.BOUNDS_LENGTH];
     private final UnsafeBuffer boundsBuffer = new UnsafeBuffer(bounds);
     private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+    private final UnsafeBuffer field = new UnsafeBuffer(0, 0);
     private long[] rows = new long[4 * ROW_LENGTH];
     private int count;
     private int length;
@@ -244,10 +247,8 @@ public final class Batch
 
         boundsBuffer.putLong(0, min, LITTLE_ENDIAN);
         boundsBuffer.putLong(Long.BYTES, max, LITTLE_ENDIAN);
-        add(Operation.ADD, Keys.checked(key), bounds, addend);
-        addCount++;
 
-        return this;
+        return add(Operation.ADD, Keys.checked(key), bounds, addend);
     }
 
     /**
@@ -279,15 +280,12 @@ public final class Batch
 
     Batch deleteRange(final byte[] from, final byte[] to)
     {
-        deletesRanges = true;
-
         return add(Operation.DELETE_RANGE, from, to, 0);
     }
 
     /** Adds the condition that no key in the range has changed since the command's start timestamp. */
     void readRange(final byte[] from, final byte[] to)
     {
-        readsRanges = true;
         add(Operation.READ_RANGE, from, to, 0);
     }
 
@@ -324,7 +322,7 @@ public final class Batch
         return null == ttl ? 0 : ttl.toMillis();
     }
 
-    private Batch add(final Operation kind, final byte[] key, final byte[] value, final long number)
+    Batch add(final Operation kind, final byte[] key, final byte[] value, final long number)
     {
         if (COUNT_MAX == count)
         {
@@ -341,8 +339,74 @@ public final class Batch
         rows[row + 2] = value.length;
         rows[row + 3] = number;
         needsUpgrade |= kind.value() > Operation.DELETE_RANGE.value();
+        readsRanges |= Operation.READ_RANGE == kind;
+        deletesRanges |= Operation.DELETE_RANGE == kind;
+        addCount += Operation.ADD == kind ? 1 : 0;
 
         return this;
+    }
+
+    /** Receives the operations of a batch, and owns the arrays. The value of a range is its end. */
+    @FunctionalInterface
+    interface OperationVisitor
+    {
+        void visit(Operation kind, byte[] key, byte[] value, long number);
+    }
+
+    void forEach(final OperationVisitor visitor)
+    {
+        int offset = 0;
+        for (int row = 0; row < count * ROW_LENGTH; row += ROW_LENGTH)
+        {
+            final int valueOffset = offset + (int)rows[row + 1];
+            final int end = valueOffset + (int)rows[row + 2];
+            visitor.visit(Operation.get((short)rows[row]), Arrays.copyOfRange(bytes.byteArray(), offset, valueOffset),
+                Arrays.copyOfRange(bytes.byteArray(), valueOffset, end), rows[row + 3]);
+            offset = end;
+        }
+    }
+
+    Batch copy()
+    {
+        final Batch copy = new Batch();
+        forEach(copy::add);
+
+        return copy;
+    }
+
+    static boolean isRange(final Operation kind)
+    {
+        return Operation.READ_RANGE == kind || Operation.DELETE_RANGE == kind;
+    }
+
+    /** Returns the shard of all keys and ranges, or null if there are several. Allocates nothing. */
+    String soleShard(final RangeMap<String> routes)
+    {
+        String shard = routes.value(0);
+        int offset = 0;
+        for (int row = 0; routes.size() > 1 && row < count * ROW_LENGTH; row += ROW_LENGTH)
+        {
+            field.wrap(bytes.byteArray(), offset, (int)rows[row + 1]);
+            final int index = routes.indexOf(field);
+            field.wrap(bytes.byteArray(), offset + field.capacity(), (int)rows[row + 2]);
+            if ((row > 0 && !shard.equals(routes.value(index))) ||
+                (isRange(Operation.get((short)rows[row])) && routes.indexBefore(field) > index))
+            {
+                return null;
+            }
+
+            shard = routes.value(index);
+            offset += (int)(rows[row + 1] + rows[row + 2]);
+        }
+
+        return shard;
+    }
+
+    /** Returns the length of the batch as a KvCommand, which is its shortest encoding. */
+    int encodedLength()
+    {
+        return MessageHeaderEncoder.ENCODED_LENGTH + KvCommandEncoder.BLOCK_LENGTH + KvCommandEncoder.OpsEncoder.sbeHeaderSize() +
+            count * KvCommandEncoder.OpsEncoder.sbeBlockLength() + KvCommandEncoder.bytesHeaderLength() + length;
     }
 
     void encode(final KvCommandEncoder encoder)

@@ -9,6 +9,7 @@ import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.HostAddress;
 import io.belay.wire.LibraryVersions;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +60,9 @@ import java.util.function.Predicate;
  * follows the changes of a range. Methods that need format 4 fail with {@link Result#UNSUPPORTED} until an older store is
  * {@linkplain #upgrade upgraded}.
  * <p>
+ * <b>Shards.</b> A store may be divided into {@linkplain #shards shards}. All methods work across them: a batch or a transaction
+ * stays atomic, and a scan reads one snapshot. A command that spans shards takes two appends instead of one.
+ * <p>
  * <b>Blocking and failures.</b> Unless a method says otherwise, it blocks until it has a response. It retries through a failover
  * or the loss of a replica until {@link Context#timeoutNs} expires, and then throws {@link StoreException}. A write that fails
  * with {@link Result#UNKNOWN} may or may not have been applied; {@link #resend} resolves that. After {@link #close}, calls that
@@ -78,13 +83,13 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public static final long TRY_LATER = -1;
 
-    private final Connection connection;
+    final Connection connection;
     private final TransactionRunner transactionRunner;
     private final Batch singleWrite = new Batch();
 
-    private BelayStore(final Context context)
+    private BelayStore(final Context context, final ClientEnvironment environment)
     {
-        connection = new Connection(context);
+        connection = new Connection(context, environment);
         transactionRunner = new TransactionRunner(connection, context.timeoutNs);
     }
 
@@ -105,7 +110,7 @@ public final class BelayStore extends Reads implements AutoCloseable
 
         try
         {
-            return LibraryVersions.checkDuring(() -> create(context));
+            return LibraryVersions.checkDuring(() -> create(new Context(context), AeronEnvironment::new));
         }
         catch (final RuntimeException ex)
         {
@@ -113,9 +118,9 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
     }
 
-    private static BelayStore create(final Context context)
+    static BelayStore create(final Context context, final Function<Context, ClientEnvironment> environment)
     {
-        final BelayStore store = new BelayStore(new Context(context));
+        final BelayStore store = new BelayStore(context, environment.apply(context));
         try
         {
             store.connection.open();
@@ -137,7 +142,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View current()
     {
-        return new View(connection, ReadMode.CURRENT, 0);
+        return new View(connection, ReadMode.CURRENT, 0, View.Purpose.GENERAL);
     }
 
     /**
@@ -149,7 +154,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View applied()
     {
-        return new View(connection, ReadMode.APPLIED, 0);
+        return new View(connection, ReadMode.APPLIED, 0, View.Purpose.GENERAL);
     }
 
     /**
@@ -163,7 +168,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View at(final long timestamp)
     {
-        return new View(connection, ReadMode.AT, Timestamps.checked(timestamp));
+        return new View(connection, ReadMode.AT, Timestamps.checked(timestamp), View.Purpose.GENERAL);
     }
 
     /**
@@ -177,19 +182,19 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public View at(final Instant time)
     {
-        return new View(connection, ReadMode.AT, Timestamps.of(time.plusMillis(1)) - 1);
+        return new View(connection, ReadMode.AT, Timestamps.of(time.plusMillis(1)) - 1, View.Purpose.GENERAL);
     }
 
     @Override
     Item find(final byte[] key, final boolean isKeyOnly)
     {
-        return current().find(key, isKeyOnly);
+        return new View(connection, ReadMode.CURRENT, 0, View.Purpose.SINGLE_CALL).find(key, isKeyOnly);
     }
 
     @Override
     void scanRange(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
-        current().scanRange(range, isReverse, handler);
+        new View(connection, ReadMode.CURRENT, 0, View.Purpose.SINGLE_CALL).scanRange(range, isReverse, handler);
     }
 
     /**
@@ -416,14 +421,18 @@ public final class BelayStore extends Reads implements AutoCloseable
      * }</pre>
      *
      * @param command the bytes from {@link StoreException#command} or {@link Answer#command}.
-     * @return the response, whose result is {@link Result#DONE}, {@link Result#CONFLICT} or {@link Result#OUT_OF_BOUNDS}.
+     * @return the response, whose result is {@link Result#DONE}, {@link Result#CONFLICT} or {@link Result#OUT_OF_BOUNDS}. In a
+     *         sharded store it is also {@code CONFLICT} if the keys have moved to another shard, and {@link Result#ABORTED} or
+     *         {@link Result#LOCKED} for a transaction across shards. Only {@code DONE} means that the command was applied.
      * @throws IllegalArgumentException if the bytes are not a store command.
      * @throws StoreException for any other result. Once compaction has passed the time at which the command was first submitted,
      *         the result is permanently {@link Result#UNKNOWN}.
      */
     public Answer resend(final byte[] command)
     {
-        return requireDoneOrUnmet(connection.call(() -> connection.submitResend(command)));
+        final Answer answer = connection.call(() -> connection.submitResend(command));
+
+        return Result.ABORTED == answer.result() || Result.LOCKED == answer.result() ? answer : requireDoneOrUnmet(answer);
     }
 
     /**
@@ -434,6 +443,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      * Each batch is a separate command. This client's commands take effect in the order of submission, also across a
      * failover. A command that fails does not stop later ones. If its result is {@link Result#UNKNOWN}, it may still take effect
      * after them, for example through {@link #resend}. In a store of format 3, a command that is sent again may be overtaken.
+     * In a sharded store, commands for different shards may overtake each other, and one that spans shards runs alone.
      * <p>
      * This method blocks while another thread uses the store, and while the client connects to the market's owner. After half a
      * second without a response, it also waits for one round trip to the replica, but for no longer than half a second.
@@ -510,7 +520,10 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Watch watch(final Range range)
     {
-        return watch(range, current().timestamp());
+        final long timestamp = connection.withLock(
+            () -> connection.router.isSharded() ? ShardQueries.currentTimestamp(connection, range, true) : current().timestamp());
+
+        return watch(range, timestamp);
     }
 
     /**
@@ -531,7 +544,7 @@ public final class BelayStore extends Reads implements AutoCloseable
             throw new IllegalArgumentException("a watch has no end, so its range must not have a limit");
         }
 
-        return connection.withLock(() -> connection.watch(range, Timestamps.checked(timestamp)));
+        return connection.withLock(() -> connection.watch(range, Timestamps.checked(timestamp), ReadSubject.KEYS));
     }
 
     /**
@@ -632,10 +645,34 @@ public final class BelayStore extends Reads implements AutoCloseable
      * @param timestamp the new limit. The limit never decreases, and stays below the store's clock and every {@link Pin}, so
      *                  {@link Long#MAX_VALUE} discards all history that is not pinned.
      * @return a response whose {@link Answer#timestamp} is the resulting limit and whose {@link Answer#count} is the number of
-     *         entries removed.
+     *         entries removed. In a sharded store they are the lowest limit and the total of all shards.
      * @throws StoreException if a step fails; calling this method again is safe.
      */
     public Answer compact(final long timestamp)
+    {
+        long limit = Long.MAX_VALUE;
+        long count = 0;
+        for (final ShardConnection shard : connection.withLock(this::currentShards))
+        {
+            final Answer answer = compact(shard, timestamp);
+            limit = Math.min(limit, answer.timestamp());
+            count += answer.count();
+        }
+
+        return new Answer().reset(0, Result.DONE, limit, count);
+    }
+
+    private List<ShardConnection> currentShards()
+    {
+        if (connection.router.isSharded())
+        {
+            ShardQueries.currentTimestamp(connection, Range.all(), false);
+        }
+
+        return ShardQueries.shardsSince(connection, Range.all(), Long.MAX_VALUE);
+    }
+
+    private Answer compact(final ShardConnection shard, final long timestamp)
     {
         long limit = timestamp;
         long count = 0;
@@ -643,7 +680,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         do
         {
             final long requestedLimit = limit;
-            step = requireDone(connection.call(() -> connection.submitCompaction(requestedLimit)));
+            step = requireDone(connection.call(shard, (commands) -> commands.addCompaction(requestedLimit)));
             limit = step.timestamp();
             count += step.count();
         }
@@ -654,7 +691,7 @@ public final class BelayStore extends Reads implements AutoCloseable
 
     /**
      * Requests the status of all known replicas. Waits up to one second for their responses, and up to one more for replicas that
-     * are discovered through those responses.
+     * are discovered through those responses. In a sharded store it covers the first shard; see {@link Shards#statistics}.
      *
      * @return a new map from node name (or address, if the name is unknown) to status. The value is null for a replica that did
      *         not respond.
@@ -662,7 +699,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Map<String, CopyStatus> status()
     {
-        return connection.withLock(new ReplicaSurvey(connection)::status);
+        return connection.withLock(new ReplicaSurvey(connection, connection.first)::status);
     }
 
     /**
@@ -673,7 +710,38 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Map<String, ReplicaStatistics> statistics()
     {
-        return connection.withLock(new ReplicaSurvey(connection)::statistics);
+        return connection.withLock(new ReplicaSurvey(connection, connection.first)::statistics);
+    }
+
+    /**
+     * Tells where a key lives. Blocks like a linearizable read.
+     *
+     * @param key the key, 1 to 500 bytes; it need not have a value.
+     * @return the shard that holds the key, and the node that owns that shard.
+     * @throws StoreException with {@link Result#UNROUTABLE} if a partition rule rejects the key, or if the read fails.
+     */
+    public KeyOwner ownerOf(final byte[] key)
+    {
+        return connection.withLock(() ->
+        {
+            exists(key);
+            final ShardConnection shard = connection.read.shard;
+            final String node = new ReplicaSurvey(connection, shard).status().values().stream()
+                .filter((replica) -> null != replica && replica.isOwner()).max(Comparator.comparingLong(CopyStatus::epoch))
+                .map(CopyStatus::node).orElse("");
+
+            return new KeyOwner(shard.market(), node);
+        });
+    }
+
+    /**
+     * Returns the operations that inspect and change the store's shards. Does not block.
+     *
+     * @return an object that uses this client's connection.
+     */
+    public Shards shards()
+    {
+        return new Shards(connection);
     }
 
     /**
@@ -694,7 +762,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public int format()
     {
-        return connection.withLock(() -> connection.cycle.replicas.isUpgraded() ? StoreFormat.NEWEST : StoreFormat.OLDEST);
+        return connection.withLock(() -> connection.isUpgraded() ? StoreFormat.NEWEST : StoreFormat.OLDEST);
     }
 
     /**

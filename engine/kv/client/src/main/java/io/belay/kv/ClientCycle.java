@@ -1,44 +1,48 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.ShardLog;
-import io.belay.sbe.kv.KvAnswerDecoder;
-import io.belay.sbe.kv.KvResultDecoder;
-import org.agrona.DirectBuffer;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * The duty cycle of a store client: it selects a replica, sends commands, and receives responses and pages. It reads no clock,
- * never waits and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
+ * The duty cycle of a store client: it selects replicas, routes commands and reads, and receives their responses. It reads no
+ * clock, never waits and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
  */
-final class ClientCycle implements ReplicaSelector.Listener
+final class ClientCycle
 {
-    /** A watch may wait for hours, so it checks less often than other calls whether its replica is still the right one. */
-    private static final long WATCH_PROBE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Shards without work are polled only at this interval, for the status messages that their replicas send unasked. */
+    private static final long IDLE_SHARDS_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    final ReplicaSelector replicas;
-    final PendingCommands pendingCommands;
-    final ReadRequests readRequests;
+    final ShardRouter router;
+    final ShardConnection first;
+    final CommandRouter commands;
     final PendingGets pendingGets;
     /** Serves the blocking reads. */
-    final PageReader pageReader;
+    final RoutedRead read;
     int watchCount;
-    private final ShardLog log;
-    private StoreReplicaConnection lastSelected;
-    private boolean hasLogOpened;
     private long lastCycleNs;
+    private long allPolledNs;
     private long runningNs;
 
-    ClientCycle(final ReplicaSelector replicas, final ShardLog log, final long timeoutNs, final Consumer<Answer> responseHandler)
+    /**
+     * @param selectors creates the selector for the replicas of a shard.
+     * @param logs      creates the log of the shard that has a selector's replicas.
+     */
+    ClientCycle(
+        final Function<String, ReplicaSelector> selectors,
+        final Function<ReplicaSelector, ShardLog> logs,
+        final long timeoutNs,
+        final Consumer<Answer> responseHandler)
     {
-        this.replicas = replicas;
-        this.log = log;
-        pendingCommands = new PendingCommands(log, replicas.session, timeoutNs, responseHandler);
-        readRequests = new ReadRequests(replicas);
-        pendingGets = new PendingGets(replicas, readRequests, pendingCommands, timeoutNs, responseHandler);
-        pageReader = new PageReader(readRequests, () -> { });
+        router = new ShardRouter(selectors, logs, timeoutNs);
+        first = router.first;
+        commands = new CommandRouter(router, timeoutNs, responseHandler);
+        pendingGets = new PendingGets(router, commands, timeoutNs, responseHandler);
+        read = new RoutedRead(router, () -> { });
     }
 
     /** Returns the number of messages received from replicas. */
@@ -46,29 +50,25 @@ final class ClientCycle implements ReplicaSelector.Listener
     {
         runningNs += Math.max(0, Math.min(PAUSE_NS_MAX, nowNs - lastCycleNs));
         lastCycleNs = nowNs;
-        pendingCommands.pollOutcomes();
-        final int count = replicas.poll(this, nowNs);
-        lastSelected = null == replicas.selected() ? lastSelected : replicas.selected();
-        pendingCommands.update(replicas.isUpgraded(), replicas.presentTimestamp());
-        if (pendingCommands.isStartNeeded() && replicas.isFresh(nowNs))
+        final List<ShardConnection> shards = router.shards;
+        final boolean pollsAll = 1 == shards.size() || nowNs - allPolledNs >= IDLE_SHARDS_NS || nowNs - allPolledNs < 0;
+        allPolledNs = pollsAll ? nowNs : allPolledNs;
+        int count = 0;
+        for (int i = 0; i < shards.size(); i++)
         {
-            pendingCommands.provideStart(replicas.highestTimestamp());
+            count += pollsAll || shards.get(i).isBusy(nowNs) ? shards.get(i).receive(nowNs) : 0;
         }
 
-        pendingCommands.doWork(nowNs);
+        router.doWork(nowNs);
+        commands.doWork(nowNs);
         pendingGets.doWork(nowNs);
-        readRequests.doWork(nowNs);
-        if (pendingCommands.isStartNeeded() ||
-            Math.max(pendingCommands.waitedNs(nowNs), pendingGets.waitedNs(nowNs)) >= ReplicaSelector.PROBE_NS)
+        for (int i = 0; i < shards.size(); i++)
         {
-            replicas.probeIfDue(nowNs);
+            if (pollsAll || shards.get(i).isBusy(nowNs))
+            {
+                shards.get(i).send(nowNs);
+            }
         }
-        else if (watchCount > 0)
-        {
-            replicas.probeIfDue(nowNs, WATCH_PROBE_NS);
-        }
-
-        replicas.sendHellos();
 
         return count;
     }
@@ -79,75 +79,26 @@ final class ClientCycle implements ReplicaSelector.Listener
         return runningNs;
     }
 
-    /**
-     * Returns the status of the selected replica, or of the last selected one if none is ready now. Requires that there has been
-     * one.
-     */
-    CopyStatus lastStatus()
+    /** Sends the read requests that are queued. */
+    void sendRequests(final long nowNs)
     {
-        return lastSelected.status();
+        for (int i = 0; i < router.shards.size(); i++)
+        {
+            router.shards.get(i).readRequests.doWork(nowNs);
+        }
     }
 
-    /** Returns whether a command can be sent now and would get a recent start timestamp. */
-    boolean isWritable(final long nowNs)
+    /** Appends the frames that are queued at shards. */
+    void sendFrames()
     {
-        final boolean isWritable = replicas.isFresh(nowNs) && log.open();
-        hasLogOpened |= isWritable;
-
-        return isWritable;
+        router.shards.forEach((shard) -> shard.pendingCommands.send());
     }
 
-    /** Returns whether the client has ever been {@linkplain #isWritable writable}. From then on it can queue commands. */
-    boolean hasLogOpened()
-    {
-        return hasLogOpened;
-    }
-
-    /** Fails all submitted commands and gets. */
+    /** Fails all submitted commands and gets, and all other frames. */
     void failAll(final Result result)
     {
-        pendingCommands.failAll(result);
+        commands.failAll(result);
         pendingGets.failAll(result);
-    }
-
-    /**
-     * Queues a batch as a command.
-     *
-     * @param start the timestamp at which the batch's ranges were read, or 0 if it has none.
-     * @return the request id.
-     */
-    long submit(final Batch batch, final long start)
-    {
-        return pendingCommands.add(batch, 0 == start ? replicas.highestTimestamp() : start);
-    }
-
-    /** Queues a batch without ranges that were read. If the client has no recent timestamp, the command waits for one. */
-    long submitLater(final Batch batch, final long nowNs)
-    {
-        return pendingCommands.add(batch, replicas.isFresh(nowNs) ? replicas.highestTimestamp() : 0);
-    }
-
-    @Override
-    public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
-    {
-        pendingCommands.onAnswer(answer, nowNs);
-    }
-
-    @Override
-    public void onResult(final KvResultDecoder result, final long nowNs)
-    {
-        pendingCommands.onResult(result, nowNs);
-    }
-
-    @Override
-    public void onPage(final DirectBuffer buffer, final int offset, final int length)
-    {
-        readRequests.onPage(buffer, offset, length);
-    }
-
-    @Override
-    public void onApplied(final long txid)
-    {
-        pendingCommands.onApplied(txid);
+        router.shards.forEach((shard) -> shard.pendingCommands.failAll(result));
     }
 }

@@ -1,20 +1,22 @@
 package io.belay.kv;
 
-import io.belay.client.BelayClient;
-import io.belay.kv.wire.ClientShardLog;
-import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreFormat;
-import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadSubject;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 
-import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 
 /**
  * Implements the blocking calls of a client. The calling thread takes the lock and runs the {@link ClientCycle} until the
@@ -24,37 +26,38 @@ final class Connection implements AutoCloseable
 {
     /** Limits each sleep, because append outcomes, which reveal a new owner, do not wake this thread. */
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
-    /**
-     * Connect timeout for the node that a replica reports. It is short because that node may have died, and the replicas must
-     * then be asked again.
-     */
-    private static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
     /** Longer than the two consecutive waits for a node that a call may be in, which a close cannot interrupt. */
-    private static final long CLOSE_TIMEOUT_NS = 2 * NODE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
+    private static final long CLOSE_TIMEOUT_NS = 2 * AeronEnvironment.NODE_TIMEOUT_NS + TimeUnit.SECONDS.toNanos(1);
     /** How long a pipelined submission waits for a recent timestamp before its command is queued without one. */
     private static final long START_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int RESEND_BYTES = 4 << 20;
+    /** How long a new client waits for the shard map. Without it, the client finds the shards through their refusals. */
+    private static final long MAP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String CLOSED = "this store is closed";
 
     final ClientCycle cycle;
-    final PageReader pageReader;
+    final ShardRouter router;
+    final ShardConnection first;
+    final RoutedRead read;
     final FailureMessages failures;
     /** Held during each call, and while its page or response is being read. */
     final CallLock lock;
     private final BelayStore.Context context;
-    private final AeronDialer dialer;
-    private final ReplicaSelector replicas;
-    private final ClientShardLog log;
-    private final PendingCommands pendingCommands;
+    private final ClientEnvironment environment;
+    private final CommandRouter commands;
     private final Answer awaited = new Answer();
-    private final LongPredicate isWritable;
-    private final LongPredicate hasPage;
+    /** The responses that have arrived for the tickets from {@link #firstCollected} to {@link #lastCollected}. */
+    private final Map<Long, Answer> collected = new HashMap<>();
+    private final LongPredicate hasReadEnded = this::hasReadEnded;
+    private final Supplier<ShardConnection> readShard = this::readShard;
     private final LongPredicate hasWindowSpace = this::hasWindowSpace;
     private final LongPredicate hasResponse = this::hasResponse;
     private final LongPredicate mayEndBriefWait = this::mayEndBriefWait;
     private final BooleanSupplier hasDelivered = this::hasDelivered;
     private BooleanSupplier briefCondition;
     private long awaitedTicket;
+    private long firstCollected = 1;
+    private long lastCollected;
     private int deliveredCount;
     private boolean hasChanges;
     private long pinCount;
@@ -62,20 +65,41 @@ final class Connection implements AutoCloseable
     private volatile boolean isClosing;
     private volatile String closeReason;
 
-    Connection(final BelayStore.Context context)
+    Connection(final BelayStore.Context context, final ClientEnvironment environment)
     {
         this.context = context;
-        dialer = new AeronDialer(context);
-        lock = new CallLock(dialer::wake);
-        replicas = new ReplicaSelector(context.store, context.copy, context.addresses, dialer,
-            1 + (new SecureRandom().nextLong() >>> 2));
-        log = new ClientShardLog(this::target, Runnable::run);
-        cycle = new ClientCycle(replicas, log, context.timeoutNs, this::onResponse);
-        pendingCommands = cycle.pendingCommands;
-        pageReader = cycle.pageReader;
-        isWritable = cycle::isWritable;
-        hasPage = (nowNs) -> pageReader.hasArrived();
-        failures = new FailureMessages(context, cycle, log);
+        this.environment = environment;
+        lock = new CallLock(environment::wake);
+        final long session = StoreFormat.sessionOf(environment.randomSeed());
+        cycle = new ClientCycle((shard) -> new ReplicaSelector(
+            (shard.isEmpty() ? "" : "shard '" + shard + "' of ") + "store '" + context.store + "'", context.copy,
+            context.addresses, environment.dialer(shard), session), environment::log, context.timeoutNs, this::onResponse);
+        router = cycle.router;
+        first = cycle.first;
+        commands = cycle.commands;
+        read = cycle.read;
+        failures = new FailureMessages(context, router, environment::nanoTime);
+    }
+
+    long nanoTime()
+    {
+        return environment.nanoTime();
+    }
+
+    long session()
+    {
+        return first.replicas.session;
+    }
+
+    String store()
+    {
+        return context.store;
+    }
+
+    /** Sleeps without the lock. */
+    void sleep(final long ns)
+    {
+        environment.sleep(ns);
     }
 
     <T> T withLock(final Supplier<T> work)
@@ -102,25 +126,52 @@ final class Connection implements AutoCloseable
         return call(() -> submit(batch, start));
     }
 
+    /** @param submission queues a frame at the shard, and returns its ticket there. */
+    Answer call(final ShardConnection shard, final ToLongFunction<PendingCommands> submission)
+    {
+        return call(() ->
+        {
+            awaitWritable(shard);
+            return commands.track(shard, submission.applyAsLong(shard.pendingCommands));
+        });
+    }
+
+    /** Submits several batches at once, and returns their responses in the same order. */
+    List<Answer> callAll(final List<Batch> batches, final long start)
+    {
+        return withLock(() ->
+        {
+            firstCollected = commands.lastTicket() + 1;
+            try
+            {
+                batches.forEach((batch) -> lastCollected = submit(batch, start));
+                await((nowNs) -> collected.size() == batches.size(), Long.MAX_VALUE); // Each command has its own timeout.
+
+                return LongStream.rangeClosed(firstCollected, lastCollected).mapToObj(collected::get).toList();
+            }
+            finally
+            {
+                LongStream.rangeClosed(firstCollected, lastCollected).filter((ticket) -> !collected.containsKey(ticket))
+                    .forEach((ticket) -> commands.cancel(ticket, Result.INTERRUPTED));
+                collected.clear();
+                firstCollected = lastCollected + 1;
+            }
+        });
+    }
+
     /** Waits until a replica has sent its status. */
     void open()
     {
-        replicas.probe(System.nanoTime());
-        if (!await((nowNs) -> replicas.connections().stream().anyMatch((replica) -> null != replica.status()), 0,
-            context.connectTimeoutNs))
+        first.replicas.probe(nanoTime());
+        if (!await((nowNs) -> null != first.replicas.lastStatus(), () -> first, 0, context.connectTimeoutNs))
         {
-            throw failures.noStore();
+            throw failures.noStore(first);
         }
-    }
 
-    private ClientShardLog.Target target()
-    {
-        final BelayClient.Context client = dialer.clientContext().connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
-            .resendBufferLength(RESEND_BYTES).outcomeTimeoutNs(context.timeoutNs).node(cycle.lastStatus().node())
-            .errorHandler(context.errorHandler);
-
-        return new ClientShardLog.Target(
-            context.isRemote ? NodeAddresses.addRemoteNodes(replicas.nodes(), client) : client, cycle.lastStatus().market());
+        if (router.isAwaitingMap())
+        {
+            await((nowNs) -> !router.isAwaitingMap(), () -> first, 0, Math.min(MAP_TIMEOUT_NS, context.connectTimeoutNs));
+        }
     }
 
     private void requireUsable()
@@ -146,28 +197,32 @@ final class Connection implements AutoCloseable
         }
     }
 
-    private boolean await(final LongPredicate condition, final long probeAfterNs)
+    /** Runs the duty cycle until the condition is met, and returns false if the timeout expires first. */
+    boolean await(final LongPredicate condition, final long timeoutNs)
     {
-        return await(condition, probeAfterNs, context.timeoutNs);
+        return await(condition, readShard, Long.MAX_VALUE, timeoutNs);
     }
 
-    /**
-     * Runs the duty cycle until the condition is met, and returns false if the timeout expires first.
-     *
-     * @param probeAfterNs how long to wait before probing the replicas.
-     */
-    boolean await(final LongPredicate condition, final long probeAfterNs, final long timeoutNs)
+    /** Like the other method, with the client's timeout, and probes the replicas of a shard meanwhile. */
+    boolean await(final LongPredicate condition, final ShardConnection probed)
     {
-        final long startNs = System.nanoTime();
+        return await(condition, () -> probed, 0, context.timeoutNs);
+    }
+
+    /** @param probeAfterNs how long to wait before probing the replicas of a shard. */
+    private boolean await(
+        final LongPredicate condition, final Supplier<ShardConnection> probed, final long probeAfterNs, final long timeoutNs)
+    {
+        final long startNs = nanoTime();
         try
         {
-            for (long nowNs = startNs; ; nowNs = System.nanoTime())
+            for (long nowNs = startNs; ; nowNs = nanoTime())
             {
                 final int work = poll(nowNs);
                 final boolean isMet = condition.test(nowNs);
                 if (isMet || nowNs - startNs >= timeoutNs)
                 {
-                    dialer.idle(isMet ? 1 : work, 0);
+                    environment.idle(isMet ? 1 : work, 0);
                     return isMet;
                 }
 
@@ -178,7 +233,7 @@ final class Connection implements AutoCloseable
 
                 if (nowNs - startNs >= probeAfterNs)
                 {
-                    replicas.probeIfDue(nowNs);
+                    probed.get().replicas.probeIfDue(nowNs);
                     poll(nowNs);
                     if (condition.test(nowNs))
                     {
@@ -186,12 +241,12 @@ final class Connection implements AutoCloseable
                     }
                 }
 
-                dialer.idle(work, Math.min(SLEEP_NS_MAX, timeoutNs - (nowNs - startNs)));
+                environment.idle(work, Math.min(SLEEP_NS_MAX, timeoutNs - (nowNs - startNs)));
             }
         }
         catch (final TransportException ex)
         {
-            closeReason = dialer.describeLoss(ex) + ". Close this store, and connect again";
+            closeReason = environment.describeLoss(ex) + ". Close this store, and connect again";
             cycle.failAll(Result.NO_DRIVER);
             if (condition == hasResponse || condition == mayEndBriefWait)
             {
@@ -207,7 +262,7 @@ final class Connection implements AutoCloseable
     {
         if (condition == hasResponse)
         {
-            pendingCommands.cancel(awaitedTicket, isClosing ? Result.NO_OWNER : Result.INTERRUPTED);
+            commands.cancel(awaitedTicket, isClosing ? Result.NO_OWNER : Result.INTERRUPTED);
         }
         else if (condition != mayEndBriefWait)
         {
@@ -223,7 +278,7 @@ final class Connection implements AutoCloseable
      */
     int awaitResponses(final long timeoutNs)
     {
-        final long startNs = System.nanoTime();
+        final long startNs = nanoTime();
         final boolean wasOpen = !isClosing;
         boolean isFirstRound = true;
         int count;
@@ -232,7 +287,7 @@ final class Connection implements AutoCloseable
         {
             count = awaitResponsesOnce(remainingNs, wasOpen, isFirstRound);
             isFirstRound = false;
-            remainingNs = timeoutNs - (System.nanoTime() - startNs);
+            remainingNs = timeoutNs - (nanoTime() - startNs);
         }
         while (0 == count && remainingNs > 0 && null == closeReason && !isClosing && !Interrupts.isPending());
 
@@ -289,7 +344,7 @@ final class Connection implements AutoCloseable
         lock.setWaiting(true);
         try
         {
-            await(mayEndBriefWait, Long.MAX_VALUE, Math.min(timeoutNs, SLEEP_NS_MAX));
+            await(mayEndBriefWait, Math.min(timeoutNs, SLEEP_NS_MAX));
         }
         finally
         {
@@ -307,7 +362,7 @@ final class Connection implements AutoCloseable
     {
         try
         {
-            cycle.readRequests.doWork(System.nanoTime());
+            cycle.sendRequests(nanoTime());
         }
         catch (final TransportException ignore)
         {
@@ -332,44 +387,64 @@ final class Connection implements AutoCloseable
 
     boolean isFull()
     {
-        return pendingCommands.isFull();
+        return commands.isFull();
     }
 
-    /** Waits until a command can be queued. */
-    private void awaitWritable()
+    private void awaitWindowSpace()
     {
-        if (null == closeReason && !isPolling && !isFull() && cycle.isWritable(System.nanoTime()))
+        requireUsable();
+        if (isFull())
         {
-            return;
+            await(hasWindowSpace, Long.MAX_VALUE);
         }
+    }
 
-        await(hasWindowSpace, Long.MAX_VALUE, Long.MAX_VALUE);
-        if (!await(isWritable, 0))
+    /** Waits until a frame can be queued at a shard. */
+    private void awaitWritable(final ShardConnection shard)
+    {
+        awaitWindowSpace();
+        if (!shard.isWritable(nanoTime()) && !await(shard::isWritable, shard))
         {
-            throw failures.notWritable();
+            throw failures.notWritable(shard);
+        }
+    }
+
+    /** Waits until a batch can be queued. In a sharded store, the router holds it back until its shards are connected. */
+    private void awaitRoutable()
+    {
+        awaitWindowSpace();
+        if (!router.isSharded() && !first.isWritable(nanoTime()) &&
+            !await((nowNs) -> router.isSharded() || first.isWritable(nowNs), first))
+        {
+            throw failures.notWritable(first);
         }
     }
 
     int commandLengthMax()
     {
-        awaitWritable();
+        awaitWritable(first);
 
-        return log.lengthMax();
+        return first.log.lengthMax();
+    }
+
+    boolean isUpgraded()
+    {
+        return router.isSharded() || first.replicas.isUpgraded();
     }
 
     /** Throws unless the store has format 4. What is known of the format may be old, so the replicas are asked first. */
     void requireUpgraded(final String feature)
     {
-        if (!replicas.isUpgraded())
+        if (!isUpgraded())
         {
-            replicas.probe(System.nanoTime());
-            if (!await((nowNs) -> null != replicas.selected() && !replicas.selected().isStatusPending(), 0))
+            first.replicas.probe(nanoTime());
+            if (!await((nowNs) -> null != first.replicas.selected() && !first.replicas.selected().isStatusPending(), first))
             {
-                throw failures.noStore();
+                throw failures.noStore(first);
             }
         }
 
-        if (!replicas.isUpgraded())
+        if (!isUpgraded())
         {
             throw failures.unsupported(feature);
         }
@@ -391,9 +466,9 @@ final class Connection implements AutoCloseable
     long submit(final Batch batch, final long start)
     {
         requireSupported(batch);
-        awaitWritable();
+        awaitRoutable();
 
-        return cycle.submit(batch, start);
+        return commands.submit(batch, start, nanoTime());
     }
 
     /**
@@ -402,21 +477,25 @@ final class Connection implements AutoCloseable
      */
     long submitPipelined(final Batch batch)
     {
-        if (!cycle.hasLogOpened())
+        if (!router.isSharded() && !first.hasLogOpened())
         {
             return submit(batch, 0);
         }
 
         requireUsable();
         requireSupported(batch);
-        long nowNs = System.nanoTime();
-        if (!replicas.isFresh(nowNs) && !pendingCommands.isStartNeeded())
+        final String name = batch.soleShard(router.routes());
+        final ShardConnection shard = null == name ? null : router.shard(name);
+        long nowNs = nanoTime();
+        if (null != shard && !shard.replicas.isFresh(nowNs) && !shard.pendingCommands.isStartNeeded() &&
+            (shard.hasLogOpened() || 0 == commands.count()))
         {
-            await(replicas::isFresh, 0, START_TIMEOUT_NS);
-            nowNs = System.nanoTime();
+            await((timeNs) -> shard.hasLogOpened() ? shard.replicas.isFresh(timeNs) : shard.isWritable(timeNs), () -> shard, 0,
+                START_TIMEOUT_NS);
+            nowNs = nanoTime();
         }
 
-        return cycle.submitLater(batch, nowNs);
+        return commands.submit(batch, 0, nowNs);
     }
 
     /** Queues a get and returns its ticket, or {@link BelayStore#TRY_LATER}. */
@@ -432,37 +511,23 @@ final class Connection implements AutoCloseable
         return ++pinCount;
     }
 
-    long submitPin(final long pinId, final long timestamp, final long durationMs)
-    {
-        awaitWritable();
-
-        return pendingCommands.addPin(pinId, timestamp, durationMs, false);
-    }
-
     /** Appends a KvPin without waiting for its result, if the client uses the owner's replica. Returns whether it did. */
-    boolean trySendPin(final long pinId, final long timestamp, final long durationMs)
+    boolean trySendPin(final ShardConnection shard, final long pinId, final long timestamp, final long durationMs)
     {
-        final StoreReplicaConnection replica = replicas.selected();
-        if (null != closeReason || isPolling || isFull() || !replicas.isUpgraded() || null == replica ||
-            !replica.status().isOwner() || !log.open())
+        final StoreReplicaConnection replica = shard.replicas.selected();
+        if (null != closeReason || isPolling || shard.pendingCommands.isFull() || !isUpgraded() || null == replica ||
+            !replica.status().isOwner() || !shard.log.open())
         {
             return false;
         }
 
-        pendingCommands.addPin(pinId, timestamp, durationMs, true);
-        pendingCommands.send();
+        shard.pendingCommands.addPin(pinId, timestamp, durationMs, true);
+        shard.pendingCommands.send();
 
         return true;
     }
 
-    long submitUpgrade()
-    {
-        awaitWritable();
-
-        return pendingCommands.addUpgrade();
-    }
-
-    Watch watch(final Range range, final long timestamp)
+    Watch watch(final Range range, final long timestamp, final ReadSubject subject)
     {
         requireUsable();
         requireUpgraded("a watch");
@@ -472,7 +537,7 @@ final class Connection implements AutoCloseable
                 "close some, or watch a prefix instead of single keys");
         }
 
-        final Watch watch = new Watch(this, range, timestamp);
+        final Watch watch = new Watch(this, range, timestamp, subject);
         sendRequests();
 
         return watch;
@@ -480,36 +545,54 @@ final class Connection implements AutoCloseable
 
     long submitResend(final byte[] command)
     {
-        awaitWritable();
+        final AddressedCommand address = AddressedCommand.of(command);
+        awaitWritable(router.shard(address.shard()));
 
-        return pendingCommands.addResend(command);
+        return commands.resend(address, AddressedCommand.unwrap(command));
     }
 
-    long submitCompaction(final long limit)
+    /** Waits for the read that {@link #read} has started. Returns false if one shard does not cover it. */
+    boolean awaitRead()
     {
-        awaitWritable();
-
-        return pendingCommands.addCompaction(limit);
-    }
-
-    /** Completes the read that {@link PageReader#begin} has started, and returns the timestamp at which its page was read. */
-    long fetch(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
-    {
-        requireUsable();
-        pageReader.request(mode, timestamp, from, to);
         try
         {
-            if (!await(hasPage, ReplicaSelector.PROBE_NS))
+            if (!read.hasEnded() && !await(hasReadEnded, readShard, ReplicaSelector.PROBE_NS, context.timeoutNs))
             {
-                throw failures.readTimeout();
+                throw null != read.lock ? failures.locked(read.lock) :
+                    RoutedRead.State.REDIRECTED == read.state() ? failures.unsettled() : failures.readTimeout(read.shard);
             }
         }
         finally
         {
-            pageReader.cancel();
+            read.cancel();
         }
 
-        return pageReader.open(timestamp);
+        if (RoutedRead.State.UNROUTABLE == read.state())
+        {
+            throw new StoreException(Result.UNROUTABLE, FailureMessages.explainUnroutable(read.partFrom));
+        }
+
+        return RoutedRead.State.PAGE == read.state();
+    }
+
+    /** Begins to describe a blocking read. */
+    RoutedRead beginRead(final ReadKind kind, final long countMax, final boolean isKeysOnly, final int valueOffset)
+    {
+        requireUsable();
+
+        return read.begin(kind, countMax, isKeysOnly, valueOffset);
+    }
+
+    private boolean hasReadEnded(final long nowNs)
+    {
+        read.checkRoutes();
+
+        return read.hasEnded();
+    }
+
+    private ShardConnection readShard()
+    {
+        return read.shard;
     }
 
     /** Waits for the response to a command. The returned object is valid until the next call. */
@@ -518,7 +601,7 @@ final class Connection implements AutoCloseable
         awaitedTicket = ticket;
         try
         {
-            await(hasResponse, Long.MAX_VALUE, Long.MAX_VALUE); // The command has its own timeout.
+            await(hasResponse, Long.MAX_VALUE); // The command has its own timeout.
         }
         finally
         {
@@ -535,6 +618,10 @@ final class Connection implements AutoCloseable
             awaited.set(answer);
             awaitedTicket = 0;
         }
+        else if (answer.ticket() >= firstCollected && answer.ticket() <= lastCollected)
+        {
+            collected.put(answer.ticket(), answer.copy());
+        }
         else
         {
             deliveredCount++;
@@ -545,7 +632,7 @@ final class Connection implements AutoCloseable
 
     int inFlight()
     {
-        return pendingCommands.count() + cycle.pendingGets.count();
+        return commands.count() + cycle.pendingGets.count();
     }
 
     /** Creates the exception for a response whose result is not DONE. */
@@ -615,14 +702,16 @@ final class Connection implements AutoCloseable
         {
             if (mayAppend)
             {
-                pendingCommands.send();
+                cycle.sendFrames();
             }
 
             cycle.failAll(Result.NO_OWNER);
         }
         finally
         {
-            CloseHelper.quietCloseAll(log, replicas, dialer);
+            CloseHelper.quietClose(environment::closeLogs);
+            router.shards.forEach((shard) -> CloseHelper.quietClose(shard.replicas));
+            CloseHelper.quietClose(environment);
             lock.release();
         }
     }

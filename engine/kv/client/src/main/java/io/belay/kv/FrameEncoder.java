@@ -1,9 +1,12 @@
 package io.belay.kv;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.KvCommitDecoder;
 import io.belay.sbe.kv.KvFormatEncoder;
 import io.belay.sbe.kv.KvPinEncoder;
 import io.belay.sbe.kv.KvTransactionDecoder;
@@ -11,10 +14,17 @@ import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.Operation;
 import io.belay.sbe.kv.UpkeepKind;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** Encodes the frames that a client appends to a store's log. */
 final class FrameEncoder
@@ -57,28 +67,102 @@ final class FrameEncoder
         slot.isBatchable = batch.isBatchable() && !slot.mustBeOldest;
     }
 
+    /**
+     * Encodes one shard's part of a transaction.
+     *
+     * @param head a KvPrepare or KvCommit whose command is empty.
+     */
+    void encodePart(final PendingCommand slot, final byte[] head, final Batch batch, final long sequence)
+    {
+        slot.bytes.putBytes(0, head);
+        slot.commandOffset = head.length;
+        batch.encode(transaction.wrapAndApplyHeader(slot.bytes, head.length, header).session(session).ticket(slot.ticket)
+            .client(session).sequence(sequence));
+        slot.length = transaction.limit();
+        slot.bytes.putInt(head.length - Integer.BYTES, slot.length - head.length, LITTLE_ENDIAN);
+        slot.isTransaction = true;
+    }
+
     /** Copies a command that any client has encoded, and directs its response to this client. */
     void encodeResend(final PendingCommand slot, final byte[] bytes)
     {
         slot.bytes.putBytes(0, bytes);
         slot.length = bytes.length;
-        final int template = Defect.NONE == MessageGuard.check(slot.bytes, 0, bytes.length) ? Entry.templateId(slot.bytes, 0) : 0;
         final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+        if (KvCommitDecoder.TEMPLATE_ID == templateOf(slot.bytes, 0, bytes.length))
+        {
+            final KvCommitDecoder commit = new KvCommitDecoder().wrapAndApplyHeader(slot.bytes, 0, headerDecoder);
+            commit.skipSecondaries();
+            slot.commandOffset = bytes.length - commit.commandLength();
+        }
+
+        final int template = templateOf(slot.bytes, slot.commandOffset, bytes.length - slot.commandOffset);
         if (KvTransactionDecoder.TEMPLATE_ID == template)
         {
             slot.isTransaction = true;
-            slot.start = new KvTransactionDecoder().wrapAndApplyHeader(slot.bytes, 0, headerDecoder).start();
-            transaction.wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket);
+            slot.start = new KvTransactionDecoder().wrapAndApplyHeader(slot.bytes, slot.commandOffset, headerDecoder).start();
+            transaction.wrapAndApplyHeader(slot.bytes, slot.commandOffset, header).session(session).ticket(slot.ticket);
         }
-        else if (KvCommandDecoder.TEMPLATE_ID == template)
+        else if (KvCommandDecoder.TEMPLATE_ID == template && 0 == slot.commandOffset)
         {
             slot.start = new KvCommandDecoder().wrapAndApplyHeader(slot.bytes, 0, headerDecoder).start();
             command.wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket);
         }
         else
         {
-            throw new IllegalArgumentException("these " + bytes.length + " bytes are not a valid store command");
+            throw notACommand(bytes);
         }
+    }
+
+    /** Returns the template id of a message, or 0 if it is malformed. */
+    static int templateOf(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+    }
+
+    static IllegalArgumentException notACommand(final byte[] bytes)
+    {
+        return new IllegalArgumentException("these " + bytes.length + " bytes are not a valid store command");
+    }
+
+    static IllegalArgumentException tooLong(final int length, final int lengthMax)
+    {
+        return new IllegalArgumentException("a command of " + length + " bytes is too long: the limit is " + lengthMax +
+            ", set by belay.frame.length.max (at most 1m). Split the command, or store a smaller value");
+    }
+
+    /** Recovers the batch from a command that {@link #encodeBatch} has encoded. */
+    static Batch decodeBatch(final byte[] bytes)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+        final List<long[]> rows = new ArrayList<>();
+        if (KvTransactionDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
+        {
+            new KvTransactionDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()).ops()
+                .forEach((op) -> rows.add(new long[]{ op.kindRaw(), op.keyLength(), op.valueLength(), op.number() }));
+        }
+        else
+        {
+            new KvCommandDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()).ops()
+                .forEach((op) -> rows.add(new long[]{ op.kindRaw(), op.keyLength(), op.valueLength(), op.number() }));
+        }
+
+        final Batch batch = new Batch();
+        int offset = bytes.length - (int)rows.stream().mapToLong((row) -> row[1] + row[2]).sum();
+        for (final long[] row : rows)
+        {
+            final int valueOffset = offset + (int)row[1];
+            batch.add(Operation.get((short)row[0]), Arrays.copyOfRange(bytes, offset, valueOffset),
+                Arrays.copyOfRange(bytes, valueOffset, valueOffset + (int)row[2]), row[3]);
+            offset = valueOffset + (int)row[2];
+        }
+
+        return batch;
+    }
+
+    void encodeFrame(final PendingCommand slot, final ControlFrames.Frame frame)
+    {
+        slot.length = frame.encode(slot.bytes, session, slot.ticket);
     }
 
     void encodeCompaction(final PendingCommand slot, final long limit)
@@ -105,7 +189,7 @@ final class FrameEncoder
         slot.needsStart = false;
         if (slot.isTransaction)
         {
-            transaction.wrapAndApplyHeader(slot.bytes, 0, header).start(start);
+            transaction.wrapAndApplyHeader(slot.bytes, slot.commandOffset, header).start(start);
         }
         else
         {
@@ -122,8 +206,9 @@ final class FrameEncoder
     {
         if (slot.isTransaction)
         {
-            transaction.wrapAndApplyHeader(slot.bytes, 0, header).sent(presentTimestamp).attempt(slot.attempt + 1)
-                .previousStart(null == previous ? 0 : previous.start).previousSequence(null == previous ? 0 : previous.ticket);
+            transaction.wrapAndApplyHeader(slot.bytes, slot.commandOffset, header).sent(presentTimestamp)
+                .attempt(slot.attempt + 1).previousStart(null == previous ? 0 : previous.start)
+                .previousSequence(null == previous ? 0 : previous.ticket);
         }
     }
 }

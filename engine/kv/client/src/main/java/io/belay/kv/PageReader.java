@@ -1,14 +1,19 @@
 package io.belay.kv;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvShardRequestEncoder;
 import io.belay.sbe.kv.KvWatchEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.transport.OutboundStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -21,19 +26,28 @@ import java.util.concurrent.TimeUnit;
 final class PageReader
 {
     private static final int RETAINED_BYTES_MAX = 2048;
+    private static final byte[] NONE = {};
+    /** The request is encoded after the space for a KvShardRequest. */
+    private static final int REQUEST_OFFSET =
+        MessageHeaderEncoder.ENCODED_LENGTH + KvShardRequestEncoder.BLOCK_LENGTH + KvShardRequestEncoder.requestHeaderLength();
 
-    /** Runs within the duty cycle when a page has arrived. It may make the next request. */
+    /** Runs within the duty cycle when a page or a refusal has arrived. It may make the next request. */
     final Runnable onArrival;
     /** These two fields belong to {@link ReadRequests}. */
     boolean isQueued;
     long retryNs;
-    private final ReadRequests requests;
+
     private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
 
     private final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvReadEncoder read = new KvReadEncoder();
+    private ReadRequests requests;
+    private KvShardRequestEncoder envelope;
+    private boolean isRouted;
+    private ResultCode refusal;
+    private StoreLock lock;
     private KvPageDecoder page = new KvPageDecoder();
     private KvPageDecoder probe = new KvPageDecoder();
     private ExpandableArrayBuffer received = new ExpandableArrayBuffer(0);
@@ -41,7 +55,7 @@ final class PageReader
     private KvPageDecoder.ItemsDecoder items;
     private long ticket;
     private boolean hasArrived;
-    private int requestLength;
+    private int requestEnd;
     private long waitNs;
     private int keyOffset;
     private int nextOffset;
@@ -52,19 +66,45 @@ final class PageReader
         this.onArrival = onArrival;
     }
 
+    /** Makes the following requests go to another shard. */
+    void turnTo(final ReadRequests shardRequests)
+    {
+        if (shardRequests != requests)
+        {
+            requests.remove(this);
+            requests = shardRequests;
+            ticket = 0;
+        }
+    }
+
+    /** Wraps the request that has just been queued in a KvShardRequest. The schema describes the arguments. */
+    void route(final ReadSubject subject, final long timestampMax, final long advanceTo, final long rangesVersion)
+    {
+        isRouted = true;
+        envelope = null == envelope ? new KvShardRequestEncoder() : envelope;
+        envelope.wrapAndApplyHeader(request, 0, headerEncoder).timestampMax(timestampMax).advanceTo(advanceTo)
+            .rangesVersion(rangesVersion).subject(subject).putRequest(NONE, 0, 0);
+        request.putInt(REQUEST_OFFSET - Integer.BYTES, requestEnd - REQUEST_OFFSET, LITTLE_ENDIAN);
+    }
+
     /** Begins a KvRead, which {@link #request} completes. */
     void begin(final ReadKind kind, final long countMax, final boolean isKeysOnly, final int valueOffset)
     {
-        read.wrapAndApplyHeader(request, 0, headerEncoder).session(requests.session()).kind(kind)
+        read.wrapAndApplyHeader(request, REQUEST_OFFSET, headerEncoder).session(requests.session()).kind(kind)
             .countMax(Math.min(countMax, Integer.MAX_VALUE)).valueOffset(valueOffset)
             .keysOnly(isKeysOnly ? BooleanType.T : BooleanType.F);
     }
 
-    /** Queues the request, which the next duty cycle sends. */
+    /**
+     * Queues the request, which the next duty cycle sends.
+     *
+     * @param timestamp the timestamp to read at; in the other modes, one that the replica must have reached.
+     */
     void request(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
         register(0);
-        requestLength = read.ticket(ticket).mode(mode).timestamp(ReadMode.AT == mode ? timestamp : requests.highestTimestamp())
+        requestEnd = read.ticket(ticket).mode(mode)
+            .timestamp(ReadMode.AT == mode ? timestamp : Math.max(timestamp, requests.highestTimestamp()))
             .putFrom(from, 0, from.length).putTo(to, 0, to.length).limit();
     }
 
@@ -73,7 +113,7 @@ final class PageReader
     {
         register(TimeUnit.MILLISECONDS.toNanos(waitMs));
         watch = null == watch ? new KvWatchEncoder() : watch;
-        requestLength = watch.wrapAndApplyHeader(request, 0, headerEncoder).session(requests.session()).ticket(ticket)
+        requestEnd = watch.wrapAndApplyHeader(request, REQUEST_OFFSET, headerEncoder).session(requests.session()).ticket(ticket)
             .timestamp(timestamp).waitMs(waitMs).keysOnly(range.isKeysOnly ? BooleanType.T : BooleanType.F)
             .putFrom(range.from, 0, range.from.length).putTo(range.to, 0, range.to.length).putLastKey(lastKey, 0, lastKey.length)
             .limit();
@@ -84,6 +124,8 @@ final class PageReader
         ticket = requests.add(this);
         waitNs = newWaitNs;
         hasArrived = false;
+        isRouted = false;
+        refusal = null;
     }
 
     void cancel()
@@ -104,12 +146,31 @@ final class PageReader
 
     boolean offerRequest(final OutboundStream stream)
     {
-        return stream.offer(request, 0, requestLength);
+        return isRouted ? stream.offer(request, 0, requestEnd) :
+            stream.offer(request, REQUEST_OFFSET, requestEnd - REQUEST_OFFSET);
     }
 
     boolean hasArrived()
     {
         return hasArrived;
+    }
+
+    void acceptRefusal(final ResultCode code, final StoreLock blockingLock)
+    {
+        refusal = code;
+        lock = blockingLock;
+    }
+
+    /** Returns why the current request was refused, or null if it was not. */
+    ResultCode refusal()
+    {
+        return refusal;
+    }
+
+    /** Returns the lock of a refusal whose code is LOCKED. */
+    StoreLock lock()
+    {
+        return lock;
     }
 
     /** Frees a large page that has been read. A client may have thousands of readers. */
@@ -170,6 +231,15 @@ final class PageReader
         hasArrived = isValid && sum == bytes.capacity();
 
         return hasArrived;
+    }
+
+    /** Returns the timestamp of the first item of the open page, or the given one if the page is empty. */
+    long firstTimestamp(final long otherwise)
+    {
+        final long first = items.hasNext() ? items.next().timestamp() : otherwise;
+        items = page.sbeRewind().items();
+
+        return first;
     }
 
     boolean next()

@@ -2,6 +2,8 @@ package io.belay.kv;
 
 import org.agrona.ExpandableArrayBuffer;
 
+import java.util.function.Consumer;
+
 /** One slot in the window of {@link PendingCommands}: an encoded frame, and what is known about its appends. */
 final class PendingCommand
 {
@@ -10,7 +12,16 @@ final class PendingCommand
     final Answer answer = new Answer();
     ExpandableArrayBuffer bytes = new ExpandableArrayBuffer(0);
     int length;
+    /** The offset of the command within a KvPrepare or KvCommit; 0 for any other frame. */
+    int commandOffset;
     long ticket;
+    /** Receives the response under the ticket {@link #tag}; null for the window's own handler. */
+    Consumer<Answer> receiver;
+    long tag;
+    /** How often the command has met a lock, the last such lock if it is known, and when to try again. */
+    int lockedCount;
+    StoreLock lock;
+    long retryNs;
     /** The start timestamp. It is 0 for a frame that is not a command, and while {@link #needsStart} is true. */
     long start;
     /** When the timeout began. */
@@ -49,6 +60,11 @@ final class PendingCommand
     PendingCommand reset(final long newTicket)
     {
         ticket = newTicket;
+        tag = newTicket;
+        receiver = null;
+        commandOffset = 0;
+        lockedCount = 0;
+        lock = null;
         start = 0;
         attempt = 0;
         attemptsInDoubt = 0;

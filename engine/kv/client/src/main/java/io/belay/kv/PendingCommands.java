@@ -18,18 +18,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The commands of a client that are waiting for a response. A command is appended again if its append failed or has an unknown
- * outcome, or if the replica applied it without responding, for example because the client had no session there. Retries are safe
- * because the store deduplicates commands. This class reads no clock and does not use Aeron.
+ * The frames that a client has for one shard and that are waiting for a response. A command is appended again if its append
+ * failed or has an unknown outcome, or if the replica applied it without responding, for example because the client had no
+ * session there. Retries are safe because the store deduplicates commands. This class reads no clock and does not use Aeron.
  * <p>
  * From format 4 each attempt names the preceding command that has no response yet. The store applies the attempt only if it has
- * decided that command, so commands take effect in the order of submission whichever appends are lost.
+ * decided that command, so commands take effect in the order of submission whichever appends are lost. A command that meets a
+ * lock is not decided, and is sent again. If one must go to another shard, the store redirects all that follow it too.
  */
 final class PendingCommands implements ShardLog.Listener
 {
     static final int WINDOW = 1024;
     /** How long a command that is applied waits for the outcome of its append, which states W and normally arrives first. */
     static final long OUTCOME_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long LOCK_BACKOFF_NS_MIN = TimeUnit.MICROSECONDS.toNanos(250);
+    private static final int LOCK_DOUBLINGS_MAX = 6;
 
     private final PendingCommand[] slots = new PendingCommand[WINDOW];
     /** Maps the sequence of each append that has no outcome yet to the ticket of its first command. */
@@ -49,7 +53,9 @@ final class PendingCommands implements ShardLog.Listener
     private int backgroundCount;
     private int dueCount;
     private int decidedCount;
+    private int redirectedCount;
     private int lengthMax;
+    private long lastWorkNs;
     private long appendCount;
     private long presentTimestamp;
     private boolean isUpgraded;
@@ -96,9 +102,22 @@ final class PendingCommands implements ShardLog.Listener
         return next - 1;
     }
 
-    boolean isCompleteUpTo(final long ticket)
+    boolean isEmpty()
     {
-        return oldest > ticket;
+        return 0 == pendingCount;
+    }
+
+    /** Returns whether commands that must go to another shard are waiting for the responses to later ones. */
+    boolean hasRedirected()
+    {
+        return redirectedCount > 0;
+    }
+
+    /** Makes the response to a frame that was just queued go to another handler, with another ticket. */
+    void setReceiver(final long ticket, final Consumer<Answer> receiver, final long tag)
+    {
+        slot(ticket).receiver = receiver;
+        slot(ticket).tag = tag;
     }
 
     /** Returns how long the oldest command has been waiting, or 0 if there is none. */
@@ -120,6 +139,29 @@ final class PendingCommands implements ShardLog.Listener
         encoder.setStart(slot, start);
         slot.needsStart = 0 == start;
         isStartNeeded |= slot.needsStart;
+
+        return enqueue(slot);
+    }
+
+    /**
+     * Queues one shard's part of a transaction. It is not ordered, and a lock ends it.
+     *
+     * @param head     a KvPrepare or KvCommit whose command is empty.
+     * @param sequence with the start timestamp, identifies the command among all of this client.
+     */
+    long addPart(final byte[] head, final Batch batch, final long start, final long sequence)
+    {
+        final PendingCommand slot = nextSlot();
+        encoder.encodePart(slot, head, batch, sequence);
+        encoder.setStart(slot, start);
+
+        return enqueue(slot);
+    }
+
+    long addFrame(final ControlFrames.Frame controlFrame)
+    {
+        final PendingCommand slot = nextSlot();
+        encoder.encodeFrame(slot, controlFrame);
 
         return enqueue(slot);
     }
@@ -190,8 +232,7 @@ final class PendingCommands implements ShardLog.Listener
         if (slot.length > lengthMax)
         {
             slot.releaseLargeBuffer();
-            throw new IllegalArgumentException("a command of " + slot.length + " bytes is too long: the limit is " + lengthMax +
-                ", set by belay.frame.length.max (at most 1m). Split the command, or store a smaller value");
+            throw FrameEncoder.tooLong(slot.length, lengthMax);
         }
 
         slot.isPending = true;
@@ -237,10 +278,22 @@ final class PendingCommands implements ShardLog.Listener
     /** Appends the commands that are due, in order. Consecutive batchable commands share a frame. */
     void send()
     {
+        boolean isOrderBlocked = false;
         for (long ticket = oldest; dueCount > 0 && ticket < next; ticket++)
         {
             final PendingCommand slot = slot(ticket);
-            if (slot.isDue && (slot.needsStart || (slot.mustBeOldest && ticket != oldest) || !append(ticket)))
+            if (!slot.isDue || (slot.isOrdered && isOrderBlocked))
+            {
+                continue;
+            }
+
+            // Frames that are not ordered pass a command that waits, because they may release the lock that it waits for.
+            if (slot.needsStart || (slot.mustBeOldest && ticket != oldest) ||
+                (slot.lockedCount > 0 && lastWorkNs - slot.retryNs < 0))
+            {
+                isOrderBlocked |= slot.isOrdered;
+            }
+            else if (!append(ticket))
             {
                 return;
             }
@@ -289,13 +342,13 @@ final class PendingCommands implements ShardLog.Listener
         return Math.max(1, commandBundle.count());
     }
 
-    /** Returns the last command before this one that has no response yet, or null. */
+    /** Returns the last command before this one that has no response yet or was redirected, or null. */
     private PendingCommand predecessorOf(final PendingCommand slot)
     {
         for (long ticket = slot.ticket - 1; ticket >= oldest; ticket--)
         {
             final PendingCommand earlier = slot(ticket);
-            if (earlier.isPending && earlier.isOrdered && !earlier.isDecided)
+            if (earlier.isPending && earlier.isOrdered && (!earlier.isDecided || earlier.answer.isRedirected))
             {
                 return earlier;
             }
@@ -317,10 +370,19 @@ final class PendingCommands implements ShardLog.Listener
             slot(firstUntimed).sinceNs = nowNs;
         }
 
+        lastWorkNs = nowNs;
         completeDecided(nowNs);
         while (waitedNs(nowNs) - timeoutNs >= graceNs(slot(oldest)))
         {
-            fail(slot(oldest), slot(oldest).needsStart ? Result.NO_STORE : Result.NO_OWNER);
+            final PendingCommand slot = slot(oldest);
+            if (slot.lockedCount > 0 && oldest + 1 < next && 0 == slot(oldest + 1).lockedCount)
+            {
+                slot(oldest + 1).lockedCount = 1; // It has waited for the same lock.
+                slot(oldest + 1).lock = slot.lock;
+                slot(oldest + 1).retryNs = nowNs;
+            }
+
+            fail(slot, slot.needsStart ? Result.NO_STORE : slot.lockedCount > 0 ? Result.LOCKED : Result.NO_OWNER);
         }
 
         send();
@@ -334,7 +396,7 @@ final class PendingCommands implements ShardLog.Listener
             final PendingCommand slot = slot(ticket);
             if (slot.isPending && slot.isDecided)
             {
-                if (slot.lacksW() && nowNs - slot.decidedNs < OUTCOME_WAIT_NS)
+                if (slot.answer.isRedirected ? hasUndecided() : slot.lacksW() && nowNs - slot.decidedNs < OUTCOME_WAIT_NS)
                 {
                     return;
                 }
@@ -342,6 +404,20 @@ final class PendingCommands implements ShardLog.Listener
                 complete(slot);
             }
         }
+    }
+
+    /** A redirected command stays in the window meanwhile, so that each attempt of a later one still names it. */
+    private boolean hasUndecided()
+    {
+        for (long ticket = next - 1; ticket >= oldest; ticket--)
+        {
+            if (slot(ticket).isPending && slot(ticket).isOrdered && !slot(ticket).isDecided)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /** Extends the timeout briefly if one more rejection would prove that the command had no effect, which avoids UNKNOWN. */
@@ -438,8 +514,13 @@ final class PendingCommands implements ShardLog.Listener
         {
             onOutOfOrder(slot, response.attempt());
         }
+        else if (null != slot && ResultCode.LOCKED == response.code() && 0 != slot.start && 0 == slot.commandOffset)
+        {
+            onLocked(slot, response.attempt(), nowNs);
+        }
         else if (null != slot && decide(slot, Result.of(response.code()), response.timestamp(), response.count()))
         {
+            slot.answer.isRedirected = ResultCode.WRONG_SHARD == response.code();
             response.wrapKey(field);
             setKey(slot);
             response.wrapSums(field);
@@ -449,6 +530,29 @@ final class PendingCommands implements ShardLog.Listener
             }
 
             onDecided(slot, nowNs);
+        }
+    }
+
+    /** Takes note of the lock that the next response to a command is about. */
+    void onLock(final long ticket, final StoreLock lock)
+    {
+        if (slot(ticket).isPending && slot(ticket).ticket == ticket)
+        {
+            slot(ticket).lock = lock;
+        }
+    }
+
+    /** Sends the command again, at first immediately, because a lock normally lasts no longer than an append. */
+    private void onLocked(final PendingCommand slot, final int attempt, final long nowNs)
+    {
+        if (attempt == slot.attempt && !slot.isDue)
+        {
+            slot.retryNs =
+                nowNs + (slot.lockedCount < 2 ? 0 : LOCK_BACKOFF_NS_MIN << Math.min(slot.lockedCount, LOCK_DOUBLINGS_MAX));
+            slot.lockedCount++;
+            slot.attemptsInDoubt--;
+            slot.wasRefused = true;
+            markDue(slot);
         }
     }
 
@@ -469,7 +573,7 @@ final class PendingCommands implements ShardLog.Listener
 
         slot.attemptsInDoubt--;
         markDue(slot);
-        for (PendingCommand earlier = predecessorOf(slot); null != earlier && !earlier.isDue &&
+        for (PendingCommand earlier = predecessorOf(slot); null != earlier && !earlier.isDue && !earlier.isDecided &&
             earlier.appendNumber < slot.appendNumber; earlier = predecessorOf(earlier))
         {
             markDue(earlier);
@@ -508,8 +612,9 @@ final class PendingCommands implements ShardLog.Listener
     {
         dueCount -= slot.isDue ? 1 : 0;
         slot.isDue = false;
-        if (slot.lacksW() || decidedCount > 0)
+        if (slot.lacksW() || decidedCount > 0 || slot.answer.isRedirected)
         {
+            redirectedCount += slot.answer.isRedirected ? 1 : 0;
             slot.isDecided = true;
             slot.decidedNs = nowNs;
             decidedCount++;
@@ -529,10 +634,16 @@ final class PendingCommands implements ShardLog.Listener
         {
             slot.answer.w(slot.txid > 0 ? slot.w : 1);
         }
-        else if (Result.UNKNOWN == slot.answer.result() && 0 != slot.start)
+        else if ((Result.UNKNOWN == slot.answer.result() && 0 != slot.start) || (slot.answer.isRedirected && slot.isOrdered))
         {
             slot.answer.command(Arrays.copyOf(slot.bytes.byteArray(), slot.length));
         }
+        else if (Result.LOCKED == slot.answer.result())
+        {
+            slot.answer.lock(slot.lock);
+        }
+
+        redirectedCount -= slot.answer.isRedirected ? 1 : 0;
 
         slot.sequence = 0;
         dueCount -= slot.isDue ? 1 : 0;
@@ -549,7 +660,7 @@ final class PendingCommands implements ShardLog.Listener
 
         if (!slot.isBackground)
         {
-            handler.accept(slot.answer);
+            (null == slot.receiver ? handler : slot.receiver).accept(slot.answer.ticket(slot.tag));
         }
     }
 }

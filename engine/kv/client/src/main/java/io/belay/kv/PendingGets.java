@@ -19,9 +19,8 @@ final class PendingGets
     private static final long FIRST_TICKET = 1L << 62;
     private static final byte[] NONE = {};
 
-    private final ReplicaSelector replicas;
-    private final ReadRequests requests;
-    private final PendingCommands commands;
+    private final ShardRouter router;
+    private final CommandRouter commands;
     private final long timeoutNs;
     private final Consumer<Answer> handler;
     /** Created on demand, because most clients never submit a get. */
@@ -35,7 +34,8 @@ final class PendingGets
 
     private final class Get
     {
-        private final PageReader reader = new PageReader(requests, this::onPage);
+        private final RoutedRead read = new RoutedRead(router, this::onPage);
+        private final PageReader reader = read.page;
         private long ticket;
         private byte[] key;
         private long lastCommand;
@@ -47,15 +47,14 @@ final class PendingGets
 
         void request(final ReadMode mode, final long timestamp)
         {
-            reader.begin(ReadKind.GET, 1, false, receivedLength);
-            reader.request(mode, timestamp, key, NONE);
+            read.begin(ReadKind.GET, 1, false, receivedLength).start(mode, timestamp, key, NONE);
         }
 
         private void onPage()
         {
-            if (KvCode.DONE != reader.page().code())
+            if (RoutedRead.State.PAGE != read.state() || KvCode.DONE != reader.page().code())
             {
-                complete(this, Result.of(reader.page().code()), 0);
+                complete(this, RoutedRead.State.PAGE == read.state() ? Result.of(reader.page().code()) : Result.UNROUTABLE, 0);
                 return;
             }
 
@@ -83,20 +82,15 @@ final class PendingGets
             }
             else
             {
+                router.observe(null == item ? timestamp : item.timestamp());
                 complete(this, Result.DONE, timestamp);
             }
         }
     }
 
-    PendingGets(
-        final ReplicaSelector replicas,
-        final ReadRequests requests,
-        final PendingCommands commands,
-        final long timeoutNs,
-        final Consumer<Answer> handler)
+    PendingGets(final ShardRouter router, final CommandRouter commands, final long timeoutNs, final Consumer<Answer> handler)
     {
-        this.replicas = replicas;
-        this.requests = requests;
+        this.router = router;
         this.commands = commands;
         this.timeoutNs = timeoutNs;
         this.handler = handler;
@@ -132,13 +126,14 @@ final class PendingGets
         get.lastCommand = commands.lastTicket();
         get.isPending = true;
         get.receivedLength = 0;
+        get.read.lock = null;
         count++;
 
         return get.ticket;
     }
 
     /** Returns how long the oldest get has been waiting, or 0 if there is none. */
-    long waitedNs(final long nowNs)
+    private long waitedNs(final long nowNs)
     {
         return oldest >= firstUntimed ? 0 : nowNs - slot(oldest).sinceNs;
     }
@@ -152,11 +147,18 @@ final class PendingGets
 
         while (waitedNs(nowNs) >= timeoutNs)
         {
-            complete(slot(oldest), null == replicas.selected() ? Result.NO_STORE : Result.NO_OWNER, 0);
+            complete(slot(oldest), null != slot(oldest).read.lock ? Result.LOCKED : slot(oldest).read.shard.unavailability(), 0);
+        }
+
+        if (waitedNs(nowNs) >= ReplicaSelector.PROBE_NS)
+        {
+            slot(oldest).read.shard.replicas.probeIfDue(nowNs);
+            slot(oldest).read.checkRoutes();
         }
 
         // A replica of release 4599dc31 keeps only the last request of each client.
-        final int sentMax = null != replicas.selected() && replicas.selected().hasInfo() ? WINDOW : 1;
+        final StoreReplicaConnection replica = router.first.replicas.selected();
+        final int sentMax = router.isSharded() || (null != replica && replica.hasInfo()) ? WINDOW : 1;
         for (; firstUnsent < next && firstUnsent - oldest < sentMax && commands.isCompleteUpTo(slot(firstUnsent).lastCommand);
             firstUnsent++)
         {
@@ -174,8 +176,10 @@ final class PendingGets
 
     private void complete(final Get get, final Result result, final long timestamp)
     {
-        answer.reset(get.ticket, result, timestamp, 0).item(Result.DONE == result ? get.item : null);
-        get.reader.cancel();
+        answer.reset(get.ticket, result, timestamp, 0).item(Result.DONE == result ? get.item : null)
+            .lock(Result.LOCKED == result ? get.read.lock : null);
+        answer.shard = get.read.shard.name;
+        get.read.cancel();
         get.reader.releasePage();
         get.item = null;
         get.isPending = false;

@@ -3,6 +3,9 @@ package io.belay.kv;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.support.thread.Interrupts;
 
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,21 +26,25 @@ import java.util.concurrent.TimeUnit;
 public final class Pin implements AutoCloseable
 {
     private final Connection connection;
+    private final Range range;
+    /** The shards to which the pin has been sent. */
+    private final Set<ShardConnection> shards = new LinkedHashSet<>();
     private final long id;
     private final long timestamp;
     private final long durationMs;
     private long renewalDueNs;
-    private boolean wasSent;
+
     private boolean isClosed;
 
     /** Does not set the pin yet. The caller holds the connection's lock. */
-    Pin(final Connection connection, final long timestamp, final long durationMs)
+    Pin(final Connection connection, final Range range, final long timestamp, final long durationMs)
     {
         this.connection = connection;
+        this.range = range;
         this.timestamp = timestamp;
         this.durationMs = durationMs;
         id = connection.nextPinId();
-        renewalDueNs = System.nanoTime();
+        renewalDueNs = connection.nanoTime();
     }
 
     /**
@@ -65,9 +72,18 @@ public final class Pin implements AutoCloseable
             throw new IllegalStateException("this pin is closed");
         }
 
-        final long startNs = System.nanoTime();
-        wasSent = true;
-        final Answer answer = connection.call(() -> connection.submitPin(id, timestamp, durationMs));
+        final long startNs = connection.nanoTime();
+        for (final ShardConnection shard : connection.withLock(() -> ShardQueries.shardsSince(connection, range, timestamp - 1)))
+        {
+            shards.add(shard);
+            requireDone(connection.call(shard, (commands) -> commands.addPin(id, timestamp, durationMs, false)));
+        }
+
+        renewalDueNs = startNs + renewalIntervalNs();
+    }
+
+    private void requireDone(final Answer answer)
+    {
         if (Result.COMPACTED == answer.result() || Result.TOO_LARGE == answer.result())
         {
             throw new StoreException(answer.result(), "the timestamp " + Timestamps.text(timestamp) + " cannot be pinned, " +
@@ -79,8 +95,6 @@ public final class Pin implements AutoCloseable
         {
             throw connection.toException(answer);
         }
-
-        renewalDueNs = startNs + renewalIntervalNs();
     }
 
     private long renewalIntervalNs()
@@ -94,11 +108,23 @@ public final class Pin implements AutoCloseable
      */
     void renewIfDue()
     {
-        if (!isClosed && System.nanoTime() - renewalDueNs >= 0)
+        if (!isClosed && connection.nanoTime() - renewalDueNs >= 0)
         {
-            final boolean isSent = connection.trySendPin(id, timestamp, durationMs);
-            wasSent |= isSent;
-            renewalDueNs = System.nanoTime() + (isSent ? renewalIntervalNs() : renewalIntervalNs() / 2);
+            final List<ShardConnection> due = connection.router.shardsSince(range, timestamp - 1, null);
+            boolean isSent = null != due;
+            for (final ShardConnection shard : null == due ? List.copyOf(shards) : due)
+            {
+                if (connection.trySendPin(shard, id, timestamp, durationMs))
+                {
+                    shards.add(shard);
+                }
+                else
+                {
+                    isSent = false;
+                }
+            }
+
+            renewalDueNs = connection.nanoTime() + (isSent ? renewalIntervalNs() : renewalIntervalNs() / 2);
         }
     }
 
@@ -109,10 +135,7 @@ public final class Pin implements AutoCloseable
         connection.lock.acquireUninterruptibly();
         try
         {
-            if (wasSent)
-            {
-                connection.trySendPin(id, timestamp, 0);
-            }
+            shards.forEach((shard) -> connection.trySendPin(shard, id, timestamp, 0));
         }
         finally
         {
@@ -138,9 +161,14 @@ public final class Pin implements AutoCloseable
         }
 
         isClosed = true;
+        shards.forEach(this::release);
+    }
+
+    private void release(final ShardConnection shard)
+    {
         try
         {
-            connection.call(() -> connection.submitPin(id, timestamp, 0));
+            connection.call(shard, (commands) -> commands.addPin(id, timestamp, 0, false));
         }
         catch (final StoreException | IllegalStateException ignore)
         {

@@ -2,11 +2,12 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.RangeMap;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
-
-import io.belay.kv.wire.Keys;
 
 /**
  * A half-open range of keys to scan, with an optional limit. Keys are ordered lexicographically by their unsigned bytes.
@@ -109,19 +110,7 @@ public final class Range
      */
     public static Range prefix(final byte[] prefix)
     {
-        int length = prefix.length;
-        while (length > 0 && -1 == prefix[length - 1])
-        {
-            length--;
-        }
-
-        final byte[] to = Arrays.copyOf(prefix, length);
-        if (length > 0)
-        {
-            to[length - 1]++;
-        }
-
-        return of(prefix, to);
+        return of(prefix, Keys.prefixEnd(prefix));
     }
 
     /**
@@ -161,6 +150,52 @@ public final class Range
     public Range keysOnly()
     {
         return new Range(from, to, limit, true);
+    }
+
+    /**
+     * Returns the start of the range.
+     *
+     * @return a copy of the inclusive start; empty if the range starts at the first key.
+     */
+    public byte[] from()
+    {
+        return from.clone();
+    }
+
+    /**
+     * Returns the end of the range.
+     *
+     * @return a copy of the exclusive end; empty if the range has none.
+     */
+    public byte[] to()
+    {
+        return to.clone();
+    }
+
+    @Override
+    public boolean equals(final Object other)
+    {
+        return other instanceof Range range && Arrays.equals(from, range.from) && Arrays.equals(to, range.to) &&
+            limit == range.limit && isKeysOnly == range.isKeysOnly;
+    }
+
+    @Override
+    public int hashCode()
+    {
+        return 31 * Arrays.hashCode(from) + Arrays.hashCode(to);
+    }
+
+    @Override
+    public String toString()
+    {
+        return "from " + (0 == from.length ? "the first key" : "'" + new String(from, UTF_8) + "'") + " to " +
+            (0 == to.length ? "the last key" : "'" + new String(to, UTF_8) + "'");
+    }
+
+    /** Returns the part of this range that lies within a range of a map, which it must overlap. */
+    Range within(final RangeMap<?> map, final int index)
+    {
+        return of(Keys.laterStart(from, map.from(index)), Keys.earlierEnd(to, map.to(index)));
     }
 
     /**

@@ -2,13 +2,14 @@ package io.belay.kv;
 
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.sbe.kv.ResultCode;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
-/** Sends the read requests of a client to the selected replica until their pages arrive. It reads no clock. */
+/** Sends the read requests of a client to the selected replica of one shard until their pages arrive. It reads no clock. */
 final class ReadRequests
 {
     /** Requests are repeated, because a replica forgets them when it restarts and drops them when it has too many. */
@@ -24,6 +25,7 @@ final class ReadRequests
     private long lastInstance;
     private long lastTicket;
     private long checkedNs;
+    private boolean hasRepeated;
 
     ReadRequests(final ReplicaSelector replicas)
     {
@@ -61,12 +63,37 @@ final class ReadRequests
         byTicket.remove(reader.ticket());
     }
 
+    boolean isEmpty()
+    {
+        return byTicket.isEmpty();
+    }
+
+    /** Returns whether a request has been repeated for lack of a response since the last call. */
+    boolean takeHasRepeated()
+    {
+        final boolean result = hasRepeated;
+        hasRepeated = false;
+
+        return result;
+    }
+
     private void enqueue(final PageReader reader)
     {
         if (!reader.isQueued)
         {
             reader.isQueued = true;
             unsent.addLast(reader);
+        }
+    }
+
+    /** Forgets a reader that turns to another shard. */
+    void remove(final PageReader reader)
+    {
+        cancel(reader);
+        if (reader.isQueued)
+        {
+            reader.isQueued = false;
+            unsent.remove(reader);
         }
     }
 
@@ -88,6 +115,7 @@ final class ReadRequests
             {
                 if (isNewReplica || nowNs - reader.retryNs >= 0)
                 {
+                    hasRepeated |= !isNewReplica && !reader.isQueued;
                     enqueue(reader);
                 }
             }
@@ -104,6 +132,17 @@ final class ReadRequests
         reader.retryNs = nowNs + reader.waitNs() + RETRY_INTERVAL_NS;
 
         return !byTicket.containsKey(reader.ticket()) || reader.offerRequest(replica.requests);
+    }
+
+    /** @param lock null unless the code is LOCKED. */
+    void onRefusal(final long ticket, final ResultCode code, final StoreLock lock)
+    {
+        final PageReader reader = byTicket.remove(ticket);
+        if (null != reader)
+        {
+            reader.acceptRefusal(code, lock);
+            reader.onArrival.run();
+        }
     }
 
     /** Passes a page to the reader that has requested it. The caller has validated the message's encoding. */

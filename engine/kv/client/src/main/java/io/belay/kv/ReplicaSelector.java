@@ -4,15 +4,14 @@ import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvPageDecoder;
+import io.belay.sbe.kv.KvRefusalDecoder;
 import io.belay.sbe.kv.KvReplicaInfoDecoder;
 import io.belay.sbe.kv.KvResultDecoder;
+import io.belay.sbe.kv.KvShardInfoDecoder;
 import io.belay.sbe.kv.KvStatisticsDecoder;
 import io.belay.sbe.kv.KvStatusDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.transport.MessageHandler;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import io.belay.wire.MessageGuard;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -27,9 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks the replicas that a client knows and selects the one to use. It prefers the replica on the owner's node, which learns of
- * each commit first, and falls back to any replica that is ready. Replicas are probed only while the client is waiting or is
- * using a fallback. This class does not use Aeron.
+ * Tracks the replicas of one shard that a client knows and selects the one to use. It prefers the replica on the owner's node,
+ * which learns of each commit first, and falls back to any replica that is ready. Replicas are probed only while the client is
+ * waiting or is using a fallback. This class does not use Aeron.
  */
 final class ReplicaSelector implements AutoCloseable
 {
@@ -41,7 +40,7 @@ final class ReplicaSelector implements AutoCloseable
     private static final int MESSAGES_MAX = 256;
 
     final long session;
-    private final String store;
+    private final String subject;
     private final String pinned;
     private final Dialer dialer;
     private final List<StoreReplicaConnection> connections = new ArrayList<>();
@@ -55,12 +54,15 @@ final class ReplicaSelector implements AutoCloseable
     private Listener listener;
     private StoreReplicaConnection polled;
     private StoreReplicaConnection selected;
+    private StoreReplicaConnection lastSelected;
     private long nowNs;
     private long probedNs;
     private long timestampReceivedNs;
     private long highestTimestamp;
     private long reportedPresent;
     private boolean isUpgraded;
+    private boolean isSharded;
+    private boolean isProbeDue = true;
 
     /** Discovers replicas and connects to them. */
     interface Dialer
@@ -87,15 +89,20 @@ final class ReplicaSelector implements AutoCloseable
 
         void onPage(DirectBuffer buffer, int offset, int length);
 
+        void onRefusal(KvRefusalDecoder refusal);
+
         /** Called when the selected replica has applied this txid and has sent all responses that it will send up to it. */
         void onApplied(long txid);
     }
 
-    /** @param pinned the node of the only replica to use, or null for any. */
-    ReplicaSelector(final String store, final String pinned, final List<String> addresses, final Dialer dialer,
+    /**
+     * @param subject names the store or the shard in messages.
+     * @param pinned  the node of the only replica to use, or null for any.
+     */
+    ReplicaSelector(final String subject, final String pinned, final List<String> addresses, final Dialer dialer,
         final long session)
     {
-        this.store = store;
+        this.subject = subject;
         this.pinned = pinned;
         this.addresses = new TreeSet<>(addresses);
         this.dialer = dialer;
@@ -133,7 +140,7 @@ final class ReplicaSelector implements AutoCloseable
 
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
-        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        final int template = FrameEncoder.templateOf(buffer, offset, length);
         if (KvAnswerDecoder.TEMPLATE_ID == template && !isOutdated(polled))
         {
             observeTimestamp(answer.wrapAndApplyHeader(buffer, offset, header).timestamp());
@@ -149,6 +156,16 @@ final class ReplicaSelector implements AutoCloseable
         else if (KvReplicaInfoDecoder.TEMPLATE_ID == template)
         {
             polled.onInfo(new KvReplicaInfoDecoder().wrapAndApplyHeader(buffer, offset, header));
+        }
+        else if (KvShardInfoDecoder.TEMPLATE_ID == template)
+        {
+            polled.onShardInfo(new KvShardInfoDecoder().wrapAndApplyHeader(buffer, offset, header));
+        }
+        else if (KvRefusalDecoder.TEMPLATE_ID == template)
+        {
+            final KvRefusalDecoder refusal = new KvRefusalDecoder().wrapAndApplyHeader(buffer, offset, header);
+            observeTimestamp(refusal.timestamp());
+            listener.onRefusal(refusal);
         }
         else if (KvStatisticsDecoder.TEMPLATE_ID == template)
         {
@@ -177,6 +194,7 @@ final class ReplicaSelector implements AutoCloseable
         nodes = NodeAddresses.parse(decoder.nodes());
         polled.onStatus(status);
         isUpgraded |= polled.format() > StoreFormat.OLDEST;
+        isSharded |= polled.shardInfo().isSharded();
         if (polled == selected && status.isReady())
         {
             observeTimestamp(status.timestamp());
@@ -201,6 +219,7 @@ final class ReplicaSelector implements AutoCloseable
             // Tell both replicas which of them sends the responses from now on.
             Stream.of(selected, best).filter(Objects::nonNull).forEach((connection) -> connection.requestStatus(nowNs));
             selected = best;
+            lastSelected = null == best ? lastSelected : best;
         }
     }
 
@@ -224,7 +243,7 @@ final class ReplicaSelector implements AutoCloseable
 
     void probeIfDue(final long timeNs, final long intervalNs)
     {
-        if (timeNs - probedNs >= intervalNs)
+        if (isProbeDue || timeNs - probedNs >= intervalNs)
         {
             probe(timeNs);
         }
@@ -233,6 +252,7 @@ final class ReplicaSelector implements AutoCloseable
     void probe(final long timeNs)
     {
         probedNs = timeNs;
+        isProbeDue = false;
         final List<String> local = dialer.localNodes();
         local.forEach((node) -> dial(node, true));
         if (dialer.isRemote())
@@ -259,6 +279,39 @@ final class ReplicaSelector implements AutoCloseable
     StoreReplicaConnection selected()
     {
         return selected;
+    }
+
+    /** Returns the status of the replica that was selected last, or else of any replica, or null if none has responded. */
+    CopyStatus lastStatus()
+    {
+        return null != lastSelected ? lastSelected.status() :
+            connections.stream().map(StoreReplicaConnection::status).filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    /** Returns whether a status is expected from a replica that has not been given up. */
+    boolean isAwaitingStatus(final long timeNs)
+    {
+        for (int i = 0; i < connections.size(); i++)
+        {
+            if (connections.get(i).isStatusPending() && (null == selected || connections.get(i).isAlive(timeNs)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Returns whether any replica has reported that the store is sharded. */
+    boolean isSharded()
+    {
+        return isSharded;
+    }
+
+    /** Takes over the nodes that the replicas of another shard have reported. */
+    void inheritNodes(final ReplicaSelector other)
+    {
+        nodes = other.nodes;
     }
 
     /** Returns whether a replica is selected and {@link #highestTimestamp} is recent enough to be the start of a command. */
@@ -305,10 +358,13 @@ final class ReplicaSelector implements AutoCloseable
         final String waiting = connections.stream().filter((connection) -> connection.isAlive(timeNs))
             .map((connection) -> "the replica at node '" + connection.status().node() + "' " + describeState(connection))
             .collect(Collectors.joining("; "));
-        final String subject = "store '" + store + "'" + (null == pinned ? "" : " at node '" + pinned + "'");
+        final String where = subject + (null == pinned ? "" : " at node '" + pinned + "'");
+        final String hint = !dialer.isRemote() && connections.stream().anyMatch((each) -> each.shardInfo().isAbsent()) ?
+            ". If it is on other machines, allow the client to connect to them (remote), and set belay.node.NAME.kv and " +
+            "belay.node.NAME.clients on all nodes" : "";
 
-        return waiting.isEmpty() ? "no replica of " + subject + " responds" + dialer.describeSearch() :
-            "no usable replica of " + subject + ": " + waiting;
+        return waiting.isEmpty() ? "no replica of " + where + " responds" + dialer.describeSearch() :
+            "no usable replica of " + where + ": " + waiting + hint;
     }
 
     private String describeState(final StoreReplicaConnection connection)

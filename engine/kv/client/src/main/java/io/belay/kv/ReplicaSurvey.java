@@ -4,11 +4,16 @@ import io.belay.kv.wire.NodeAddresses;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Asks all replicas for their status or statistics, and waits for the responses. The caller holds the connection's lock. */
+/**
+ * Asks all replicas of a shard for their status or statistics, and waits for the responses. The caller holds the connection's
+ * lock.
+ */
 final class ReplicaSurvey
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
@@ -16,10 +21,10 @@ final class ReplicaSurvey
     private final Connection connection;
     private final ReplicaSelector replicas;
 
-    ReplicaSurvey(final Connection connection)
+    ReplicaSurvey(final Connection connection, final ShardConnection shard)
     {
         this.connection = connection;
-        replicas = connection.cycle.replicas;
+        replicas = shard.replicas;
     }
 
     /** Returns the status of each replica by node name or address, with null for a replica that does not respond. */
@@ -35,18 +40,36 @@ final class ReplicaSurvey
     {
         probeAll(); // A replica sends statistics only to a client that has a session.
         final List<StoreReplicaConnection> responding =
-            replicas.connections().stream().filter((replica) -> replica.isAlive(System.nanoTime())).toList();
-        responding.forEach((replica) -> replica.requestStatistics(System.nanoTime()));
-        connection.await(
-            (nowNs) -> responding.stream().allMatch(StoreReplicaConnection::hasStatistics), Long.MAX_VALUE, TIMEOUT_NS);
+            replicas.connections().stream().filter((replica) -> replica.isAlive(connection.nanoTime())).toList();
+        responding.forEach((replica) -> replica.requestStatistics(connection.nanoTime()));
+        connection.await((nowNs) -> responding.stream().allMatch(StoreReplicaConnection::hasStatistics), TIMEOUT_NS);
 
         return byNode(StoreReplicaConnection::statistics);
     }
 
-    /** Returns the names of all nodes of the cluster, as a replica has reported them. */
+    /** Returns the names of the nodes of the cluster, except those that have reported that they do not store the shard. */
     List<String> nodeNames()
     {
-        return replicas.nodes().stream().map(NodeAddresses::node).toList();
+        final Set<String> absent = replicas.connections().stream().filter(this::isAbsent).map((each) -> each.status().node())
+            .collect(Collectors.toSet());
+
+        return replicas.nodes().stream().map(NodeAddresses::node).filter((node) -> !absent.contains(node)).toList();
+    }
+
+    /** Returns the store's markets according to each node that has responded to the last survey. */
+    Map<String, List<String>> marketsByNode()
+    {
+        final Map<String, List<String>> markets = new TreeMap<>();
+        replicas.connections().stream().filter((each) -> each.isAlive(connection.nanoTime())).forEach((each) -> markets.put(
+            each.status().node(), each.shardInfo().markets().isEmpty() ? List.of(each.status().market()) :
+            each.shardInfo().markets()));
+
+        return markets;
+    }
+
+    private boolean isAbsent(final StoreReplicaConnection replica)
+    {
+        return replica.shardInfo().isAbsent() && replica.isAlive(connection.nanoTime());
     }
 
     private void probeAll()
@@ -54,11 +77,11 @@ final class ReplicaSurvey
         for (int round = 0; round < 2; round++) // The first round may discover further replicas.
         {
             final int known = replicas.connections().size();
-            replicas.probe(System.nanoTime());
+            replicas.probe(connection.nanoTime());
             if (0 == round || known != replicas.connections().size())
             {
                 connection.await((nowNs) -> replicas.connections().stream().noneMatch(StoreReplicaConnection::isStatusPending),
-                    Long.MAX_VALUE, TIMEOUT_NS);
+                    TIMEOUT_NS);
             }
         }
     }
@@ -71,8 +94,10 @@ final class ReplicaSurvey
             final String name = null != replica.status() ? replica.status().node() : replicas.nodes().stream()
                 .filter((node) -> replica.nodeOrAddress.equals(node.store())).map(NodeAddresses::node).findFirst()
                 .orElse(replica.nodeOrAddress);
-            all.put(name, replica.isAlive(System.nanoTime()) ? report.apply(replica) : all.get(name));
+            all.put(name, replica.isAlive(connection.nanoTime()) ? report.apply(replica) : all.get(name));
         }
+
+        replicas.connections().stream().filter(this::isAbsent).forEach((replica) -> all.remove(replica.status().node()));
 
         return all;
     }

@@ -49,7 +49,16 @@ public enum Result
     /** The sum of an add would not fit into 64 bits. */
     OVERFLOW,
     /** The operation needs format 4, and the store has format 3; see {@link BelayStore#upgrade}. */
-    UNSUPPORTED;
+    UNSUPPORTED,
+    /**
+     * A transaction across shards kept a key locked, or its range was being moved, for the whole timeout. See
+     * {@link Answer#lock} and {@link StoreException#lock}.
+     */
+    LOCKED,
+    /** The key matches a {@link PartitionRule}, but belongs to none of its partitions. */
+    UNROUTABLE,
+    /** A transaction across shards was aborted, because its client took longer than a second to commit it. */
+    ABORTED;
 
     static Result of(final KvCode code)
     {
@@ -61,7 +70,7 @@ public enum Result
         return switch (code)
         {
             case DONE -> DONE;
-            case CONFLICT -> CONFLICT;
+            case CONFLICT, WRONG_SHARD -> CONFLICT;
             case COMPACTED -> COMPACTED;
             case FULL -> FULL;
             case TOO_LARGE -> TOO_LARGE;
@@ -69,6 +78,9 @@ public enum Result
             case OUT_OF_BOUNDS -> OUT_OF_BOUNDS;
             case NOT_A_NUMBER -> NOT_A_NUMBER;
             case OVERFLOW -> OVERFLOW;
+            case LOCKED -> LOCKED;
+            case UNROUTABLE -> UNROUTABLE;
+            case ABORTED -> ABORTED;
             case OUT_OF_ORDER, NULL_VAL -> UNKNOWN;
         };
     }

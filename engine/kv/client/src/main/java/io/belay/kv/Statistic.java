@@ -52,7 +52,23 @@ public enum Statistic
     /** Linearizable reads that were served under a read lease, without a frame in the log. */
     LEASE_HITS(true),
     /** Linearizable reads that needed a read barrier in the log. */
-    LEASE_MISSES(true);
+    LEASE_MISSES(true),
+    /** The number of transactions that are prepared in the shard and hold locks. */
+    LOCKS(false),
+    /** The age of the oldest lock in milliseconds, or 0 if there is none. */
+    OLDEST_LOCK_AGE_MS(false),
+    /** The number of connected clients of version 0.2, which cannot use a store with several shards. */
+    RELEASED_CLIENTS(false),
+    /** Transactions across shards that this shard has committed as their primary. */
+    CROSS_SHARD_COMMITS(true),
+    /** Transactions across shards that this shard has aborted because their client had not finished them. */
+    ABORTED_TRANSACTIONS(true),
+    /** Attempts that have met a lock, or a range that was being handed to another shard. Clients retry them automatically. */
+    REFUSED_LOCKED(true),
+    /** Commands that were rejected with {@link Result#UNROUTABLE}. */
+    REFUSED_UNROUTABLE(true),
+    /** Commands that were sent here although another shard holds their keys. Clients follow them automatically. */
+    REDIRECTED_COMMANDS(true);
 
     private final boolean isCounter;
 

@@ -10,6 +10,7 @@ public final class StoreException extends RuntimeException
 
     private final Result result;
     private final byte[] command;
+    private transient StoreLock lock;
 
     StoreException(final Result result, final String message)
     {
@@ -21,6 +22,22 @@ public final class StoreException extends RuntimeException
         super(message, cause);
         this.result = result;
         this.command = command;
+    }
+
+    StoreException lock(final StoreLock blockingLock)
+    {
+        lock = blockingLock;
+        return this;
+    }
+
+    /**
+     * Returns the lock that has blocked the operation.
+     *
+     * @return the lock if the result is {@link Result#LOCKED} and the cause is a transaction, otherwise null.
+     */
+    public StoreLock lock()
+    {
+        return lock;
     }
 
     static StoreException interrupted(final Throwable cause)

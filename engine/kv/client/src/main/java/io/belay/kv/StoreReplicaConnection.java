@@ -4,6 +4,7 @@ import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvHelloEncoder;
 import io.belay.sbe.kv.KvReplicaInfoDecoder;
+import io.belay.sbe.kv.KvShardInfoDecoder;
 import io.belay.sbe.kv.KvStatisticsRequestEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.transport.InboundStream;
@@ -11,6 +12,7 @@ import io.belay.transport.OutboundStream;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The streams between a client and one replica, and the last known status of that replica. */
@@ -29,6 +31,9 @@ final class StoreReplicaConnection implements AutoCloseable
     /** The KvReplicaInfo of the last status, and the one that has arrived for the next status. */
     private Info info = Info.NONE;
     private Info nextInfo = Info.NONE;
+    /** Likewise, the KvShardInfo. */
+    private ShardInfo shardInfo = ShardInfo.NONE;
+    private ShardInfo nextShardInfo = ShardInfo.NONE;
     private ReplicaStatistics statistics;
     private boolean areStatisticsWanted;
     private boolean isHelloDue;
@@ -39,6 +44,17 @@ final class StoreReplicaConnection implements AutoCloseable
     {
         /** Stands for a replica of release 4599dc31, which sends no KvReplicaInfo. */
         static final Info NONE = new Info(0, 0, StoreFormat.OLDEST, StoreFormat.OLDEST);
+    }
+
+    /**
+     * What a replica reports about the store's shards.
+     *
+     * @param isAbsent whether the replica's node does not store the shard.
+     * @param markets  the markets of the store in the replica's configuration; empty if there is only one.
+     */
+    record ShardInfo(boolean isSharded, boolean isAbsent, List<String> markets)
+    {
+        static final ShardInfo NONE = new ShardInfo(false, false, List.of());
     }
 
     /** @param responseEndpoint the client's endpoint for responses; empty for IPC. */
@@ -72,12 +88,25 @@ final class StoreReplicaConnection implements AutoCloseable
         status = received;
         info = nextInfo;
         nextInfo = Info.NONE;
+        shardInfo = nextShardInfo;
+        nextShardInfo = ShardInfo.NONE;
         isStatusPending = false;
     }
 
     void onInfo(final KvReplicaInfoDecoder received)
     {
         nextInfo = new Info(received.instance(), received.now(), received.format(), received.newestFormat());
+    }
+
+    void onShardInfo(final KvShardInfoDecoder received)
+    {
+        nextShardInfo = new ShardInfo(
+            BooleanType.T == received.sharded(), BooleanType.T == received.absent(), List.of(received.markets().split(",", -1)));
+    }
+
+    ShardInfo shardInfo()
+    {
+        return shardInfo;
     }
 
     /** Returns whether the replica's version is later than release 4599dc31. */

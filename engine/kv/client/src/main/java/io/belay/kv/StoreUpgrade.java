@@ -18,14 +18,14 @@ final class StoreUpgrade
     /** Implements {@link BelayStore#upgrade}. The caller holds the connection's lock. */
     static Answer run(final Connection connection, final Set<String> nodesWithoutReplica)
     {
-        final ReplicaSurvey survey = new ReplicaSurvey(connection);
+        final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
         final Map<String, ReplicaStatistics> replicas = survey.statistics();
-        if (!connection.cycle.replicas.isUpgraded())
+        if (!connection.isUpgraded())
         {
             check(survey.nodeNames(), replicas, nodesWithoutReplica);
         }
 
-        return connection.awaitResponse(connection.submitUpgrade()).copy();
+        return connection.call(connection.first, PendingCommands::addUpgrade);
     }
 
     private static void check(final List<String> nodes, final Map<String, ReplicaStatistics> replicas, final Set<String> exempt)

@@ -12,6 +12,8 @@ import java.time.Instant;
 public final class Timestamps
 {
     private static final int COUNTER_BITS = 16;
+    /** One second, as a difference of timestamps. */
+    static final long SECOND = 1_000L << COUNTER_BITS;
     /** Unix milliseconds or microseconds that are passed by mistake are below this timestamp. */
     private static final long PLAUSIBLE_MIN = of(Instant.parse("1975-01-01T00:00:00Z"));
 

@@ -4,6 +4,7 @@ import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,29 +27,53 @@ import java.util.function.Predicate;
  * A view holds no resources on the replica and need not be closed. Once compaction has passed its timestamp, reads fail with
  * {@link Result#COMPACTED}; {@link #pin} prevents that. A scan that takes longer than a second is pinned automatically until
  * it ends, if the store has format 4 and the client can reach the market's owner. Not thread-safe.
+ * <p>
+ * In a sharded store a view never shows part of a transaction. Of two unrelated writes to different shards that both overlap the
+ * view's first read, it may have the later one without the earlier one. A {@link Transaction} excludes that too.
  */
 public final class View extends Reads
 {
     private static final byte[] NONE = {};
     private static final long LONG_SCAN_NS = TimeUnit.SECONDS.toNanos(1);
+    /** How far a transaction may move its timestamp back. Further back, its other shards may have compacted their history. */
+    private static final long LOWERING_MAX = Timestamps.SECOND;
     private static final long SCAN_PIN_MS = TimeUnit.MINUTES.toMillis(1);
 
     private final Connection connection;
     private final PageReader pageReader;
     private final ReadMode firstMode;
+    private final Purpose purpose;
     private ReadMode mode;
     private long timestamp;
+    /** For a transaction, the lowest timestamp at which all of its reads so far would have had the same results. */
+    private long lowestTimestamp;
     /** The pin that the application has set, and the one of a long scan in progress; each may be null. */
     private Pin pin;
     private Pin scanPin;
 
-    View(final Connection connection, final ReadMode mode, final long timestamp)
+    /** What a view is used for. That matters only in a sharded store. */
+    enum Purpose
+    {
+        /** Any reads, so the timestamp must suit all shards. */
+        GENERAL,
+        /** One get or scan, so the timestamp must suit only its keys. */
+        SINGLE_CALL,
+        /** The reads of a transaction, which are validated later. */
+        TRANSACTION,
+        /** The copy of a range. Items have their remaining TTL as their expiry. */
+        EXPORT
+    }
+
+    /** @param timestamp the timestamp to read at; for a transaction, the lowest one to choose; otherwise 0. */
+    View(final Connection connection, final ReadMode mode, final long timestamp, final Purpose purpose)
     {
         this.connection = connection;
         this.mode = mode;
         this.timestamp = timestamp;
-        pageReader = connection.pageReader;
+        this.purpose = purpose;
+        pageReader = connection.read.page;
         firstMode = mode;
+        lowestTimestamp = timestamp;
     }
 
     /**
@@ -59,7 +84,10 @@ public final class View extends Reads
      */
     public long timestamp()
     {
-        return ReadMode.AT == mode ? timestamp : connection.withLock(() -> fetchPage(ReadKind.GET, NONE, NONE, 0, true));
+        lowestTimestamp =
+            ReadMode.AT == mode ? timestamp : connection.withLock(() -> fetchPage(ReadKind.GET, NONE, NONE, 0, true));
+
+        return timestamp;
     }
 
     /**
@@ -91,13 +119,37 @@ public final class View extends Reads
             throw new IllegalArgumentException("a pin must last from 1 s to 1 day, not " + duration);
         }
 
+        return pin(Range.all(), duration);
+    }
+
+    /** Pins the timestamp in the shards that serve a range. */
+    Pin pin(final Range range, final Duration duration)
+    {
         final Pin created = connection.withLock(() ->
         {
             connection.requireUpgraded("a pin");
-            // Reading makes sure that the timestamp is not in the future.
-            return new Pin(connection, fetchPage(ReadKind.GET, NONE, NONE, 0, true), duration.toMillis());
+            if (ReadMode.AT != mode || !connection.router.isSharded())
+            {
+                fetchPage(ReadKind.GET, NONE, NONE, 0, true); // This makes sure that the timestamp is not in the future.
+            }
+
+            if (connection.router.isSharded() && timestamp > ShardQueries.currentTimestamp(connection, range, false))
+            {
+                fetchPage(ReadKind.SCAN, range.from, range.to, 1, true);
+            }
+
+            return new Pin(connection, range, timestamp, duration.toMillis());
         });
-        created.renew();
+        try
+        {
+            created.renew();
+        }
+        catch (final StoreException ex)
+        {
+            created.closeInBackground(); // Other shards may have set it.
+            throw ex;
+        }
+
         pin = created;
 
         return created;
@@ -116,11 +168,53 @@ public final class View extends Reads
     {
         renewIfDue(pin);
         renewIfDue(scanPin);
-        pageReader.begin(kind, count, isKeysOnly, 0);
-        timestamp = connection.fetch(mode, timestamp, from, to);
-        mode = ReadMode.AT;
+        final RoutedRead read = connection.beginRead(kind, count, isKeysOnly, 0).subject(subject());
+        if (ReadMode.CURRENT == mode)
+        {
+            read.coverage(Purpose.SINGLE_CALL == purpose ? RoutedRead.Coverage.RANGE : RoutedRead.Coverage.STORE)
+                .start(mode, 0, from, to);
+        }
+        else if (ReadMode.APPLIED == mode)
+        {
+            read.start(mode, Purpose.TRANSACTION == purpose ? lowestTimestamp : connection.router.observedTimestamp(), from, to);
+        }
+        else if (Purpose.TRANSACTION == purpose && ReadKind.GET == kind && connection.router.isSharded())
+        {
+            // Raising the clock of a shard that is behind takes an append, which an earlier timestamp can often avoid.
+            read.timestampMax(timestamp).start(ReadMode.APPLIED, Math.max(lowestTimestamp, timestamp - LOWERING_MAX), from, to);
+        }
+        else
+        {
+            read.start(mode, timestamp, from, to);
+        }
 
-        return timestamp;
+        if (connection.awaitRead())
+        {
+            timestamp = pageReader.open(timestamp);
+            mode = ReadMode.AT;
+            noteDependency(ReadKind.GET == kind ? pageReader.firstTimestamp(timestamp) : timestamp);
+
+            return timestamp;
+        }
+
+        final boolean isWholeStore = Purpose.SINGLE_CALL != purpose;
+        timestamp = ShardQueries.currentTimestamp(connection, isWholeStore ? Range.all() : Range.of(from, to), !isWholeStore);
+        mode = ReadMode.AT;
+        noteDependency(0 == count ? timestamp : 0);
+
+        return 0 == count ? timestamp : fetchPage(kind, from, to, count, isKeysOnly);
+    }
+
+    private ReadSubject subject()
+    {
+        return Purpose.EXPORT == purpose ? ReadSubject.EXPORT : ReadSubject.KEYS;
+    }
+
+    /** Notes that the result of a read holds only from a timestamp on. */
+    private void noteDependency(final long since)
+    {
+        lowestTimestamp = Math.max(lowestTimestamp, since);
+        connection.router.observe(since);
     }
 
     /**
@@ -159,8 +253,9 @@ public final class View extends Reads
     {
         for (int offset = first; offset < length; offset += pageReader.copyPart(target, offset))
         {
-            pageReader.begin(kind, 1, false, offset);
-            connection.fetch(ReadMode.AT, timestamp, key, NONE);
+            connection.beginRead(kind, 1, false, offset).start(ReadMode.AT, timestamp, key, NONE);
+            connection.awaitRead();
+            pageReader.open(timestamp);
             if (!pageReader.next() || length != pageReader.valueLength())
             {
                 throw new StoreException(Result.COMPACTED,
@@ -200,7 +295,7 @@ public final class View extends Reads
         readPage(ReadKind.NEWEST, Keys.checked(key), NONE, 1, false, items);
         while (!items.isEmpty() && handler.test(new Change(items.get(0))))
         {
-            final View earlier = new View(connection, ReadMode.AT, items.remove(0).timestamp() - 1);
+            final View earlier = new View(connection, ReadMode.AT, items.remove(0).timestamp() - 1, purpose);
             try
             {
                 earlier.readPage(ReadKind.NEWEST, key, NONE, 1, false, items);
@@ -234,8 +329,11 @@ public final class View extends Reads
         return connection.withLock(() ->
         {
             fetchPage(kind, from, to, count, isKeysOnly);
+            final RoutedRead read = connection.read;
+            final byte[] nextPart = read.isWholeRange() ? NONE : ReadKind.SCAN == kind ? read.partTo : read.partFrom;
+            final byte[] resume = readPage(ReadKind.NEWEST == kind ? kind : ReadKind.GET, items);
 
-            return readPage(ReadKind.NEWEST == kind ? kind : ReadKind.GET, items);
+            return 0 == resume.length ? nextPart : resume;
         });
     }
 
@@ -280,7 +378,7 @@ public final class View extends Reads
 
     private void scanPages(final Range range, final boolean isReverse, final Predicate<Item> handler)
     {
-        final long startNs = System.nanoTime();
+        final long startNs = connection.nanoTime();
         final List<Item> items = new ArrayList<>();
         final ReadKind kind = isReverse ? ReadKind.REVERSE_SCAN : ReadKind.SCAN;
         byte[] from = range.from;
@@ -304,9 +402,9 @@ public final class View extends Reads
 
             from = isReverse ? from : resume;
             to = isReverse ? resume : to;
-            if (null == scanPin && System.nanoTime() - startNs >= LONG_SCAN_NS)
+            if (null == scanPin && connection.nanoTime() - startNs >= LONG_SCAN_NS)
             {
-                scanPin = connection.withLock(() -> new Pin(connection, timestamp, SCAN_PIN_MS));
+                scanPin = connection.withLock(() -> new Pin(connection, range, timestamp, SCAN_PIN_MS));
             }
         }
     }

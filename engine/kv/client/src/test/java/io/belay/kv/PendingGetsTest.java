@@ -59,12 +59,12 @@ class PendingGetsTest
     void shouldSendAGetOnlyAfterTheCommandsBeforeIt()
     {
         get("before");
-        final long command = store.cycle.submit(new Batch().put("a", "1"), 0);
+        final long command = store.cycle.commands.submit(new Batch().put("a", "1"), 0, 0);
         get("after");
-        store.cycle.submit(new Batch().put("a", "2"), 0);
+        store.cycle.commands.submit(new Batch().put("a", "2"), 0, 0);
         assertEquals(List.of("before"), alpha.keys());
 
-        store.cycle.pendingCommands.cancel(command, Result.INTERRUPTED);
+        store.cycle.commands.cancel(command, Result.INTERRUPTED);
         store.run(0);
 
         assertEquals(List.of("before", "after"), alpha.keys());

@@ -21,7 +21,7 @@ class ReadRequestsTest
     private final StubStore store = new StubStore();
     private final StubStore.Replica alpha = store.alpha;
     private final StubStore.Replica beta = store.beta;
-    private final PageReader reader = store.cycle.pageReader;
+    private final PageReader reader = store.pageReader;
 
     private void read(final String key)
     {
@@ -116,7 +116,7 @@ class ReadRequestsTest
 
         beta.isOld = true;
         assertNull(store.probe());
-        assertTrue(store.cycle.replicas.describeUnavailability(0).contains("does not support the store's format"));
+        assertTrue(store.cycle.first.replicas.describeUnavailability(0).contains("does not support the store's format"));
 
         alpha.isOld = false;
         assertEquals("alpha", store.probe(), "a current replica may be used before it has applied the upgrade");

@@ -11,6 +11,7 @@ import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvHelloDecoder;
+import io.belay.sbe.kv.KvRefusalDecoder;
 import io.belay.sbe.kv.KvResultDecoder;
 import io.belay.sbe.kv.KvStateEncoder;
 import io.belay.sbe.kv.KvStatusEncoder;
@@ -41,7 +42,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     private final List<String> heard = new ArrayList<>();
     private final FakeReplica alpha = new FakeReplica("alpha", "alpha");
     private final FakeReplica beta = new FakeReplica("beta", "beta");
-    private ReplicaSelector replicaSelector = new ReplicaSelector("stock", null, List.of(), this, 7);
+    private ReplicaSelector replicaSelector = new ReplicaSelector("store 'stock'", null, List.of(), this, 7);
     private String nodes = "";
     private long nowNs;
 
@@ -133,6 +134,12 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Override
+    public void onRefusal(final KvRefusalDecoder refusal)
+    {
+        heard.add("refusal");
+    }
+
+    @Override
     public void onApplied(final long txid)
     {
         heard.add("applied " + txid);
@@ -191,7 +198,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     @Test
     void shouldUseNoOtherCopyThanThePinnedOne()
     {
-        replicaSelector = new ReplicaSelector("stock", "beta", List.of(), this, 7);
+        replicaSelector = new ReplicaSelector("store 'stock'", "beta", List.of(), this, 7);
         alpha.isOwner = true;
         assertEquals("beta", probed());
 

@@ -16,6 +16,7 @@ import io.belay.transport.OutboundStream;
 public final class SimulatedStoreClient
 {
     private final ClientCycle cycle;
+    private final PageReader pageReader;
 
     /** The streams to a copy and back, and the number of the latter. */
     public record Line(OutboundStream requests, InboundStream answers, int streamId)
@@ -32,7 +33,8 @@ public final class SimulatedStoreClient
     {
         final ReplicaSelector replicaSelector =
             new ReplicaSelector("store", endpoints.pinned, List.of(), new LocalDialer(endpoints), session);
-        cycle = new ClientCycle(replicaSelector, log, timeoutNs, answers);
+        cycle = new ClientCycle((shard) -> replicaSelector, (replicas) -> log, timeoutNs, answers);
+        pageReader = new PageReader(cycle.first.readRequests, () -> { });
     }
 
     private record LocalDialer(Endpoints endpoints) implements ReplicaSelector.Dialer
@@ -69,7 +71,7 @@ public final class SimulatedStoreClient
     {
         if (isWaiting)
         {
-            cycle.replicas.probeIfDue(nowNs);
+            cycle.first.replicas.probeIfDue(nowNs);
         }
 
         cycle.doWork(nowNs);
@@ -77,35 +79,35 @@ public final class SimulatedStoreClient
 
     public boolean isWritable(final long nowNs)
     {
-        return !cycle.pendingCommands.isFull() && cycle.isWritable(nowNs);
+        return !cycle.commands.isFull() && cycle.first.isWritable(nowNs);
     }
 
     public boolean hasLogOpened()
     {
-        return cycle.hasLogOpened();
+        return cycle.first.hasLogOpened();
     }
 
     public boolean isUpgraded()
     {
-        return cycle.replicas.isUpgraded();
+        return cycle.first.replicas.isUpgraded();
     }
 
     /** Returns the ticket, as do the other methods that submit something. */
     public long submit(final Batch batch, final long start)
     {
-        return cycle.submit(batch, start);
+        return cycle.commands.submit(batch, start, 0);
     }
 
     public long submitLater(final Batch batch, final long nowNs)
     {
-        return cycle.submitLater(batch, nowNs);
+        return cycle.commands.submit(batch, 0, nowNs);
     }
 
     /** Submits a KvCommand whatever the store's format is, as a client of release 4599dc31 does. */
     public long submitInOldFormat(final Batch batch, final long start)
     {
-        cycle.pendingCommands.update(false, 0);
-        return cycle.submit(batch, start);
+        cycle.first.pendingCommands.update(false, 0);
+        return cycle.commands.submit(batch, start, 0);
     }
 
     public long submitGet(final byte[] key)
@@ -116,37 +118,42 @@ public final class SimulatedStoreClient
     /** @param durationMs 0 to release the pin. */
     public long submitPin(final long timestamp, final long durationMs)
     {
-        return cycle.pendingCommands.addPin(1, timestamp, durationMs, false);
+        return track(cycle.first.pendingCommands.addPin(1, timestamp, durationMs, false));
     }
 
     public long submitUpgrade()
     {
-        return cycle.pendingCommands.addUpgrade();
+        return track(cycle.first.pendingCommands.addUpgrade());
     }
 
     public long submitAgain(final byte[] command)
     {
-        return cycle.pendingCommands.addResend(command);
+        return track(cycle.first.pendingCommands.addResend(command));
     }
 
     public long submitCompaction(final long limit)
     {
-        return cycle.pendingCommands.addCompaction(limit);
+        return track(cycle.first.pendingCommands.addCompaction(limit));
+    }
+
+    private long track(final long shardTicket)
+    {
+        return cycle.commands.track(cycle.first, shardTicket);
     }
 
     public void read(
         final ReadKind kind, final int countMax, final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
-        cycle.pageReader.begin(kind, countMax, false, 0);
-        cycle.pageReader.request(mode, timestamp, from, to);
+        pageReader.begin(kind, countMax, false, 0);
+        pageReader.request(mode, timestamp, from, to);
     }
 
     /** Returns the page of the last read, or null if it has not arrived. */
     public KvPageDecoder page(final long nowNs)
     {
-        cycle.readRequests.doWork(nowNs);
+        cycle.first.readRequests.doWork(nowNs);
 
-        return pageOf(cycle.pageReader);
+        return pageOf(pageReader);
     }
 
     private static KvPageDecoder pageOf(final PageReader reader)
@@ -166,14 +173,14 @@ public final class SimulatedStoreClient
 
     public Changes openChanges()
     {
-        cycle.watchCount++;
+        cycle.first.watchCount++;
         return new Changes();
     }
 
     /** The requests and pages of one watch. */
     public final class Changes
     {
-        private final PageReader reader = new PageReader(cycle.readRequests, () -> { });
+        private final PageReader reader = new PageReader(cycle.first.readRequests, () -> { });
 
         public void request(final Range range, final long timestamp, final byte[] lastKey, final int waitMs)
         {
@@ -188,14 +195,14 @@ public final class SimulatedStoreClient
 
         public void close()
         {
-            cycle.watchCount--;
+            cycle.first.watchCount--;
             reader.cancel();
         }
     }
 
     public long seen()
     {
-        return cycle.replicas.highestTimestamp();
+        return cycle.first.replicas.highestTimestamp();
     }
 
     public static void readRange(final Batch batch, final byte[] from, final byte[] to)

@@ -39,8 +39,9 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
     final Replica alpha = new Replica("alpha", true);
     final Replica beta = new Replica("beta", false);
     final List<Answer> answers = new ArrayList<>();
-    final ClientCycle cycle = new ClientCycle(new ReplicaSelector("stock", null, List.of(), this, 7), this,
-        TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), (answer) -> answers.add(answer.copy()));
+    final ClientCycle cycle = new ClientCycle((shard) -> new ReplicaSelector("store 'stock'", null, List.of(), this, 7),
+        (replicas) -> this, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), (answer) -> answers.add(answer.copy()));
+    final PageReader pageReader = new PageReader(cycle.first.readRequests, () -> { });
     private long nowNs;
     private long lastSequence;
 
@@ -154,10 +155,10 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
     /** Asks both replicas for their status, and returns the node of the selected one, or null. */
     String probe()
     {
-        cycle.replicas.probe(nowNs);
+        cycle.first.replicas.probe(nowNs);
         run(0);
 
-        return null == cycle.replicas.selected() ? null : cycle.replicas.selected().status().node();
+        return null == cycle.first.replicas.selected() ? null : cycle.first.replicas.selected().status().node();
     }
 
     /** Advances the time, and then delivers all messages. */

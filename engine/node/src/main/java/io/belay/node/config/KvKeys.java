@@ -4,6 +4,7 @@ import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
+import io.belay.wire.MarketId;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class KvKeys
     private final Map<String, Boolean> leaseReads = new HashMap<>();
 
     /** The settings of one store. */
-    public record Store(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs, int format)
+    public record Store(String name, List<String> markets, long sizeBytes, long historyNs, long snapshotIntervalNs, int format)
     {
     }
 
@@ -53,26 +54,36 @@ public final class KvKeys
     private void readStore(final String name)
     {
         final String key = PREFIX + name + MARKETS;
-        final String market = settings.text(key, null).strip();
+        final String value = settings.text(key, null).strip();
         if (!StoreStreams.isName(name))
         {
-            throw settings.wrong(key, market, "is invalid: " + StoreStreams.NAME_RULE);
+            throw settings.wrong(key, value, "is invalid: " + StoreStreams.NAME_RULE);
         }
 
-        if (market.contains(","))
+        final List<String> markets = List.of(value.split("\\s*,\\s*", -1));
+        if (markets.size() > StoreFormat.SHARDS_MAX)
         {
-            throw settings.wrong(key, market, "names several markets, but a store has only one shard: name only one");
+            throw settings.wrong(key, value, "names " + markets.size() + " markets, but the limit is " + StoreFormat.SHARDS_MAX);
         }
 
-        settings.requireMarket(key, market);
-        if (market.equals(settings.text(FilesKeys.MARKET, "")) ||
-            stores.stream().anyMatch((other) -> other.market().equals(market)))
+        for (final String market : markets)
         {
-            throw settings.wrong(key, market, "is already used for files or by another store: give each store its own market");
+            if (!MarketId.isName(market))
+            {
+                throw settings.wrong(key, value, "has the invalid market name '" + market + "': separate the names with commas");
+            }
+
+            settings.requireMarket(key, market);
+            if (market.equals(settings.text(FilesKeys.MARKET, "")) || leaseReads.containsKey(market))
+            {
+                throw settings.wrong(
+                    key, market, "is already used for files or by another store or shard: give each its own market");
+            }
+
+            leaseReads.put(market, settings.flag(PREFIX + name + LEASE_READS, true));
         }
 
-        leaseReads.put(market, settings.flag(PREFIX + name + LEASE_READS, true));
-        stores.add(new Store(name, market,
+        stores.add(new Store(name, markets,
             settings.sizeBytes(PREFIX + name + ".size", "1g", SIZE_MIN, SIZE_MAX),
             settings.durationNs(PREFIX + name + ".history", "30m", SECOND_NS, YEAR_NS),
             settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS),
@@ -104,7 +115,7 @@ public final class KvKeys
         return nodes;
     }
 
-    /** Returns, for the market of each store, whether read leases are enabled. */
+    /** Returns, for each market of a store, whether read leases are enabled. */
     public Map<String, Boolean> leaseReads()
     {
         return Map.copyOf(leaseReads);

@@ -12,7 +12,7 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import org.agrona.DirectBuffer;
 
-/** A {@link ShardLog} that appends through a {@link BelayClient}. It connects on demand, and reconnects after a failure. */
+/** A replica's {@link ShardLog}. It connects its {@link BelayClient} in the background, and reconnects after a failure. */
 public final class ClientShardLog implements ShardLog, AutoCloseable
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -92,9 +92,16 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
 
     private void onOutcome(final Outcome outcome)
     {
-        lastError = outcome.isDurable() ? "" : "an append failed with " + outcome;
-        listener.onOutcome(
+        lastError = report(outcome, listener);
+    }
+
+    /** Passes an outcome to a listener, and returns the value for {@link #lastError}. */
+    public static String report(final Outcome outcome, final Listener target)
+    {
+        target.onOutcome(
             outcome.clientSequence(), outcome.isDurable() ? outcome.txid() : outcome.isRefused() ? REFUSED : 0, outcome.w());
+
+        return outcome.isDurable() ? "" : "an append failed with " + outcome;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.belay.kv.wire;
 
 import org.agrona.DirectBuffer;
 
+import java.util.Arrays;
+
 /** Validates and compares keys. Keys are ordered lexicographically by their unsigned bytes. */
 public final class Keys
 {
@@ -40,7 +42,13 @@ public final class Keys
     public static int compare(final DirectBuffer one, final DirectBuffer other)
     {
         final int shared = Math.min(one.capacity(), other.capacity());
-        for (int i = 0; i < shared; i++)
+        int i = 0;
+        while (i + Long.BYTES <= shared && one.getLong(i) == other.getLong(i))
+        {
+            i += Long.BYTES;
+        }
+
+        for (; i < shared; i++)
         {
             final int difference = (one.getByte(i) & 0xFF) - (other.getByte(i) & 0xFF);
             if (0 != difference)
@@ -56,6 +64,40 @@ public final class Keys
     public static boolean isInRange(final DirectBuffer key, final DirectBuffer from, final DirectBuffer to)
     {
         return compare(key, from) >= 0 && (0 == to.capacity() || compare(key, to) < 0);
+    }
+
+    /** Returns the end of the range of all keys with a prefix; empty if that range has no end. */
+    public static byte[] prefixEnd(final byte[] prefix)
+    {
+        int length = prefix.length;
+        while (length > 0 && -1 == prefix[length - 1])
+        {
+            length--;
+        }
+
+        final byte[] to = Arrays.copyOf(prefix, length);
+        if (length > 0)
+        {
+            to[length - 1]++;
+        }
+
+        return to;
+    }
+
+    /** Returns whether a key, or the start of a range, is below the end of a range. An empty end is above all keys. */
+    public static boolean isBefore(final byte[] key, final byte[] to)
+    {
+        return 0 == to.length || Arrays.compareUnsigned(key, to) < 0;
+    }
+
+    public static byte[] laterStart(final byte[] one, final byte[] other)
+    {
+        return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
+    }
+
+    public static byte[] earlierEnd(final byte[] one, final byte[] other)
+    {
+        return 0 != one.length && isBefore(one, other) ? one : other;
     }
 
     /** Copies the entire buffer into a new array. */

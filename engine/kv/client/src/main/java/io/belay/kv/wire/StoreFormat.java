@@ -24,7 +24,34 @@ public final class StoreFormat
     /** Sent instead of a gauge or counter that a replica does not know, because it cannot read its data. */
     public static final long UNKNOWN_STATISTIC = -1;
 
+    /** Names the first shard of a store in frames and messages. Every other shard is named by its market. */
+    public static final String FIRST_SHARD = "";
+    /** The maximum number of shards of a store. */
+    public static final int SHARDS_MAX = 256;
+    /** The maximum length of an encoded shard map or range table. */
+    public static final int ROUTING_BYTES_MAX = 512 << 10;
+    /** The length of a transaction's id: start, client and sequence, as big-endian int64. */
+    public static final int ID_LENGTH = 3 * Long.BYTES;
+    /** In a KvShardRequest, accepts any version of the range table. */
+    public static final long ANY_VERSION = -1;
+    /** How far one shard's timestamps may be ahead of those of another, in milliseconds. */
+    public static final long SKEW_MS_MAX = 60_000;
+
+    private static final long RELEASED_SESSION_MAX = 1L << 62;
+
     private StoreFormat()
     {
+    }
+
+    /** Derives a client's session id from a random number. It is above all ids that release 4599dc31 chooses. */
+    public static long sessionOf(final long random)
+    {
+        return RELEASED_SESSION_MAX + 1 + (random >>> 3);
+    }
+
+    /** Returns whether a session belongs to a client that can route keys, which one of release 4599dc31 cannot. */
+    public static boolean supportsShards(final long session)
+    {
+        return session > RELEASED_SESSION_MAX;
     }
 }

@@ -37,10 +37,23 @@ public final class StoreStreams
         return name.matches("[A-Za-z0-9_-]{1,32}");
     }
 
-    /** Returns the lock file by which a replica registers itself in the directory of its media driver. */
-    public static Path lockFile(final Path driverDirectory, final String store, final String node)
+    /**
+     * Returns the name of a shard in streams, lock files and directories. For the first shard it is the name of the store.
+     *
+     * @param shard {@link StoreFormat#FIRST_SHARD} or a market.
+     */
+    public static String shardName(final String store, final String shard)
     {
-        return driverDirectory.resolve("belay-kv-" + store + '@' + node + SUFFIX);
+        return shard.isEmpty() ? store : store + '+' + shard.replace('/', '+');
+    }
+
+    /**
+     * Returns the lock file by which a replica registers itself in the directory of its media driver. Only that of a first shard
+     * stands for a store.
+     */
+    public static Path lockFile(final Path driverDirectory, final String shardName, final String node)
+    {
+        return driverDirectory.resolve((isName(shardName) ? "belay-kv-" : "belay-shard-") + shardName + '@' + node + SUFFIX);
     }
 
     /** Returns, by store name, the nodes of the replicas that have registered with a media driver. Some may have exited. */
@@ -66,10 +79,10 @@ public final class StoreStreams
      *
      * @param node the node of a local replica; empty for UDP, where the port identifies the replica.
      */
-    public static int requestStreamId(final String store, final String node)
+    public static int requestStreamId(final String shardName, final String node)
     {
         final CRC32C crc = new CRC32C();
-        crc.update((store + '@' + node).getBytes(UTF_8));
+        crc.update((shardName + '@' + node).getBytes(UTF_8));
 
         return REQUEST_STREAM_BIT | (int)(crc.getValue() & (REQUEST_STREAM_BIT - 1));
     }

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 final class ClientSession extends ServerSession
 {
     final int streamId;
+    /** False for a client of release 4599dc31. */
+    final boolean supportsShards;
     /** All requests that have no response yet. */
     final Long2ObjectHashMap<PendingRead> readsByTicket = new Long2ObjectHashMap<>();
     /** Those of them that are not watches waiting for a change. */
@@ -31,12 +33,14 @@ final class ClientSession extends ServerSession
     ClientSession(
         final OutboundStream responses,
         final int streamId,
+        final boolean supportsShards,
         final int sourceId,
         final boolean isLocal,
         final Consumer<ClientSession> onTimeout)
     {
         super(responses);
         this.streamId = streamId;
+        this.supportsShards = supportsShards;
         this.sourceId = sourceId;
         this.isLocal = isLocal;
         this.onTimeout = onTimeout;

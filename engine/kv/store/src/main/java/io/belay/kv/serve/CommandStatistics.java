@@ -44,6 +44,11 @@ final class CommandStatistics
             increment(Statistic.RESENT_COMMANDS);
         }
 
+        if (CommandResult.Role.ABORT == result.role() && ResultCode.ABORTED == result.code() && !result.isDuplicate())
+        {
+            increment(Statistic.ABORTED_TRANSACTIONS);
+        }
+
         if (!result.isCommand() || result.isDuplicate() || ResultCode.OUT_OF_ORDER == result.code())
         {
             return;
@@ -52,7 +57,11 @@ final class CommandStatistics
         increment(Statistic.COMMANDS);
         switch (result.code())
         {
+            case DONE -> counts.get(Statistic.CROSS_SHARD_COMMITS).addAndGet(CommandResult.Role.COMMIT == result.role() ? 1 : 0);
             case CONFLICT -> onConflict(result);
+            case LOCKED -> increment(Statistic.REFUSED_LOCKED);
+            case WRONG_SHARD -> increment(Statistic.REDIRECTED_COMMANDS);
+            case UNROUTABLE -> increment(Statistic.REFUSED_UNROUTABLE);
             case FULL -> increment(Statistic.REFUSED_FULL);
             case TOO_LARGE -> increment(Statistic.REFUSED_TOO_LARGE);
             case COMPACTED -> increment(Statistic.REFUSED_COMPACTED);

@@ -7,7 +7,7 @@ import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
 import org.agrona.DirectBuffer;
 
-/** Read-only tables without entries. They replace the file of a replica that has failed, so that it can still send its status. */
+/** Read-only tables without entries. They let a replica that has failed, or has no file yet, send its status. */
 final class EmptyTables implements OrderedStore, Tables.Cursor
 {
     @Override

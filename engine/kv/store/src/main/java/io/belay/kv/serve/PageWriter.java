@@ -35,6 +35,8 @@ final class PageWriter
     private final long[] rows = new long[VISITS_MAX * ROW_LENGTH];
     private KvReadDecoder read;
     private boolean isKeysOnly;
+    /** Unless 0, items have the span from this value of the TTL clock to their expiry, instead of an expiry timestamp. */
+    private long ttlOrigin;
     private long at;
     private int count;
     private int length;
@@ -48,7 +50,13 @@ final class PageWriter
         changes = new ChangeCursor(store);
     }
 
-    /** Encodes an error response and returns its length. */
+    /** Makes the following pages state remaining TTLs, as of a value of the TTL clock; 0 returns to expiry timestamps. */
+    void exportTtlsFrom(final long ttlClock)
+    {
+        ttlOrigin = ttlClock;
+    }
+
+    /** Encodes a page without items, usually an error response, and returns its length. */
     int refuse(final MutableDirectBuffer target, final long ticket, final KvCode code, final long timestamp)
     {
         begin();
@@ -91,8 +99,10 @@ final class PageWriter
     /**
      * Encodes the changes after a watch's position, which must not be ahead of the store's clock. Returns the length of the page,
      * or 0 if the watch is up to date and may wait.
+     *
+     * @param upTo the last timestamp to include.
      */
-    int writeChanges(final MutableDirectBuffer target, final PendingRead watch, final boolean mayWait)
+    int writeChanges(final MutableDirectBuffer target, final PendingRead watch, final long upTo, final boolean mayWait)
     {
         if (!changes.isRetainedAfter(watch.timestamp, watch.lastKey))
         {
@@ -101,7 +111,8 @@ final class PageWriter
 
         begin();
         isKeysOnly = watch.isKeysOnly;
-        for (boolean isAtChange = changes.seekAfter(watch.timestamp, watch.lastKey); isAtChange; isAtChange = changes.next())
+        for (boolean isAtChange = changes.seekAfter(watch.timestamp, watch.lastKey); isAtChange && changes.timestamp() <= upTo;
+            isAtChange = changes.next())
         {
             final DirectBuffer key = changes.key();
             final DirectBuffer version = Keys.isInRange(key, watch.from, watch.to) ? changes.version() : null;
@@ -123,7 +134,7 @@ final class PageWriter
 
         resumeLength = 0;
 
-        return 0 == count && mayWait ? 0 : encode(target, watch.ticket, KvCode.DONE, store.state().clock());
+        return 0 == count && mayWait ? 0 : encode(target, watch.ticket, KvCode.DONE, Math.max(upTo, watch.timestamp));
     }
 
     /** Returns the number of lookups for the last page. */
@@ -145,7 +156,7 @@ final class PageWriter
         return isLimitReached || (null != version && count > 0 && key.capacity() + valueLength(version) > remainingBytes());
     }
 
-    private void begin()
+    void begin()
     {
         count = 0;
         length = 0;
@@ -197,15 +208,47 @@ final class PageWriter
         bytes.putBytes(length, key, 0, key.capacity());
         bytes.putBytes(length + key.capacity(), version, Version.HEAD_LENGTH + offset, partLength);
         length += key.capacity() + partLength;
+        addRow(Version.timestamp(version), expiryOf(version), valueLength, partLength, key);
+    }
+
+    private long expiryOf(final DirectBuffer version)
+    {
+        return 0 == ttlOrigin || Version.NEVER == Version.expiry(version) || Version.isTombstone(version) ?
+            store.ttlClock().expiryTimestamp(version) : Math.max(1, Version.expiry(version) - ttlOrigin);
+    }
+
+    /** Adds an item that is not a version, and returns true; or ends the page before it, and returns false. */
+    boolean addEntry(final DirectBuffer key, final long timestamp, final DirectBuffer value)
+    {
+        if (VISITS_MAX == count || key.capacity() + value.capacity() > remainingBytes())
+        {
+            resume.putBytes(0, key, 0, key.capacity());
+            resumeLength = key.capacity();
+
+            return false;
+        }
+
+        bytes.putBytes(length, key, 0, key.capacity());
+        bytes.putBytes(length + key.capacity(), value, 0, value.capacity());
+        length += key.capacity() + value.capacity();
+        visitCount++;
+        addRow(timestamp, Version.NEVER, value.capacity(), value.capacity(), key);
+
+        return true;
+    }
+
+    private void addRow(
+        final long timestamp, final long expiry, final int valueLength, final int partLength, final DirectBuffer key)
+    {
         final int row = count++ * ROW_LENGTH;
-        rows[row] = Version.timestamp(version);
-        rows[row + 1] = store.ttlClock().expiryTimestamp(version);
+        rows[row] = timestamp;
+        rows[row + 1] = expiry;
         rows[row + 2] = valueLength;
         rows[row + 3] = partLength;
         rows[row + 4] = key.capacity();
     }
 
-    private int encode(final MutableDirectBuffer target, final long ticket, final KvCode code, final long timestamp)
+    int encode(final MutableDirectBuffer target, final long ticket, final KvCode code, final long timestamp)
     {
         final KvPageEncoder.ItemsEncoder items =
             page.wrapAndApplyHeader(target, 0, header).ticket(ticket).timestamp(timestamp).code(code).itemsCount(count);

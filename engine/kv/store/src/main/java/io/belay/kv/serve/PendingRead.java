@@ -1,6 +1,9 @@
 package io.belay.kv.serve;
 
 import io.belay.fanout.NodeFollower;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.KvShardRequestDecoder;
+import io.belay.sbe.kv.ReadSubject;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,6 +22,15 @@ final class PendingRead
     long readBarrier;
     /** The log position that the read is waiting for under a lease, or {@link NodeFollower#NO_LEASE}. */
     long leasedPosition;
+    /** Whether the request came in a KvShardRequest. The next four fields are those of that message, or their defaults. */
+    boolean isRouted;
+    long timestampMax;
+    long advanceTo;
+    long rangesVersion;
+    ReadSubject subject;
+    /** The clock when a linearizable read was found to be current, and the timestamp chosen for the read; 0 before that. */
+    long arrivalClock;
+    long chosenTimestamp;
     boolean isWatch;
     boolean isKeysOnly;
     /** With {@link #lastKey}, the position up to which a watch has received the changes. */
@@ -31,6 +43,16 @@ final class PendingRead
     int prefixHash;
     PendingRead previous;
     PendingRead next;
+
+    /** @param envelope null if the request came without one. */
+    void setRouting(final KvShardRequestDecoder envelope)
+    {
+        isRouted = null != envelope;
+        timestampMax = isRouted ? envelope.timestampMax() : Long.MAX_VALUE;
+        advanceTo = isRouted ? envelope.advanceTo() : 0;
+        rangesVersion = isRouted ? envelope.rangesVersion() : StoreFormat.ANY_VERSION;
+        subject = isRouted ? envelope.subject() : ReadSubject.KEYS;
+    }
 
     /** Moves a watch's position forward to a timestamp, up to which its range is known not to have changed. */
     void skipTo(final long unchangedUpTo)

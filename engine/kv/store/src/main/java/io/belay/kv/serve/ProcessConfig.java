@@ -11,9 +11,9 @@ import io.belay.kv.wire.NodeAddresses;
  * @param node            the name of the node.
  * @param nodeDirectory   the node's directory, which contains its snapshots.
  * @param driverDirectory the directory of the media driver that the node uses.
- * @param directory          the parent directory of the replicas; each has a subdirectory named after its store.
+ * @param directory       the parent directory of the replicas; each has a subdirectory named after its shard.
  * @param nodes           all nodes of the cluster, including this one.
- * @param stores          the stores to serve.
+ * @param stores          the shards to serve, each store's first shard before its others.
  */
 public record ProcessConfig(
     String node, Path nodeDirectory, String driverDirectory, Path directory, List<NodeAddresses> nodes, List<StoreConfig> stores)

@@ -9,9 +9,11 @@ import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvReadDecoder;
+import io.belay.sbe.kv.KvShardRequestDecoder;
 import io.belay.sbe.kv.KvWatchDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -25,6 +27,9 @@ import java.util.function.Consumer;
  */
 final class ReadService
 {
+    /** Returned instead of the length of a response if the request must wait. */
+    static final int NOT_YET = 0;
+
     /** The number of requests that each session may have pending, however many the others have. */
     private static final int SESSION_READS_MIN = 16;
     private static final int SESSION_READS_MAX = StoreFormat.WATCHES_MAX + 2048;
@@ -38,13 +43,15 @@ final class ReadService
     private static final long BACKOFF_NS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LEASE_POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long FUTURE_MAX = Hlc.of(5_000, 0);
-    private static final int NOT_YET = 0;
+    private static final long SKEW_MAX = Hlc.of(StoreFormat.SKEW_MS_MAX, 0);
 
     private final ShardState state;
     private final StoreMaintenance storeMaintenance;
     private final StoreServer.Replica replica;
     private final Consumer<ClientSession> onWork;
     private final PageWriter pages;
+    private final ShardReadGuard guard;
+    private final ShardReports reports;
     private final WaitingWatches waitingWatches;
     private final ArrayDeque<PendingRead> pool = new ArrayDeque<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -71,14 +78,21 @@ final class ReadService
         this.onWork = onWork;
         state = store.state();
         pages = new PageWriter(store);
+        guard = new ShardReadGuard(store, pages, storeMaintenance.time()::ageMs);
+        reports = new ShardReports(store, pages, storeMaintenance.time()::ageMs);
         waitingWatches = new WaitingWatches(store, this::enqueue);
         deadlinesCheckedNs = nowNs;
     }
 
-    /** Accepts a KvRead whose encoding has been checked. */
-    void onRead(final ClientSession session, final DirectBuffer buffer, final int offset, final int length, final long timeNs)
+    /**
+     * Accepts a KvRead whose encoding has been checked.
+     *
+     * @param message  contains exactly the request.
+     * @param envelope the KvShardRequest in which it came, or null.
+     */
+    void onRead(final ClientSession session, final DirectBuffer message, final KvShardRequestDecoder envelope, final long timeNs)
     {
-        final long ticket = readRequest.wrapAndApplyHeader(buffer, offset, header).ticket();
+        final long ticket = readRequest.wrapAndApplyHeader(message, 0, header).ticket();
         final boolean isValid =
             readRequest.skipFrom() <= Keys.BOUND_LENGTH_MAX && readRequest.toLength() <= Keys.BOUND_LENGTH_MAX;
         final PendingRead read = isValid ? admit(session, ticket, timeNs) : null;
@@ -87,20 +101,24 @@ final class ReadService
             // A repeated linearizable read keeps its barrier. A read of a future timestamp needs a new one, to advance the clock.
             read.readBarrier = ReadMode.CURRENT == readRequest.mode() ? read.readBarrier : 0;
             read.isWatch = false;
-            read.request.putBytes(0, buffer, offset, length);
+            read.setRouting(envelope);
+            read.request.putBytes(0, message, 0, message.capacity());
+            readRequest.wrapAndApplyHeader(read.request, 0, header).wrapFrom(read.from);
+            readRequest.wrapTo(read.to);
         }
     }
 
-    /** Accepts a KvWatch whose encoding has been checked. */
-    void onWatch(final ClientSession session, final DirectBuffer buffer, final int offset, final int length, final long timeNs)
+    /** Like {@link #onRead}, for a KvWatch. */
+    void onWatch(final ClientSession session, final DirectBuffer message, final KvShardRequestDecoder envelope, final long timeNs)
     {
-        final long ticket = watchRequest.wrapAndApplyHeader(buffer, offset, header).ticket();
+        final long ticket = watchRequest.wrapAndApplyHeader(message, 0, header).ticket();
         final boolean isValid = watchRequest.skipFrom() <= Keys.BOUND_LENGTH_MAX &&
             watchRequest.skipTo() <= Keys.BOUND_LENGTH_MAX && watchRequest.lastKeyLength() <= Keys.LENGTH_MAX;
         final PendingRead watch = isValid ? admit(session, ticket, timeNs) : null;
         if (null != watch)
         {
-            watch.request.putBytes(0, buffer, offset, length);
+            watch.setRouting(envelope);
+            watch.request.putBytes(0, message, 0, message.capacity());
             watchRequest.wrapAndApplyHeader(watch.request, 0, header);
             watch.readBarrier = 0;
             watch.isWatch = true;
@@ -128,6 +146,8 @@ final class ReadService
             read.session = session;
             read.ticket = ticket;
             read.readBarrier = 0;
+            read.arrivalClock = 0;
+            read.chosenTimestamp = 0;
             session.readsByTicket.put(ticket, read);
             pendingCount++;
             enqueue(read);
@@ -183,6 +203,7 @@ final class ReadService
                 continue;
             }
 
+            pages.exportTtlsFrom(ReadSubject.EXPORT == read.subject ? storeMaintenance.time().value() : 0);
             final int length = read.isWatch ? writeChanges(read) : writePage(read);
             if (NOT_YET == length && read.waitingIndex < 0)
             {
@@ -214,7 +235,7 @@ final class ReadService
         }
 
         session.backoffNs = 0;
-        if (!read.isWatch && ReadMode.CURRENT == readRequest.mode())
+        if (!read.isWatch && ReadMode.CURRENT == readRequest.mode() && !ShardReports.isReport(read.subject))
         {
             leaseHitCount += 0 == read.readBarrier ? 1 : 0;
             leaseMissCount += 0 == read.readBarrier ? 0 : 1;
@@ -230,18 +251,52 @@ final class ReadService
         final ReadMode mode = readRequest.wrapAndApplyHeader(read.request, 0, header).mode();
         final long clock = state.clock();
         final boolean isAhead = readRequest.timestamp() > clock;
+        if (ReadMode.CURRENT != mode && read.advanceTo > clock)
+        {
+            return advance(read);
+        }
+
         if (ReadMode.CURRENT == mode ? !isCurrent(read) : ReadMode.AT == mode && isAhead && !hasPassedBarrier(read))
         {
             return NOT_YET;
         }
 
-        final long at = ReadMode.AT == mode ? readRequest.timestamp() : clock;
-        if (at < state.compacted())
+        if (isAhead)
         {
-            return pages.refuse(out, read.ticket, KvCode.COMPACTED, state.compacted());
+            return refuseIfFuture(read, ReadMode.AT == mode ? readRequest.timestamp() : clock);
         }
 
-        return isAhead ? refuseIfFuture(read, at) : pages.write(out, readRequest, at);
+        if (ShardReports.isReport(read.subject))
+        {
+            return reports.write(out, read);
+        }
+
+        final int verdict = guard.checkRead(out, read, readRequest, nowNs);
+        if (ShardReadGuard.PERMITTED != verdict)
+        {
+            return verdict;
+        }
+
+        if (ReadSubject.CLOCK == read.subject)
+        {
+            return pages.refuse(out, read.ticket, KvCode.DONE, clock);
+        }
+
+        return read.chosenTimestamp < state.compacted() ? pages.refuse(out, read.ticket, KvCode.COMPACTED, state.compacted()) :
+            pages.write(out, readRequest, read.chosenTimestamp);
+    }
+
+    /** Raises the clock to a timestamp of another shard. If that fails, it is tried again when the client repeats the request. */
+    private int advance(final PendingRead read)
+    {
+        if (read.advanceTo - storeMaintenance.time().wallClock() > SKEW_MAX)
+        {
+            return pages.refuse(out, read.ticket, KvCode.FUTURE, state.clock());
+        }
+
+        read.readBarrier = 0 == read.readBarrier ? storeMaintenance.requestAdvance(read.advanceTo) : read.readBarrier;
+
+        return NOT_YET;
     }
 
     private int refuseIfFuture(final PendingRead read, final long at)
@@ -287,6 +342,17 @@ final class ReadService
     /** Returns the length of a page, or {@link #NOT_YET}. In that case a watch that is up to date has begun to wait. */
     private int writeChanges(final PendingRead watch)
     {
+        final int verdict = guard.checkWatch(out, watch);
+        if (ShardReadGuard.PERMITTED != verdict)
+        {
+            return verdict;
+        }
+
+        if (watch.advanceTo > state.clock())
+        {
+            return advance(watch);
+        }
+
         if (watch.timestamp > state.clock())
         {
             return hasPassedBarrier(watch) ? refuseIfFuture(watch, watch.timestamp) : NOT_YET;
@@ -298,8 +364,12 @@ final class ReadService
         }
 
         // Without its node the replica cannot tell that nothing has changed. It stays silent, and the client reports that.
-        final int length = pages.writeChanges(out, watch, nowNs - watch.deadlineNs < 0 || !replica.hasNode());
-        if (NOT_YET == length)
+        final long upTo = guard.finalUpTo(watch);
+        final boolean isWanted = watch.advanceTo > watch.timestamp && upTo >= watch.advanceTo;
+        final boolean mayWait = !isWanted && (nowNs - watch.deadlineNs < 0 || !replica.hasNode());
+        final int length = pages.writeChanges(out, watch, upTo, mayWait);
+        // Behind a lock the watch stays queued, because the lock's changes will be dated before the clock.
+        if (NOT_YET == length && !guard.isBehindLock(watch))
         {
             waitingWatches.add(watch);
         }
@@ -341,6 +411,11 @@ final class ReadService
         session.readsByTicket.clear();
         session.readsByTicket.compact();
         session.queue.clear();
+    }
+
+    ShardReadGuard guard()
+    {
+        return guard;
     }
 
     int waitingWatchCount()

@@ -9,14 +9,17 @@ import io.belay.kv.Statistic;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.CommandResult;
+import io.belay.kv.state.Intent;
 import io.belay.kv.state.UnknownFormatException;
 import io.belay.kv.state.UnusableLogException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.ShardDuties;
 import io.belay.kv.wire.ShardLog;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvShardInfoEncoder;
 import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import org.agrona.CloseHelper;
@@ -57,7 +60,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private final FrameHandler onFrame = this::onFrame;
     private NodeFollower reader;
     private String readerProblem = "";
-    private boolean hasFailed;
+    private boolean hasNoData;
+    private boolean isAbsent;
+    private boolean isShardingAnnounced;
+    private ShardDuties duties = ShardDuties.NONE;
     private boolean hasCaughtUp;
     private boolean isOwner;
     private int announcedFormat;
@@ -176,8 +182,9 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             host.letOthersRun();
         }
 
-        if (announcedFormat != store.state().format())
+        if (announcedFormat != store.state().format() || isShardingAnnounced != store.routing().isSharded())
         {
+            isShardingAnnounced = store.routing().isSharded();
             announcedFormat = store.state().format();
             server.announceStatus();
         }
@@ -206,10 +213,62 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     void reportProblem(final String problem, final long timeNs)
     {
         readerProblem = problem;
-        hasFailed = true;
+        hasNoData = true;
         host.pollRequests(server, timeNs);
         server.respond(timeNs);
         host.wakeClients();
+    }
+
+    /**
+     * Runs instead of {@link #doWork} for a replica that has no file yet, and returns whether it needs one now: because its node
+     * has frames of the shard, or owns the first shard and must create the store.
+     */
+    boolean isUsed(final long timeNs)
+    {
+        nowNs = timeNs;
+        String problem = readerProblem;
+        try
+        {
+            reader = null == reader && nowNs - readerNs >= READER_RETRY_NS ? host.openReader(ReadPosition.BEGINNING) : reader;
+            if (null != reader && (reader.poll((frame) -> { }, 1) > 0 || (config.isFirstShard() && reader.isAtOwner())))
+            {
+                return true;
+            }
+
+            isAbsent = null != reader && reader.isAtHead();
+            problem = isAbsent ? "does not store shard '" + config.market() + "'" : null == reader ? problem :
+                "is waiting for its node";
+        }
+        catch (final ReaderException ex)
+        {
+            closeReader();
+            if (ReaderException.Code.RETIRED == ex.code())
+            {
+                return true;
+            }
+
+            isAbsent = false;
+            problem = "is waiting for its node: " + ex.getMessage();
+        }
+
+        reportProblem(problem, timeNs);
+
+        return false;
+    }
+
+    /** Returns the work for the lock resolver and the range mover. Allocates only if that has changed. */
+    public ShardDuties duties()
+    {
+        final boolean hasLocks = isReady() && !store.locks().isEmpty();
+        final boolean hasDecisions = isReady() && store.hasDecisions();
+        final boolean needsMover = isReady() && store.routing().hasOperation();
+        if (isOwner != duties.isOwner() || hasLocks != duties.hasLocks() || hasDecisions != duties.hasDecisions() ||
+            needsMover != duties.needsMover())
+        {
+            duties = new ShardDuties(isOwner, hasLocks, hasDecisions, needsMover);
+        }
+
+        return duties;
     }
 
     private int follow() throws IOException
@@ -368,7 +427,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
 
     private long valueOf(final Statistic statistic)
     {
-        if (hasFailed && Statistic.NEWEST_FORMAT != statistic)
+        if (hasNoData && Statistic.NEWEST_FORMAT != statistic)
         {
             return StoreFormat.UNKNOWN_STATISTIC;
         }
@@ -382,7 +441,11 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             case LAG_MS -> TimeUnit.NANOSECONDS.toMillis(nowNs - atHeadNs);
             case CLOCK_AHEAD_MS -> health.clockAheadMs();
             case PINS -> store.state().pinCount();
-            case OLDEST_PIN_AGE_MS -> health.ageMs(applier.compactor().oldestPin());
+            case OLDEST_PIN_AGE_MS -> storeMaintenance.time().ageMs(applier.compactor().oldestPin());
+            case LOCKS -> store.locks().intents().size();
+            case OLDEST_LOCK_AGE_MS -> storeMaintenance.time().ageMs(
+                store.locks().intents().values().stream().mapToLong(Intent::timestamp).min().orElse(Long.MAX_VALUE));
+            case RELEASED_CLIENTS -> server.releasedClientCount();
             case CLIENTS -> server.sessionCount();
             case WATCHES -> server.reads().waitingWatchCount();
             case FAILED_APPENDS -> storeMaintenance.failedAppendCount();
@@ -393,11 +456,20 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     }
 
     @Override
-    public void describe(final KvStatusEncoder status)
+    public boolean describe(final KvShardInfoEncoder info)
+    {
+        info.sharded(store.routing().isSharded() ? BooleanType.T : BooleanType.F).absent(isAbsent ? BooleanType.T : BooleanType.F)
+            .markets(String.join(",", config.markets()));
+
+        return store.routing().isSharded() || config.markets().size() > 1;
+    }
+
+    @Override
+    public void describe(final KvStatusEncoder status, final String problem)
     {
         status.conflicts(applier.conflictCount()).snapshotTxid(host.snapshotTxid())
             .owner(isOwner ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market())
-            .trouble(describeProblem())
+            .trouble(problem.isEmpty() ? describeProblem() : problem)
             .nodes(NodeAddresses.text(identity.nodes()));
     }
 

@@ -1,5 +1,20 @@
 package io.belay.kv.serve;
 
+import io.belay.fanout.ReaderException;
+import io.belay.journal.StoredSnapshot;
+import io.belay.kv.lmdb.FrozenTables;
+import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.lmdb.StoreFullException;
+import io.belay.kv.state.CorruptStoreException;
+import io.belay.kv.state.StoreStream;
+import io.belay.kv.state.UnusableLogException;
+import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.ShardDuties;
+import io.belay.support.lock.LivenessLocks;
+import io.belay.transport.TransportException;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -11,24 +26,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-import io.belay.fanout.ReaderException;
-import io.belay.journal.StoredSnapshot;
-import io.belay.kv.lmdb.FrozenTables;
-import io.belay.kv.lmdb.LmdbStore;
-import io.belay.kv.lmdb.StoreFullException;
-import io.belay.kv.state.CorruptStoreException;
-import io.belay.kv.state.StoreStream;
-import io.belay.kv.state.UnusableLogException;
-import io.belay.kv.state.VersionedStore;
-import io.belay.support.lock.LivenessLocks;
-import io.belay.transport.TransportException;
-import io.belay.wire.MarketId;
-import org.agrona.CloseHelper;
-
 /**
- * The thread that runs the replica of one store. It waits for the media driver and the node, and rebuilds the replica if that is
+ * The thread that runs the replica of one shard. It waits for the media driver and the node, and rebuilds the replica if that is
  * corrupt, has diverged from the log, or has fallen behind retention. After any other failure it reopens the replica at growing
- * intervals, while the other stores of the process keep running.
+ * intervals, while the other shards of the process keep running.
  */
 final class ShardRunner
 {
@@ -46,6 +47,8 @@ final class ShardRunner
     /** Completes when the replica is open and, if a media driver is running, listening for clients, or has failed. */
     final CompletableFuture<Void> started = new CompletableFuture<>();
     final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    /** What the replica leaves to the {@link StoreServices}, which read it on their own threads. */
+    volatile ShardDuties duties = ShardDuties.NONE;
     private final StoreReplicaDirectory directory;
     private final Consumer<String> logger;
     private volatile boolean isStopRequested;
@@ -112,6 +115,11 @@ final class ShardRunner
         try
         {
             isRebuilt = false;
+            if (config.markets().size() > 1 && !directory.isInUse() && !awaitFirstUse())
+            {
+                return;
+            }
+
             use(directory.open());
             while (!isStopRequested)
             {
@@ -136,14 +144,59 @@ final class ShardRunner
         }
     }
 
+    /**
+     * Waits until the node has the shard's log, and returns false if the process stops first. A replica allocates its whole file
+     * when it is opened, which would be wasted for a spare shard and for a shard on other nodes.
+     */
+    private boolean awaitFirstUse() throws IOException
+    {
+        while (!isStopRequested)
+        {
+            StoreReplica replica = null;
+            try
+            {
+                replica = replicaWithoutData();
+                replica.listen();
+                onStarted();
+                while (!isStopRequested && replica.isDriverAlive())
+                {
+                    if (replica.awaitFirstUse())
+                    {
+                        return true;
+                    }
+                }
+            }
+            catch (final RuntimeException ex)
+            {
+                if (!(ex instanceof TransportException) && (null == replica || replica.isDriverAlive()))
+                {
+                    throw ex;
+                }
+
+                onStarted();
+                LockSupport.parkNanos(PAUSE_NS);
+            }
+            finally
+            {
+                CloseHelper.quietClose(replica);
+            }
+        }
+
+        return false;
+    }
+
+    private StoreReplica replicaWithoutData()
+    {
+        return new StoreReplica(this, null, new VersionedStore(new EmptyTables(), MarketId.of(config.market())));
+    }
+
     /** Logs the failure, and reports it to clients until the replica is due to be reopened. */
     private void awaitRetry(final long delayNs)
     {
         final String problem = "has failed: " + describe(failure);
         log(problem + ". Trying again in " + TimeUnit.NANOSECONDS.toSeconds(delayNs) + " s");
         final long dueNs = System.nanoTime() + delayNs;
-        try (StoreReplica replica =
-            new StoreReplica(this, null, new VersionedStore(new EmptyTables(), MarketId.of(config.market()))))
+        try (StoreReplica replica = replicaWithoutData())
         {
             replica.listen();
             while (isWaiting(dueNs) && replica.isDriverAlive())
@@ -269,6 +322,7 @@ final class ShardRunner
         }
         finally
         {
+            duties = ShardDuties.NONE;
             CloseHelper.quietClose(replica);
         }
     }
@@ -377,7 +431,7 @@ final class ShardRunner
 
     void log(final String text)
     {
-        logger.accept("store " + config.name() + ": " + text);
+        logger.accept("store " + config.name() + (config.isFirstShard() ? "" : ", shard " + config.market()) + ": " + text);
     }
 
     void stop()

@@ -2,26 +2,59 @@ package io.belay.kv.serve;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.wire.StoreFormat;
+import io.belay.kv.wire.StoreStreams;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The configuration of one store.
+ * The configuration of one shard of a store.
  *
  * @param name               the name that clients use.
- * @param market             the market that holds the store's commands.
+ * @param market             the market that holds the shard's commands.
  * @param sizeBytes          the size of each replica's data file.
  * @param historyNs          how long old versions and command results are retained.
  * @param snapshotIntervalNs the interval between snapshots.
  * @param format             the format in which the store is created if its market is empty.
+ * @param markets            the markets of all shards of the store, including spare ones. The first one holds the shard map.
  */
-public record StoreConfig(String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs, int format)
+public record StoreConfig(
+    String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs, int format, List<String> markets)
 {
-    /** Configures a store that is created in the newest format. */
+    /** Configures a store with one market. */
+    public StoreConfig(
+        final String name,
+        final String market,
+        final long sizeBytes,
+        final long historyNs,
+        final long snapshotIntervalNs,
+        final int format)
+    {
+        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, List.of(market));
+    }
+
+    /** Configures a store with one market that is created in the newest format. */
     public StoreConfig(
         final String name, final String market, final long sizeBytes, final long historyNs, final long snapshotIntervalNs)
     {
         this(name, market, sizeBytes, historyNs, snapshotIntervalNs, StoreFormat.NEWEST);
+    }
+
+    boolean isFirstShard()
+    {
+        return market.equals(markets.get(0));
+    }
+
+    /** Returns the name of the shard in frames and messages. */
+    String shard()
+    {
+        return isFirstShard() ? StoreFormat.FIRST_SHARD : market;
+    }
+
+    /** Returns the name of the shard in streams, lock files and directories. */
+    String shardName()
+    {
+        return StoreStreams.shardName(name, shard());
     }
 
     /** Returns the length of the history as a difference of timestamps. */

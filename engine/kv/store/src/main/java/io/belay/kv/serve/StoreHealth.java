@@ -66,12 +66,7 @@ final class StoreHealth
 
     long effectiveHistoryMs()
     {
-        return state.isUpgraded() ? Math.min(historyMs(), ageMs(state.shortenedTo())) : historyMs();
-    }
-
-    long ageMs(final long timestamp)
-    {
-        return Hlc.millis(Math.max(0, Math.max(state.clock(), time.wallClock()) - timestamp));
+        return state.isUpgraded() ? Math.min(historyMs(), time.ageMs(state.shortenedTo())) : historyMs();
     }
 
     long clockAheadMs()

@@ -9,13 +9,18 @@ import io.belay.kv.state.ShardState;
 import io.belay.kv.state.TtlClock;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.Holding;
+import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.ShardLog;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAdvanceEncoder;
 import io.belay.sbe.kv.KvFormatEncoder;
+import io.belay.sbe.kv.KvRangeStepEncoder;
 import io.belay.sbe.kv.KvTimeEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -24,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Appends a replica's own maintenance frames, one at a time. Each of them is a read barrier (a <i>tick</i> in the wire format):
  * once it is applied, the replica has everything that was committed before it was sent. The replica on the owner's node also
- * creates the store, sets its capacity, runs compaction, and advances its clocks so that keys expire. Another replica advances
- * the clocks only if the owner's replica has failed to do so.
+ * creates the store, sets its capacity, runs compaction, deletes ranges that have moved away, and advances its clocks so that
+ * keys expire. Another replica advances the clocks only if the owner's replica has failed to do so.
  */
 public final class StoreMaintenance
 {
@@ -41,6 +46,10 @@ public final class StoreMaintenance
     /** How long a replica on another node leaves an expiry or a paused clock to the owner's replica. */
     private static final long STANDBY_DELAY_MS = 1_000;
     private static final int COMPACTIONS_PER_HISTORY = 8;
+    /** How long a shard that is short of space keeps a range that has moved away, so that watches can follow the move. */
+    private static final long SHORT_RETENTION = Hlc.of(5_000, 0);
+    /** Leaves most of the time to clients while a large range is being deleted. */
+    private static final long PURGE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final StoreConfig config;
     private final VersionedStore store;
@@ -55,6 +64,7 @@ public final class StoreMaintenance
     private final KvUpkeepEncoder upkeepEncoder = new KvUpkeepEncoder();
     private final KvFormatEncoder formatEncoder = new KvFormatEncoder();
     private final KvTimeEncoder timeEncoder = new KvTimeEncoder();
+    private final KvAdvanceEncoder advanceEncoder = new KvAdvanceEncoder();
     private boolean isOwner;
     private boolean wasPaused;
     private long requested;
@@ -71,6 +81,11 @@ public final class StoreMaintenance
     /** The cutoff of the round of compaction in progress, or 0. */
     private long compactionCutoff;
     private boolean hasPinEnded;
+    /** The timestamp to which a read wants the clock raised, or 0. */
+    private long advanceTo;
+    /** The limit for the next PURGE step, or 0 if none is due. */
+    private long purgeLimit;
+    private long purgedNs;
     private long failedAppendCount;
 
     /** @param session a session id that no client uses. */
@@ -92,6 +107,7 @@ public final class StoreMaintenance
         checkedNs = nowNs;
         sentNs = nowNs;
         timeSentNs = nowNs;
+        purgedNs = nowNs;
         clockTendedNs = nowNs;
     }
 
@@ -120,6 +136,13 @@ public final class StoreMaintenance
         return requested;
     }
 
+    /** Requests a read barrier that also raises the clock to a timestamp. */
+    long requestAdvance(final long timestamp)
+    {
+        advanceTo = Math.max(advanceTo, timestamp);
+        return requestReadBarrier();
+    }
+
     public boolean hasPassed(final long barrier)
     {
         return applied >= barrier;
@@ -131,7 +154,9 @@ public final class StoreMaintenance
         if (session == result.session())
         {
             applied = Math.max(applied, Math.min(sent, result.ticket()));
-            correctionTicket = applied >= correctionTicket ? 0 : correctionTicket;
+            // A KvAdvance may have been sent in place of the KvTime frame.
+            correctionTicket = applied >= correctionTicket && !result.isTransaction() ? 0 : correctionTicket;
+            advanceTo = applied >= requested ? 0 : advanceTo;
         }
         else if (store.ttlClock().setAt() == state.clock())
         {
@@ -167,10 +192,15 @@ public final class StoreMaintenance
             return;
         }
 
-        if (isOwner && 0 == state.txid() && config.format() > StoreFormat.OLDEST)
+        if (isOwner && 0 == state.txid() && (config.format() > StoreFormat.OLDEST || !config.isFirstShard()))
         {
             send(formatEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).capacity(config.capacity())
-                .format((short)config.format()).creates(BooleanType.T).limit());
+                .format((short)StoreFormat.NEWEST).creates(BooleanType.T).limit());
+        }
+        else if (advanceTo > state.clock())
+        {
+            send(advanceEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).floor(advanceTo)
+                .sent(time.presentTimestamp()).limit());
         }
         else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()))
         {
@@ -180,7 +210,7 @@ public final class StoreMaintenance
         {
             send(UpkeepKind.CAPACITY, config.capacity());
         }
-        else if (!sendCompaction() && (applied < requested || isExpiryDue() || isHeartbeatDue()))
+        else if (!sendCompaction() && !sendPurge() && (applied < requested || isExpiryDue() || isHeartbeatDue()))
         {
             sendTick();
         }
@@ -250,6 +280,7 @@ public final class StoreMaintenance
         {
             compactionCutoff = 0;
             hasPinEnded = false;
+            purgeLimit = 0;
 
             return;
         }
@@ -261,6 +292,43 @@ public final class StoreMaintenance
         {
             compactionCutoff = Math.max(1, cutoff);
         }
+
+        final boolean isShortOfSpace = state.liveBytes() > state.capacity() / 4 * 3;
+        purgeLimit = Math.max(1, isShortOfSpace ? Math.max(cutoff, present - SHORT_RETENTION) : cutoff);
+        purgeLimit = store.routing().isSharded() && isPurgeDue() ? purgeLimit : 0;
+    }
+
+    private boolean isPurgeDue()
+    {
+        final long limit = Math.min(purgeLimit, compactor.oldestPin() - 1);
+        final RangeMap<Holding> holdings = store.routing().table().holdings();
+        for (int i = 0; i < holdings.size(); i++)
+        {
+            final Holding holding = holdings.value(i);
+            if (Holding.Status.PURGING == holding.status() ||
+                (Holding.Status.RELEASED == holding.status() && holding.until() <= limit))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private boolean sendPurge()
+    {
+        if (!isOwner || 0 == purgeLimit || nowNs - purgedNs < PURGE_INTERVAL_NS || !isPurgeDue())
+        {
+            return false;
+        }
+
+        purgedNs = nowNs;
+        final byte[] none = {};
+        send(new KvRangeStepEncoder().wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).transfer(0)
+            .timestamp(purgeLimit).step(RangeStep.PURGE).putFrom(none, 0, 0).putTo(none, 0, 0).peer("").putUnroutable(none, 0, 0)
+            .limit());
+
+        return true;
     }
 
     private boolean sendCompaction()

@@ -1,5 +1,8 @@
 package io.belay.kv.serve;
 
+import io.belay.support.lock.LivenessLocks;
+import io.belay.support.thread.Daemons;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -11,16 +14,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-import io.belay.support.lock.LivenessLocks;
-import io.belay.support.thread.Daemons;
-
-/** Owns the threads of {@code belay kv serve}: one per store, and a pool for work that blocks on a disk or a node. */
+/**
+ * Owns the threads of {@code belay kv serve}: one per shard, two per store, and a pool for work that blocks on a disk or a node.
+ */
 public final class StoreProcess implements AutoCloseable
 {
     private static final long STOP_TIMEOUT_S = 15;
 
     private final List<ShardRunner> shards = new ArrayList<>();
+    private final List<StoreServices> services = new ArrayList<>();
     private final LivenessLocks.LockedFile lock;
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-kv helper"));
 
@@ -46,11 +50,13 @@ public final class StoreProcess implements AutoCloseable
             {
                 final ShardRunner shardRunner = new ShardRunner(config, store, executor, logger);
                 shards.add(shardRunner);
-                Daemons.create("belay-kv " + store.name(), shardRunner::run).start();
+                Daemons.create("belay-kv " + store.shardName(), shardRunner::run).start();
                 shardRunner.started.join();
             }
 
             check();
+            shards.stream().collect(Collectors.groupingBy((shardRunner) -> shardRunner.config.name())).values()
+                .forEach((ofStore) -> services.add(new StoreServices(config, ofStore)));
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -59,11 +65,11 @@ public final class StoreProcess implements AutoCloseable
         }
     }
 
-    /** Returns the names of the stores whose replicas have not failed. */
+    /** Returns the names of the stores that have a replica which has not failed. */
     public List<String> runningStores()
     {
         return shards.stream().filter((shardRunner) -> null == shardRunner.failure())
-            .map((shardRunner) -> shardRunner.config.name()).toList();
+            .map((shardRunner) -> shardRunner.config.name()).distinct().toList();
     }
 
     /**
@@ -91,6 +97,7 @@ public final class StoreProcess implements AutoCloseable
     @Override
     public void close()
     {
+        services.forEach(StoreServices::close);
         shards.forEach(ShardRunner::stop);
         final boolean haveStopped = CompletableFuture.allOf(shards.stream().map((shardRunner) -> shardRunner.stopped)
             .toArray(CompletableFuture<?>[]::new)).handle((nothing, failure) -> true)

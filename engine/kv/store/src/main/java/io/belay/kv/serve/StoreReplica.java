@@ -1,11 +1,5 @@
 package io.belay.kv.serve;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.client.BelayClient;
 import io.belay.fanout.AgentReader;
 import io.belay.fanout.BelayReader;
@@ -30,8 +24,15 @@ import io.belay.wake.SharedAccess;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import io.belay.wake.YieldThrottle;
+import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Runs a {@link ReplicaCycle} on Aeron, LMDB and the system clocks, until its file is replaced or the media driver is lost. */
 final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
@@ -61,7 +62,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private boolean isUnconfirmedLogged;
 
     /**
-     * @param file null for a replica that has failed, which only calls {@link #reportProblem}.
+     * @param file null for a replica that only calls {@link #reportProblem} or {@link #awaitFirstUse}.
      * @throws TransportException if no media driver is running.
      */
     StoreReplica(final ShardRunner shardRunner, final LmdbStore file, final VersionedStore store)
@@ -81,11 +82,17 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         cycle = new ReplicaCycle(config, identity, store, log, this, System.nanoTime());
     }
 
+    /** Returns the name under which the node shows the replica. A market's own name may be too long for it. */
+    static String clientName(final StoreConfig config)
+    {
+        return "kv-" + (config.isFirstShard() ? config.name() : MarketId.toHex(MarketId.of(config.market())));
+    }
+
     private ClientShardLog.Target target()
     {
         return new ClientShardLog.Target(NodeAddresses.addRemoteNodes(process.nodes(),
             new BelayClient.Context().streams(aeron).aeronDirectoryName(process.driverDirectory()).node(process.node())
-                .clientName("kv-" + config.name())), config.market());
+                .clientName(clientName(config))), config.market());
     }
 
     @Override
@@ -108,18 +115,18 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     void listen() throws IOException
     {
         registrationLock = SHARED_LOCKS.tryLock(
-            StoreStreams.lockFile(Path.of(process.driverDirectory()), config.name(), process.node()), CONNECT_NS);
+            StoreStreams.lockFile(Path.of(process.driverDirectory()), config.shardName(), process.node()), CONNECT_NS);
         if (null == registrationLock)
         {
             throw new IOException("another process serves store '" + config.name() + "' for node '" + process.node() + "'");
         }
 
-        localRequests =
-            streams.inbound(Channels.ipc(), StoreStreams.requestStreamId(config.name(), process.node()), SourceListener.NONE);
+        localRequests = streams.inbound(
+            Channels.ipc(), StoreStreams.requestStreamId(config.shardName(), process.node()), SourceListener.NONE);
         try
         {
             remoteRequests = process.address().isEmpty() ? null : CachingNameResolver.openWithRetries(() -> streams.inbound(
-                Channels.udp(process.address()), StoreStreams.requestStreamId(config.name(), ""), SourceListener.NONE));
+                Channels.udp(process.address()), StoreStreams.requestStreamId(config.shardName(), ""), SourceListener.NONE));
         }
         catch (final RuntimeException ex)
         {
@@ -152,6 +159,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             }
 
             checkConfirmation(nowNs);
+            shardRunner.duties = cycle.duties();
         }
 
         if (ReplicaCycle.BUSY == sleepNs)
@@ -189,6 +197,19 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         }
     }
 
+    /** Waits briefly, and returns whether the node has the shard's log now. */
+    boolean awaitFirstUse()
+    {
+        if (cycle.isUsed(System.nanoTime()))
+        {
+            return true;
+        }
+
+        idle.idle(ReplicaCycle.PERIODIC_TASKS_NS);
+
+        return false;
+    }
+
     /** Tells waiting clients why the replica has failed, and then waits for more requests. */
     void reportProblem(final String problem)
     {
@@ -206,7 +227,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     public NodeFollower openReader(final ReadPosition from)
     {
         reader = new AgentReader(new BelayReader.Context().aeronDirectoryName(process.driverDirectory()).node(process.node())
-            .name("kv-" + config.name() + "-" + process.node()).markets(config.market())
+            .name(clientName(config) + "-" + process.node()).markets(config.market())
             .positions(Map.of(config.market(), from)), sleeper);
 
         return reader;

@@ -59,9 +59,15 @@ final class StoreReplicaDirectory
         this.config = config;
         this.executor = executor;
         this.logger = logger;
-        directory = process.directory().resolve(config.name());
+        directory = process.directory().resolve(config.shardName());
         marketId = MarketId.of(config.market());
         snapshots = new SnapshotFiles(process.nodeDirectory().resolve(SnapshotFiles.FOLDER));
+    }
+
+    /** Returns whether a replica has been opened here before. */
+    boolean isInUse()
+    {
+        return LmdbStore.existsIn(directory);
     }
 
     /** Returns the temporary file to which the store is serialised. */
@@ -303,7 +309,7 @@ final class StoreReplicaDirectory
      */
     void setAside(final String reason) throws IOException
     {
-        final Path aside = directory.resolveSibling(config.name() + ".aside");
+        final Path aside = directory.resolveSibling(config.shardName() + ".aside");
         IoUtil.delete(aside.toFile(), true);
         Files.move(directory, aside);
         logger.accept("the replica in " + directory + " " + reason +

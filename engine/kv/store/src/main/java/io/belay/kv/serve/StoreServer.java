@@ -4,6 +4,7 @@ import io.belay.fanout.NodeFollower;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.ShardState;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;
@@ -11,12 +12,15 @@ import io.belay.sbe.kv.KvHelloDecoder;
 import io.belay.sbe.kv.KvReadDecoder;
 import io.belay.sbe.kv.KvReplicaInfoEncoder;
 import io.belay.sbe.kv.KvResultEncoder;
+import io.belay.sbe.kv.KvShardInfoEncoder;
+import io.belay.sbe.kv.KvShardRequestDecoder;
 import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.KvStatisticsRequestDecoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import io.belay.sbe.kv.KvWatchDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -44,6 +48,8 @@ public final class StoreServer implements AutoCloseable
 
     private static final int REQUESTS_MAX = 64;
     private static final int READ_LENGTH_MAX = 2048;
+    private static final String UPGRADE_CLIENT = "holds one of several shards, or has partition rules. This client is too old " +
+        "for that: upgrade its belay-kv-client jar to version 0.3 or later";
     /** A session expires if its client has sent nothing for this long and is not subscribed to the responses. */
     private static final long SESSION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
@@ -64,6 +70,8 @@ public final class StoreServer implements AutoCloseable
     private final KvReadDecoder read = new KvReadDecoder();
     private final KvWatchDecoder watch = new KvWatchDecoder();
     private final KvStatisticsRequestDecoder statisticsRequest = new KvStatisticsRequestDecoder();
+    private final KvShardRequestDecoder envelope = new KvShardRequestDecoder();
+    private final UnsafeBuffer request = new UnsafeBuffer(0, 0);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final KvAnswerEncoder answerEncoder = new KvAnswerEncoder();
     private final KvResultEncoder resultEncoder = new KvResultEncoder();
@@ -98,8 +106,15 @@ public final class StoreServer implements AutoCloseable
         /** See {@link NodeFollower#hasConsumed}. */
         boolean hasConsumed(long position);
 
-        /** Encodes the remaining fields of a status message, after the state. */
-        void describe(KvStatusEncoder status);
+        /**
+         * Encodes the remaining fields of a status message, after the state.
+         *
+         * @param problem replaces the replica's own problem, unless it is empty.
+         */
+        void describe(KvStatusEncoder status, String problem);
+
+        /** Encodes the message and returns true, or returns false if the store has only one market and is not sharded. */
+        boolean describe(KvShardInfoEncoder info);
 
         void describe(KvReplicaInfoEncoder info);
 
@@ -126,19 +141,28 @@ public final class StoreServer implements AutoCloseable
     private boolean onMessage(
         final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
     {
-        final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
-        if (KvHelloDecoder.TEMPLATE_ID == template)
+        request.wrap(buffer, offset, length);
+        final int outerTemplate = templateOf(request);
+        if (KvHelloDecoder.TEMPLATE_ID == outerTemplate)
         {
-            onHello(hello.wrapAndApplyHeader(buffer, offset, header), sourceId, isLocal);
+            hello.wrapAndApplyHeader(buffer, offset, header);
+            onHello(sourceId, isLocal);
             return true;
         }
 
-        final ClientSession session = switch (length <= READ_LENGTH_MAX ? template : 0)
+        final boolean isRouted = KvShardRequestDecoder.TEMPLATE_ID == outerTemplate;
+        if (isRouted)
         {
-            case KvReadDecoder.TEMPLATE_ID -> sessions.find(read.wrapAndApplyHeader(buffer, offset, header).session());
-            case KvWatchDecoder.TEMPLATE_ID -> sessions.find(watch.wrapAndApplyHeader(buffer, offset, header).session());
+            envelope.wrapAndApplyHeader(buffer, offset, header).wrapRequest(request);
+        }
+
+        final int template = length > READ_LENGTH_MAX ? 0 : isRouted ? templateOf(request) : outerTemplate;
+        final ClientSession session = switch (template)
+        {
+            case KvReadDecoder.TEMPLATE_ID -> sessions.find(read.wrapAndApplyHeader(request, 0, header).session());
+            case KvWatchDecoder.TEMPLATE_ID -> sessions.find(watch.wrapAndApplyHeader(request, 0, header).session());
             case KvStatisticsRequestDecoder.TEMPLATE_ID ->
-                sessions.find(statisticsRequest.wrapAndApplyHeader(buffer, offset, header).session());
+                sessions.find(statisticsRequest.wrapAndApplyHeader(request, 0, header).session());
             default -> null;
         };
         if (null != session && session.isFrom(sourceId, isLocal))
@@ -146,8 +170,8 @@ public final class StoreServer implements AutoCloseable
             session.onReceived(nowNs);
             switch (template)
             {
-                case KvReadDecoder.TEMPLATE_ID -> reads.onRead(session, buffer, offset, length, nowNs);
-                case KvWatchDecoder.TEMPLATE_ID -> reads.onWatch(session, buffer, offset, length, nowNs);
+                case KvReadDecoder.TEMPLATE_ID -> reads.onRead(session, request, isRouted ? envelope : null, nowNs);
+                case KvWatchDecoder.TEMPLATE_ID -> reads.onWatch(session, request, isRouted ? envelope : null, nowNs);
                 default -> session.areStatisticsPending = true;
             }
         }
@@ -155,25 +179,31 @@ public final class StoreServer implements AutoCloseable
         return true;
     }
 
-    private void onHello(final KvHelloDecoder request, final int sourceId, final boolean isLocal)
+    private static int templateOf(final DirectBuffer message)
     {
-        final ClientSession known = sessions.find(request.session());
-        final ClientSession session = null != known ? known : open(request, sourceId, isLocal);
-        if (null == session || session.streamId != request.streamId() || !session.isFrom(sourceId, isLocal))
+        return Defect.NONE == MessageGuard.check(message, 0, message.capacity()) ? Entry.templateId(message, 0) : 0;
+    }
+
+    private void onHello(final int sourceId, final boolean isLocal)
+    {
+        final ClientSession known = sessions.find(hello.session());
+        final ClientSession session = null != known ? known : open(sourceId, isLocal);
+        if (null == session || session.streamId != hello.streamId() || !session.isFrom(sourceId, isLocal))
         {
             return; // Rejected, or the client knows this replica by two addresses, or another client uses its session id.
         }
 
         session.onReceived(nowNs);
-        session.wantsResults = BooleanType.T == request.follows();
+        session.wantsResults = BooleanType.T == hello.follows();
         session.isStatusPending = true;
         list(session);
     }
 
-    private ClientSession open(final KvHelloDecoder request, final int sourceId, final boolean isLocal)
+    private ClientSession open(final int sourceId, final boolean isLocal)
     {
-        return sessions.open(request.session(), request.endpoint(), isLocal, nowNs, (endpoint) -> new ClientSession(
-            responseStreamFactory.open(endpoint, request.streamId()), request.streamId(), sourceId, isLocal, this::onTimeout));
+        return sessions.open(hello.session(), hello.endpoint(), isLocal, nowNs, (endpoint) -> new ClientSession(
+            responseStreamFactory.open(endpoint, hello.streamId()), hello.streamId(), StoreFormat.supportsShards(hello.session()),
+            sourceId, isLocal, this::onTimeout));
     }
 
     private void list(final ClientSession session)
@@ -196,7 +226,7 @@ public final class StoreServer implements AutoCloseable
         }
     }
 
-    /** Sends every client a status, so that busy clients learn of a new format too. */
+    /** Sends every client a status, so that busy clients learn of a new format, or of sharding, too. */
     void announceStatus()
     {
         for (int i = 0; i < sessions.size(); i++)
@@ -214,8 +244,13 @@ public final class StoreServer implements AutoCloseable
             return;
         }
 
+        if (null != result.lock() && session.supportsShards)
+        {
+            send(session, reads.guard().describe(out, result.ticket(), false, result.lock()));
+        }
+
         final DirectBuffer key = result.key();
-        if (result.isTransaction())
+        if (result.isTransaction() || (session.supportsShards && result.code().value() >= ResultCode.LOCKED.value()))
         {
             final DirectBuffer sums = result.sums();
             send(session, resultEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(result.ticket()).start(result.start())
@@ -291,9 +326,17 @@ public final class StoreServer implements AutoCloseable
             return false;
         }
 
+        final KvShardInfoEncoder shardInfo = new KvShardInfoEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
+        if (replica.describe(shardInfo) && !send(session, shardInfo.limit()))
+        {
+            return false;
+        }
+
+        final boolean isTooOld = store.routing().isSharded() && !session.supportsShards;
         final KvStatusEncoder status = new KvStatusEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
         store.state().encode(state);
-        replica.describe(status.ready(replica.isReady() ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity()));
+        status.ready(replica.isReady() && !isTooOld ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity());
+        replica.describe(status, isTooOld ? UPGRADE_CLIENT : "");
 
         return send(session, status.limit());
     }
@@ -306,6 +349,18 @@ public final class StoreServer implements AutoCloseable
     public int sessionCount()
     {
         return sessions.size();
+    }
+
+    /** Returns the number of connected clients of release 4599dc31. */
+    int releasedClientCount()
+    {
+        int count = 0;
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            count += !sessions.get(i).supportsShards && sessions.get(i).replies().isConnected() ? 1 : 0;
+        }
+
+        return count;
     }
 
     @Override

@@ -175,7 +175,7 @@ final class StoreSnapshotter
     private void writeAndStore(final FrozenTables tables, final long usedBytes)
     {
         final BelayClient.Context context = new BelayClient.Context().aeronDirectoryName(process.driverDirectory())
-            .node(process.node()).clientName("kv-" + config.name() + "-snapshot");
+            .node(process.node()).clientName(StoreReplica.clientName(config) + "-snapshot");
         try
         {
             final long txid = directory.writeStream(tables, usedBytes).txid();

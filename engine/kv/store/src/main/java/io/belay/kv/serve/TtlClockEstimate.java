@@ -36,6 +36,7 @@ final class TtlClockEstimate
     private long reading;
     private long readingNs;
     private long basis;
+    private long basisLead;
     private long basisNs;
     private long seenEpoch;
     private long seenSetAt;
@@ -80,6 +81,7 @@ final class TtlClockEstimate
 
         basisNs = basis == state.clock() ? basisNs : nowNs;
         basis = state.clock();
+        basisLead = basis - state.ownClock();
         seenEpoch = state.epoch();
         seenSetAt = ttlClock.setAt();
         lowestTtlStart = Version.NEVER;
@@ -132,10 +134,15 @@ final class TtlClockEstimate
         return Hlc.of(nowMs, 0);
     }
 
+    long ageMs(final long timestamp)
+    {
+        return Hlc.millis(Math.max(0, Math.max(state.clock(), wallClock()) - timestamp));
+    }
+
     /** Returns how far the timestamps are ahead of the wall clock. Frames applied since that clock was read do not count. */
     long aheadSpan()
     {
-        return basis - wallClock();
+        return basis - basisLead - wallClock();
     }
 
     /** Returns the time since the last frame was observed. */
@@ -159,12 +166,12 @@ final class TtlClockEstimate
     {
         if (ttlClock.isPaused() || seenSetAt != ttlClock.setAt() || !store.expiryIndex().hasTtl())
         {
-            return state.clock();
+            return state.ownClock();
         }
 
-        final long measured = Math.max(state.clock(), value() + ttlClock.offset());
+        final long measured = Math.max(state.ownClock(), value() + ttlClock.offset());
 
-        return wallClock() < state.clock() ? measured : Math.min(measured, wallClock());
+        return wallClock() < state.ownClock() ? measured : Math.min(measured, wallClock());
     }
 
     /** Returns whether a frame that the owner's replica appends now would expire a key. */

@@ -1,6 +1,10 @@
 package io.belay.kv.serve;
 
 import io.belay.kv.state.ChangeCursor;
+import io.belay.kv.state.Intent;
+import io.belay.kv.state.Lock;
+import io.belay.kv.state.LockTable;
+import io.belay.kv.state.ShardRouting;
 import io.belay.kv.state.ShardState;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Keys;
@@ -21,6 +25,8 @@ final class WaitingWatches
     private static final int HASH_START = 1;
 
     private final ShardState state;
+    private final ShardRouting routing;
+    private final LockTable locks;
     private final ChangeCursor changes;
     private final Consumer<PendingRead> onWoken;
     private final ArrayList<PendingRead> all = new ArrayList<>();
@@ -29,12 +35,15 @@ final class WaitingWatches
     private final int[] countsByPrefixLength = new int[Keys.BOUND_LENGTH_MAX + 1];
     /** No change up to this timestamp concerns a waiting watch. */
     private long checkedUpTo;
+    private long checkedRangesVersion;
 
     /** @param onWoken receives each watch that stops waiting. */
     WaitingWatches(final VersionedStore store, final Consumer<PendingRead> onWoken)
     {
         this.onWoken = onWoken;
         state = store.state();
+        routing = store.routing();
+        locks = store.locks();
         changes = new ChangeCursor(store);
     }
 
@@ -91,15 +100,19 @@ final class WaitingWatches
         watch.waitingIndex = -1;
     }
 
-    /** Wakes the watches whose ranges have changed since the last call. */
+    /** Wakes the watches whose ranges have changed, or have been locked for a change, since the last call. */
     void checkChanges()
     {
-        if (!all.isEmpty() && checkedUpTo < state.changesAfter())
+        // Each watch is told if compaction has removed changes that were not checked, or if ranges have moved.
+        if (checkedUpTo < state.changesAfter() || checkedRangesVersion != routing.table().version())
         {
-            while (!all.isEmpty()) // Compaction has removed changes that were not checked. Each watch is told so.
-            {
-                wake(all.get(all.size() - 1));
-            }
+            checkedRangesVersion = routing.table().version();
+            wakeAll();
+        }
+
+        if (!all.isEmpty() && checkedUpTo < locks.newestTimestamp())
+        {
+            checkLocks();
         }
 
         boolean isAtChange = !all.isEmpty() && checkedUpTo < state.clock() && changes.seekAfter(checkedUpTo);
@@ -109,6 +122,33 @@ final class WaitingWatches
         }
 
         checkedUpTo = state.clock();
+    }
+
+    private void wakeAll()
+    {
+        while (!all.isEmpty())
+        {
+            wake(all.get(all.size() - 1));
+        }
+    }
+
+    private void checkLocks()
+    {
+        for (final Intent intent : locks.intents().values())
+        {
+            for (int i = 0; intent.timestamp() > checkedUpTo && i < intent.locks().size(); i++)
+            {
+                final Lock lock = intent.locks().get(i);
+                if (lock.isWrite() && null != lock.to())
+                {
+                    wakeAll();
+                }
+                else if (lock.isWrite())
+                {
+                    wakeFor(lock.key());
+                }
+            }
+        }
     }
 
     private void wakeFor(final DirectBuffer key)

@@ -80,7 +80,7 @@ final class AddEvaluator
 
         for (ops.rewind(); ResultCode.DONE == result.code && ops.next();)
         {
-            switch (ops.hasPastExpiry(store.ttlClock()) ? Operation.DELETE : ops.kind())
+            switch (ops.hasPastExpiry() ? Operation.DELETE : ops.kind())
             {
                 case ADD -> add(find(ops.key), ops);
                 case PUT, PUT_KEEPING_TTL, PUT_UNTIL -> replace(ops.key, ops.value);

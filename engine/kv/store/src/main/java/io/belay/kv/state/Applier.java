@@ -2,12 +2,16 @@ package io.belay.kv.state;
 
 import io.belay.clock.Hlc;
 import io.belay.fanout.CommittedFrame;
+import io.belay.kv.state.CommandResult.Role;
 import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAdvanceDecoder;
 import io.belay.sbe.kv.KvCommandDecoder;
+import io.belay.sbe.kv.KvCommitDecoder;
 import io.belay.sbe.kv.KvFormatDecoder;
 import io.belay.sbe.kv.KvPinDecoder;
+import io.belay.sbe.kv.KvPrepareDecoder;
 import io.belay.sbe.kv.KvTimeDecoder;
 import io.belay.sbe.kv.KvTransactionDecoder;
 import io.belay.sbe.kv.KvUpkeepDecoder;
@@ -45,6 +49,9 @@ public final class Applier
     private final PinTable pins;
     private final Compactor compactor;
     private final KeyExpirer keyExpirer;
+    private final AccessValidator accessValidator;
+    private final TwoPhaseCommit twoPhaseCommit;
+    private final ShardingFrames shardingFrames;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvUpkeepDecoder maintenanceFrame = new KvUpkeepDecoder();
     private final KvFormatDecoder formatFrame = new KvFormatDecoder();
@@ -65,6 +72,9 @@ public final class Applier
         pins = new PinTable(store);
         compactor = new Compactor(store, deduplication, pins);
         keyExpirer = new KeyExpirer(store);
+        accessValidator = new AccessValidator(store, result);
+        twoPhaseCommit = new TwoPhaseCommit(store, result, commandOps, deduplication, commandWriter);
+        shardingFrames = new ShardingFrames(store, result, pins, twoPhaseCommit);
     }
 
     /**
@@ -95,7 +105,7 @@ public final class Applier
         }
 
         final boolean isBundle = commandBundle.decode(buffer, offset, length);
-        final int template = isBundle ? 0 : decode(buffer, offset, length, hlc);
+        final int template = isBundle ? 0 : decode(buffer, offset, length, hlc, false);
         if (0 == state.txid && 0 == template)
         {
             throw new UnusableLogException(true, "the first frame of the market is not a store command");
@@ -121,13 +131,12 @@ public final class Applier
         for (int i = 0; i < commandBundle.count(); i++)
         {
             final DirectBuffer part = commandBundle.part(i);
-            final int partTemplate = decode(part, 0, part.capacity(), hlc);
-            onMessage(KvFormatDecoder.TEMPLATE_ID == partTemplate ? 0 : partTemplate);
+            onMessage(decode(part, 0, part.capacity(), hlc, true));
         }
     }
 
     /** Wraps the decoder of a message that is valid in the store's format and returns its template id, or else returns 0. */
-    private int decode(final DirectBuffer buffer, final int offset, final int length, final long hlc)
+    private int decode(final DirectBuffer buffer, final int offset, final int length, final long hlc, final boolean isBundled)
     {
         final int template = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
         final boolean isValid = switch (template)
@@ -142,7 +151,7 @@ public final class Applier
             case KvFormatDecoder.TEMPLATE_ID ->
             {
                 formatFrame.wrapAndApplyHeader(buffer, offset, header);
-                yield state.isUpgraded() || setsFormat();
+                yield !isBundled && (state.isUpgraded() || setsFormat());
             }
             case KvPinDecoder.TEMPLATE_ID -> state.isUpgraded() &&
                 isTimestamp(pinFrame.wrapAndApplyHeader(buffer, offset, header).timestamp()) &&
@@ -150,7 +159,7 @@ public final class Applier
             case KvTimeDecoder.TEMPLATE_ID -> state.isUpgraded() &&
                 isTimestamp(timeFrame.wrapAndApplyHeader(buffer, offset, header).ttlClock()) &&
                 isTimestamp(timeFrame.wallClock());
-            default -> false;
+            default -> state.isUpgraded() && !isBundled && shardingFrames.decode(template, buffer, offset, length);
         };
 
         return isValid ? template : 0;
@@ -196,7 +205,10 @@ public final class Applier
                 result.reset(pinFrame.session(), pinFrame.ticket(), state.clock);
                 result.code = pins.apply(pinFrame);
             }
-            default -> hasWritten |= onCommand();
+            case KvCommandDecoder.TEMPLATE_ID, KvTransactionDecoder.TEMPLATE_ID -> hasWritten |= onCommand(Role.PLAIN);
+            case KvPrepareDecoder.TEMPLATE_ID -> onCommand(Role.PREPARE);
+            case KvCommitDecoder.TEMPLATE_ID -> onCommand(Role.COMMIT);
+            default -> shardingFrames.apply(template);
         }
 
         if (hasWritten)
@@ -212,29 +224,37 @@ public final class Applier
     private void advanceClock(final int template)
     {
         final long previous = state.clock;
-        final long timestamp = nextTimestamp(state.hlc);
+        final long own = Math.max(state.hlc, state.ownClock() + 1);
+        final long timestamp = Math.max(nextTimestamp(state.hlc), shardingFrames.floor(template) + 1);
         if (KvTimeDecoder.TEMPLATE_ID == template)
         {
-            ttlClock.set(timeFrame, timestamp);
+            ttlClock.set(timeFrame, own, timestamp);
         }
         else if (state.isUpgraded())
         {
-            ttlClock.checkForJump(timestamp, sentTimestamp(template, timestamp));
+            ttlClock.checkForJump(own, sentTimestamp(template, own));
         }
 
         state.clock = timestamp;
+        state.lead = timestamp - own;
         if (state.isUpgraded())
         {
             keyExpirer.run(previous);
         }
     }
 
-    /** Returns a timestamp that had been reached when a message was sent. A KvTransaction or a tick states it. */
+    /** Returns a timestamp that had been reached when a message was sent. Commands and read barriers state it. */
     private long sentTimestamp(final int template, final long timestamp)
     {
-        if (KvTransactionDecoder.TEMPLATE_ID == template)
+        if (KvTransactionDecoder.TEMPLATE_ID == template || KvPrepareDecoder.TEMPLATE_ID == template ||
+            KvCommitDecoder.TEMPLATE_ID == template)
         {
             return commandOps.sent;
+        }
+
+        if (KvAdvanceDecoder.TEMPLATE_ID == template)
+        {
+            return shardingFrames.advanceSent();
         }
 
         if (KvUpkeepDecoder.TEMPLATE_ID == template && UpkeepKind.TICK == maintenanceFrame.kind() &&
@@ -247,33 +267,78 @@ public final class Applier
     }
 
     /** Returns whether the command was decided now, and its result was stored. */
-    private boolean onCommand()
+    private boolean onCommand(final Role role)
     {
         result.reset(commandOps, state.clock);
-        result.isDuplicate = deduplication.lookUp(commandOps, result);
+        result.role = role;
+        result.isDuplicate = deduplication.lookUp(commandOps.start, commandOps.client, commandOps.sequence, result);
         if (result.isDuplicate)
         {
             return false;
         }
 
         // These rejections are not stored. The compaction limit never decreases, and the other two concern only this attempt.
-        result.code = commandOps.start < state.compacted ? ResultCode.COMPACTED : commandOps.start >= state.clock ?
-            ResultCode.FUTURE : !deduplication.isInOrder(commandOps) ? ResultCode.OUT_OF_ORDER : ResultCode.DONE;
-        if (ResultCode.DONE != result.code)
+        result.code = commandOps.start < state.compacted ? ResultCode.COMPACTED :
+            commandOps.start >= state.clock ? ResultCode.FUTURE : deduplication.checkOrder(commandOps);
+        if (ResultCode.DONE != result.code && ResultCode.WRONG_SHARD != result.code)
         {
             return false;
         }
 
-        transactionValidator.validate(commandOps);
+        commandOps.present = ttlClock.nowAsTimestamp();
+        validate();
+        // Nor is this one, so that the command keeps its place in its client's order while it waits for the lock.
+        if (ResultCode.LOCKED == result.code && Role.PLAIN == role)
+        {
+            return false;
+        }
+
         conflictCount += ResultCode.CONFLICT == result.code ? 1 : 0;
         if (ResultCode.DONE == result.code)
         {
-            commandWriter.write(result);
+            execute();
         }
 
-        deduplication.save(commandOps, result);
+        deduplication.save(commandOps.start, commandOps.client, commandOps.sequence, result);
 
         return true;
+    }
+
+    private void validate()
+    {
+        if (ResultCode.DONE == result.code && Role.PLAIN != result.role)
+        {
+            twoPhaseCommit.validate();
+        }
+
+        if (ResultCode.DONE == result.code)
+        {
+            accessValidator.validate(commandOps);
+        }
+
+        if (ResultCode.DONE == result.code)
+        {
+            transactionValidator.validate(commandOps);
+        }
+        else if (!commandOps.isTransaction && !StoreFormat.supportsShards(commandOps.client))
+        {
+            result.code = ResultCode.CONFLICT; // A client of release 4599dc31 knows no better code.
+        }
+    }
+
+    private void execute()
+    {
+        if (Role.PREPARE == result.role)
+        {
+            twoPhaseCommit.lock(transactionValidator.addedBytesMax());
+            return;
+        }
+
+        commandWriter.write(result);
+        if (Role.COMMIT == result.role)
+        {
+            twoPhaseCommit.recordDecision();
+        }
     }
 
     private void onMaintenance()

@@ -2,6 +2,7 @@ package io.belay.kv.state;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ResultCode;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,7 +15,6 @@ import java.nio.ByteOrder;
  */
 final class CommandDeduplicationTable
 {
-    private static final int ID_LENGTH = 3 * Long.BYTES;
     private static final int TIMESTAMP_OFFSET = 1;
     private static final int COUNT_OFFSET = TIMESTAMP_OFFSET + Long.BYTES;
     private static final int KEY_OFFSET = COUNT_OFFSET + Integer.BYTES;
@@ -23,7 +23,7 @@ final class CommandDeduplicationTable
     private static final long UNKNOWN = -1;
 
     private final VersionedStore store;
-    private final ScratchBuffer id = new ScratchBuffer(ID_LENGTH);
+    private final ScratchBuffer id = new ScratchBuffer(StoreFormat.ID_LENGTH);
     private final ScratchBuffer value = new ScratchBuffer(KEY_OFFSET + ScratchBuffer.KEY_BYTES + CommandResult.SUMS_BYTES);
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
     /**
@@ -33,6 +33,7 @@ final class CommandDeduplicationTable
     private long highestStart = UNKNOWN;
     private long highestClient;
     private long highestSequence;
+    private boolean isHighestRedirected;
 
     CommandDeduplicationTable(final VersionedStore store)
     {
@@ -42,20 +43,20 @@ final class CommandDeduplicationTable
     /**
      * The start timestamp comes first in the id, so that results are inserted near one end of the table and removed at the other.
      */
-    private DirectBuffer idOf(final long start, final long client, final long sequence)
+    DirectBuffer idOf(final long start, final long client, final long sequence)
     {
         id.buffer.putLong(0, start, ByteOrder.BIG_ENDIAN);
         id.buffer.putLong(Long.BYTES, client, ByteOrder.BIG_ENDIAN);
         id.buffer.putLong(2 * Long.BYTES, sequence, ByteOrder.BIG_ENDIAN);
 
-        return id.first(ID_LENGTH);
+        return id.first(StoreFormat.ID_LENGTH);
     }
 
     /** Returns whether the command is a duplicate, and if so loads its original result. */
-    boolean lookUp(final CommandOps command, final CommandResult result)
+    boolean lookUp(final long start, final long client, final long sequence, final CommandResult result)
     {
-        final DirectBuffer stored = compareToHighest(command.start, command.client, command.sequence) > 0 ? null :
-            store.tables().get(Table.ANSWERS, idOf(command.start, command.client, command.sequence));
+        final DirectBuffer stored = compareToHighest(start, client, sequence) > 0 ? null :
+            store.tables().get(Table.ANSWERS, idOf(start, client, sequence));
         if (null == stored)
         {
             return false;
@@ -90,6 +91,7 @@ final class CommandDeduplicationTable
             highestStart = last.key().getLong(0, ByteOrder.BIG_ENDIAN);
             highestClient = last.key().getLong(Long.BYTES, ByteOrder.BIG_ENDIAN);
             highestSequence = last.key().getLong(2 * Long.BYTES, ByteOrder.BIG_ENDIAN);
+            isHighestRedirected = isRedirection(last.value());
         }
 
         return start != highestStart ? Long.compareUnsigned(start, highestStart) :
@@ -97,23 +99,43 @@ final class CommandDeduplicationTable
             Long.compareUnsigned(sequence, highestSequence);
     }
 
-    /** Returns whether the command has no predecessor, or one that is known to have been decided. */
-    boolean isInOrder(final CommandOps command)
+    private static boolean isRedirection(final DirectBuffer stored)
     {
-        // Compaction removes only the results that started below its limit.
-        return 0 == command.previousSequence ||
-            (command.previousStart >= store.state().compacted &&
-            0 == compareToHighest(command.previousStart, command.client, command.previousSequence)) ||
-            null != store.tables().get(Table.ANSWERS, idOf(command.previousStart, command.client, command.previousSequence));
+        return ResultCode.WRONG_SHARD.value() == stored.getByte(0);
     }
 
-    void save(final CommandOps command, final CommandResult result)
+    /**
+     * Returns DONE if the command has no predecessor or one that was decided here, and OUT_OF_ORDER if that is not known. If the
+     * predecessor must be sent to another shard, so must the command, which would otherwise overtake it.
+     */
+    ResultCode checkOrder(final CommandOps command)
     {
-        if (compareToHighest(command.start, command.client, command.sequence) > 0)
+        if (0 == command.previousSequence)
         {
-            highestStart = command.start;
-            highestClient = command.client;
-            highestSequence = command.sequence;
+            return ResultCode.DONE;
+        }
+
+        // Compaction removes only the results that started below its limit.
+        if (command.previousStart >= store.state().compacted &&
+            0 == compareToHighest(command.previousStart, command.client, command.previousSequence))
+        {
+            return isHighestRedirected ? ResultCode.WRONG_SHARD : ResultCode.DONE;
+        }
+
+        final DirectBuffer stored =
+            store.tables().get(Table.ANSWERS, idOf(command.previousStart, command.client, command.previousSequence));
+
+        return null == stored ? ResultCode.OUT_OF_ORDER : isRedirection(stored) ? ResultCode.WRONG_SHARD : ResultCode.DONE;
+    }
+
+    void save(final long start, final long client, final long sequence, final CommandResult result)
+    {
+        if (compareToHighest(start, client, sequence) > 0)
+        {
+            highestStart = start;
+            highestClient = client;
+            highestSequence = sequence;
+            isHighestRedirected = ResultCode.WRONG_SHARD == result.code;
         }
         final boolean hasSums = result.sums().capacity() > 0;
         value.buffer.putByte(0, (byte)(result.code.value() | (hasSums ? SUMS_FLAG : 0)));
@@ -127,7 +149,7 @@ final class CommandDeduplicationTable
             length += Short.BYTES;
         }
 
-        store.insert(Table.ANSWERS, idOf(command.start, command.client, command.sequence), value.first(length));
+        store.insert(Table.ANSWERS, idOf(start, client, sequence), value.first(length));
     }
 
     /**

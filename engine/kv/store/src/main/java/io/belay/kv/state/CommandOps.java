@@ -6,6 +6,9 @@ import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvTransactionDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.Operation;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -31,6 +34,8 @@ final class CommandOps
     long previousSequence;
     int attempt;
     int addCount;
+    /** The wall-clock timestamp against which absolute expiries are judged. A prepared transaction keeps that of its prepare. */
+    long present;
     private final KvCommandDecoder command = new KvCommandDecoder();
     private final KvTransactionDecoder transaction = new KvTransactionDecoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -87,6 +92,13 @@ final class CommandOps
         transaction.wrapBytes(bytes);
 
         return isValid(length);
+    }
+
+    /** Like {@link #wrapTransaction}, for a buffer that has not been checked and must contain exactly one KvTransaction. */
+    boolean wrapEmbedded(final DirectBuffer buffer)
+    {
+        return Defect.NONE == MessageGuard.check(buffer, 0, buffer.capacity()) &&
+            KvTransactionDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0) && wrapTransaction(buffer, 0);
     }
 
     private boolean isValid(final long length)
@@ -174,8 +186,19 @@ final class CommandOps
     }
 
     /** Returns whether the current operation sets an absolute expiry that has passed, which makes it a delete. */
-    boolean hasPastExpiry(final TtlClock ttlClock)
+    boolean hasPastExpiry()
     {
-        return (Operation.PUT_UNTIL == kind || Operation.EXPIRE_AT == kind) && ttlClock.fromTimestamp(number) <= ttlClock.now();
+        return (Operation.PUT_UNTIL == kind || Operation.EXPIRE_AT == kind) && number <= present;
+    }
+
+    /** Returns whether the current operation concerns the range from {@link #key} to {@link #value}. */
+    boolean isRange()
+    {
+        return Operation.READ_RANGE == kind || Operation.DELETE_RANGE == kind;
+    }
+
+    boolean isWrite()
+    {
+        return Operation.EXPECT != kind && Operation.READ_RANGE != kind;
     }
 }

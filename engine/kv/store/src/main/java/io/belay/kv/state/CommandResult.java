@@ -22,10 +22,25 @@ public final class CommandResult
     boolean isTransaction;
     boolean isDuplicate;
     boolean isRangeConflict;
+    Role role = Role.PLAIN;
+    Lock lock;
     private final ScratchBuffer keyBuffer = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
     private final ScratchBuffer sumsBuffer = new ScratchBuffer(SUMS_BYTES);
     private DirectBuffer key = keyBuffer.first(0);
     private int sumCount;
+
+    /** The part that a frame plays in a transaction. */
+    public enum Role
+    {
+        /** The frame is a whole transaction, or none. */
+        PLAIN,
+        /** The frame is a KvPrepare. */
+        PREPARE,
+        /** The frame is a KvCommit. */
+        COMMIT,
+        /** The frame is a KvAbort. */
+        ABORT
+    }
 
     void reset(final long newSession, final long newTicket, final long at)
     {
@@ -40,6 +55,8 @@ public final class CommandResult
         isTransaction = false;
         isDuplicate = false;
         isRangeConflict = false;
+        role = Role.PLAIN;
+        lock = null;
         key = keyBuffer.first(0);
         sumCount = 0;
     }
@@ -51,6 +68,13 @@ public final class CommandResult
         attempt = command.attempt;
         isCommand = true;
         isTransaction = command.isTransaction;
+    }
+
+    /** Begins the result of a frame that concerns shards and is not a command. */
+    void resetForSharding(final long newSession, final long newTicket, final long at)
+    {
+        reset(newSession, newTicket, at);
+        isTransaction = true;
     }
 
     /** Rejects the command, and discards the sums so far. */
@@ -112,7 +136,7 @@ public final class CommandResult
         return isCommand;
     }
 
-    /** Returns whether the frame was a KvTransaction, whose response is a KvResult instead of a KvAnswer. */
+    /** Returns whether the response is a KvResult instead of a KvAnswer: for a KvTransaction, and for the frames of sharding. */
     public boolean isTransaction()
     {
         return isTransaction;
@@ -128,6 +152,17 @@ public final class CommandResult
     public boolean isRangeConflict()
     {
         return isRangeConflict;
+    }
+
+    public Role role()
+    {
+        return role;
+    }
+
+    /** Returns the lock that the command has just met, or null. It is not stored with the result. */
+    public Lock lock()
+    {
+        return lock;
     }
 
     public DirectBuffer key()

@@ -1,25 +1,25 @@
 package io.belay.kv.state;
 
+import io.belay.clock.Hlc;
 import io.belay.sbe.kv.Operation;
 import org.agrona.DirectBuffer;
 
-/** Performs the writes of a command that has passed validation, in order and at the store's clock. */
+/** Performs the writes of a command that has passed validation, in order and at the timestamp of its result. */
 final class CommandWriter
 {
     private final VersionedStore store;
-    private final ShardState state;
     private final TtlClock ttlClock;
     private final CommandOps ops;
     private final ScratchBuffer foundKey = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
     private final ScratchBuffer sumText = new ScratchBuffer(AddEvaluator.TEXT_LENGTH_MAX);
     private final VersionedStore.Visitor toNextAlive = this::toNextAlive;
     private DirectBuffer found;
+    private long timestamp;
 
     CommandWriter(final VersionedStore store, final CommandOps ops)
     {
         this.store = store;
         this.ops = ops;
-        state = store.state();
         ttlClock = store.ttlClock();
     }
 
@@ -27,14 +27,15 @@ final class CommandWriter
     void write(final CommandResult result)
     {
         int addIndex = 0;
+        timestamp = result.timestamp;
         for (ops.rewind(); ops.next();)
         {
-            result.count += switch (ops.hasPastExpiry(ttlClock) ? Operation.DELETE : ops.kind())
+            result.count += switch (ops.hasPastExpiry() ? Operation.DELETE : ops.kind())
             {
                 case PUT, PUT_KEEPING_TTL, PUT_UNTIL -> put(ops.value);
                 case ADD -> put(sumText.first(sumText.buffer.putLongAscii(0, result.sum(addIndex++))));
-                case EXPIRE, EXPIRE_AT -> store.expire(ops.key, state.clock, expiry()) ? 1 : 0;
-                case DELETE -> store.delete(ops.key, state.clock) ? 1 : 0;
+                case EXPIRE, EXPIRE_AT -> store.expire(ops.key, timestamp, expiry()) ? 1 : 0;
+                case DELETE -> store.delete(ops.key, timestamp) ? 1 : 0;
                 case DELETE_RANGE -> deleteRange();
                 default -> 0;
             };
@@ -43,7 +44,7 @@ final class CommandWriter
 
     private int put(final DirectBuffer value)
     {
-        store.put(ops.key, value, state.clock, expiry());
+        store.put(ops.key, value, timestamp, expiry());
         return 1;
     }
 
@@ -52,19 +53,19 @@ final class CommandWriter
     {
         final long expiry = switch (ops.kind())
         {
-            case PUT, EXPIRE -> 0 == ops.number() ? Version.NEVER : ttlClock.startTtl(ops.number());
+            case PUT, EXPIRE -> 0 == ops.number() ? Version.NEVER : ttlClock.startTtl(Hlc.of(ops.number(), 0));
             case PUT_UNTIL, EXPIRE_AT -> ttlClock.fromTimestamp(ops.number());
             default -> currentExpiry();
         };
 
-        return expiry == state.clock ? expiry + 1 : expiry;
+        return expiry == timestamp ? expiry + 1 : expiry;
     }
 
     private long currentExpiry()
     {
-        final DirectBuffer version = store.get(ops.key, state.clock);
+        final DirectBuffer version = store.get(ops.key, timestamp);
 
-        return store.isAlive(version, state.clock) ? Version.expiry(version) : Version.NEVER;
+        return store.isAlive(version, timestamp) ? Version.expiry(version) : Version.NEVER;
     }
 
     private int deleteRange()
@@ -72,7 +73,7 @@ final class CommandWriter
         int count = 0;
         for (DirectBuffer key = nextAlive(ops.key); null != key; key = nextAlive(key))
         {
-            store.delete(key, state.clock);
+            store.delete(key, timestamp);
             count++;
         }
 
@@ -82,14 +83,14 @@ final class CommandWriter
     private DirectBuffer nextAlive(final DirectBuffer from)
     {
         found = null;
-        store.scan(from, ops.value, false, state.clock, toNextAlive);
+        store.scan(from, ops.value, false, timestamp, toNextAlive);
 
         return found;
     }
 
     private boolean toNextAlive(final DirectBuffer key, final DirectBuffer version)
     {
-        found = store.isAlive(version, state.clock) ? foundKey.copy(0, key) : null;
+        found = store.isAlive(version, timestamp) ? foundKey.copy(0, key) : null;
         return null == found;
     }
 }

@@ -20,6 +20,9 @@ public final class ExpiryIndex
     private final UnsafeBuffer userKey = new UnsafeBuffer(0, 0);
     /** No key expires before this value. It only saves lookups: no result depends on it. */
     private long lowerBound;
+    /** Like {@link #lowerBound}, but including locked keys. The entries before it belong to ranges that are not held. */
+    private long heldLowerBound;
+    private boolean mayHaveTtl = true;
 
     ExpiryIndex(final VersionedStore store)
     {
@@ -30,7 +33,25 @@ public final class ExpiryIndex
     /** Must be called when a put is buffered, before its version is added. */
     void onPut(final long timestamp, final long expiry)
     {
-        lowerBound = expiry == timestamp ? lowerBound : Math.min(lowerBound, expiry);
+        if (expiry != timestamp && Version.NEVER != expiry)
+        {
+            lowerBound = Math.min(lowerBound, expiry);
+            heldLowerBound = Math.min(heldLowerBound, expiry);
+            mayHaveTtl = true;
+        }
+    }
+
+    /** Must be called when keys are unlocked, which may be overdue. */
+    void onUnlocked()
+    {
+        lowerBound = heldLowerBound;
+    }
+
+    /** Must be called when the status of a range has changed. */
+    void onRangesChanged()
+    {
+        lowerBound = 0;
+        heldLowerBound = 0;
     }
 
     void add(final DirectBuffer key, final DirectBuffer version)
@@ -57,28 +78,60 @@ public final class ExpiryIndex
     /** Returns the earliest expiry of a key that still has a value, or {@link Version#NEVER} if no key has a TTL. */
     public long next()
     {
-        store.flush();
         final Tables.Cursor cursor = store.tables().cursor(Table.EXPIRIES);
-        final long ended = Math.min(state.clock, state.upgradedAt);
-        lowerBound = cursor.seek(indexKey.timestampedKey(ended + 1, ScratchBuffer.EMPTY)) ?
-            cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
 
-        return lowerBound;
+        return seek(cursor, 0) ? cursor.key().getLong(0, ByteOrder.BIG_ENDIAN) : Version.NEVER;
     }
 
-    /** Like {@link #next}, but returns {@link Version#NEVER} unless the expiry is at most the limit. Usually needs no lookup. */
+    private boolean seek(final Tables.Cursor cursor, final long expiryMin)
+    {
+        store.flush();
+        final long ended = Math.min(state.clock, state.upgradedAt);
+
+        return cursor.seek(indexKey.timestampedKey(Math.max(expiryMin, ended + 1), ScratchBuffer.EMPTY));
+    }
+
+    /**
+     * Returns the earliest expiry up to a limit of a key that may expire now, or {@link Version#NEVER}. Usually needs no lookup.
+     * An expiry is a write, so it waits while its key is locked or its range is not held. That is safe, since a TTL is a minimum.
+     */
     public long nextUpTo(final long limit)
     {
-        return lowerBound <= limit && next() <= limit ? lowerBound : Version.NEVER;
+        if (lowerBound > limit)
+        {
+            return Version.NEVER;
+        }
+
+        final Tables.Cursor cursor = store.tables().cursor(Table.EXPIRIES);
+        boolean isAtEntry = seek(cursor, heldLowerBound);
+        heldLowerBound = Version.NEVER;
+        for (; isAtEntry; isAtEntry = cursor.next())
+        {
+            lowerBound = cursor.key().getLong(0, ByteOrder.BIG_ENDIAN);
+            if (lowerBound > limit || store.routing().acceptsWrites(userKeyOf(cursor.key())))
+            {
+                heldLowerBound = Math.min(heldLowerBound, lowerBound);
+                if (lowerBound > limit || null == store.locks().oldestAtKey(userKey, true))
+                {
+                    return lowerBound > limit ? Version.NEVER : lowerBound;
+                }
+            }
+        }
+
+        lowerBound = Version.NEVER;
+
+        return Version.NEVER;
     }
 
     /** Returns whether any key has a TTL. */
     public boolean hasTtl()
     {
-        return Version.NEVER != lowerBound && Version.NEVER != next();
+        mayHaveTtl = mayHaveTtl && Version.NEVER != next();
+
+        return mayHaveTtl;
     }
 
-    /** Returns the key whose expiry the preceding call of {@link #next} or {@link #nextUpTo} has returned. */
+    /** Returns the key whose expiry the preceding call of {@link #nextUpTo} has returned. */
     DirectBuffer nextKey()
     {
         return userKeyOf(nextKey.copy(0, store.tables().cursor(Table.EXPIRIES).key()));

@@ -61,6 +61,8 @@ public final class ShardState
     long ttlSetAt;
     long lastTtlStart;
     long lastTtlTimestamp;
+    long lead;
+    long importCount;
     private final Crc32c crc = new Crc32c();
 
     /** Encodes the value of the state entry and returns its length. It has its own checksum, because the digest omits it. */
@@ -72,7 +74,7 @@ public final class ShardState
             new KvStateExtensionEncoder().wrapAndApplyHeader(buffer, LENGTH, new MessageHeaderEncoder())
                 .liveBytes(liveBytes).upgradedAt(upgradedAt).changesAfter(changesAfter).shortenedTo(shortenedTo)
                 .pinCount(pinCount).clockEpoch(clockEpoch).ttlOffset(ttlOffset).ttlPausedAt(ttlPausedAt).ttlSetAt(ttlSetAt)
-                .lastTtlStart(lastTtlStart).lastTtlTimestamp(lastTtlTimestamp);
+                .lastTtlStart(lastTtlStart).lastTtlTimestamp(lastTtlTimestamp).lead(lead).importCount(importCount);
         }
 
         final int length = lengthOf(format);
@@ -160,6 +162,8 @@ public final class ShardState
         ttlSetAt = from.ttlSetAt();
         lastTtlStart = from.lastTtlStart();
         lastTtlTimestamp = from.lastTtlTimestamp();
+        lead = from.lead();
+        importCount = from.importCount();
     }
 
     /** Writes a KvState of {@link #LENGTH} bytes at offset 0. */
@@ -231,6 +235,12 @@ public final class ShardState
     public long clock()
     {
         return clock;
+    }
+
+    /** Returns the clock as it would be if no other shard had raised it. TTLs are measured against this value. */
+    public long ownClock()
+    {
+        return clock - lead;
     }
 
     public long compacted()

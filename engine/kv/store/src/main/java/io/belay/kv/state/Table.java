@@ -21,6 +21,15 @@ public enum Table
     TOMBSTONES(5),
     /** From format 4: maps a pinned timestamp, a session and a pin id to the timestamp at which the pin expires. */
     PINS(6),
+    /** From format 4: maps the id of a transaction that is prepared here to its {@link Intent}. */
+    INTENTS(7),
+    /**
+     * From format 4: maps the id of a transaction that this shard has committed as its primary to the commit timestamp and the
+     * secondaries. An entry is exempt from compaction, because a secondary may still ask for it.
+     */
+    DECISIONS(8),
+    /** From format 4: the entries of {@link ShardRouting}. */
+    ROUTING(9),
     /** A single entry that maps the format version to a KvState, which accounts for the entries of all other tables. */
     STATE(0);
 

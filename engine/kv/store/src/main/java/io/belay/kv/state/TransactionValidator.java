@@ -30,6 +30,7 @@ final class TransactionValidator
     private long remainingKeys;
     private long remainingTombstones;
     private long remainingBytes;
+    private long added;
 
     TransactionValidator(final VersionedStore store, final CommandResult result)
     {
@@ -51,7 +52,7 @@ final class TransactionValidator
         remainingKeys = KEYS_MAX;
         remainingTombstones = Math.max(KEYS_MAX, state.capacity / BYTES_PER_TOMBSTONE_VISIT);
         remainingBytes = replacedBytesMax(state);
-        long added = 0;
+        added = 0;
         int putCount = 0;
         int putLengthMax = 0;
         for (commandOps.rewind(); ResultCode.DONE == result.code && commandOps.next();)
@@ -89,28 +90,33 @@ final class TransactionValidator
             addEvaluator.evaluate(commandOps);
         }
 
-        if (ResultCode.DONE == result.code && added > 0 && 0 != state.capacity && isFull(commandOps, added))
+        if (ResultCode.DONE == result.code && added > 0 && 0 != state.capacity && isFull(commandOps))
         {
             result.refuse(ResultCode.FULL, ScratchBuffer.EMPTY);
         }
     }
 
+    /** Returns an upper bound on the bytes that the last validated command adds. It was found without looking up its keys. */
+    long addedBytesMax()
+    {
+        return added;
+    }
+
     /**
-     * Returns whether there is no space for the command. From format 4 only keys with a value count, and a command that enlarges
-     * none of them is always accepted.
-     *
-     * @param added an upper bound on the bytes that the command adds, which was found without looking up its keys.
+     * Returns whether there is no space for the command. From format 4 only keys with a value count, together with the space that
+     * prepared transactions have reserved, and a command that enlarges no key is always accepted.
      */
-    private boolean isFull(final CommandOps commandOps, final long added)
+    private boolean isFull(final CommandOps commandOps)
     {
         if (!state.isUpgraded())
         {
             return store.isAbove(state.capacity - added);
         }
 
-        final long growth = store.isLiveAbove(state.capacity - added) ? liveGrowth(commandOps) : 0;
+        final long available = state.capacity - store.locks().reservedBytes();
+        final long growth = store.isLiveAbove(available - added) ? liveGrowth(commandOps) : 0;
 
-        return growth > 0 && state.liveBytes + growth > state.capacity;
+        return growth > 0 && state.liveBytes + growth > available;
     }
 
     /** Sums the growth of the keys that the command enlarges. Shrinking is not credited, because a key may occur twice. */
@@ -126,7 +132,7 @@ final class TransactionValidator
             final boolean isPut = keepsTtl || Operation.PUT == kind || Operation.PUT_UNTIL == kind;
             final DirectBuffer version = isPut || isExpire ? store.get(commandOps.key, result.timestamp) : null;
             final boolean isAlive = store.isAlive(version, result.timestamp);
-            if ((isPut || isAlive) && !commandOps.hasPastExpiry(store.ttlClock()))
+            if ((isPut || isAlive) && !commandOps.hasPastExpiry())
             {
                 final int length = isExpire ? version.capacity() : Version.HEAD_LENGTH +
                     (Operation.ADD == kind ? textLength(result.sum(addIndex++)) : commandOps.value.capacity());

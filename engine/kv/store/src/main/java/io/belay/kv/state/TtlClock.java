@@ -34,7 +34,7 @@ public final class TtlClock
     /** Returns the value of the clock at the last applied frame. */
     public long now()
     {
-        return isPaused() ? state.ttlPausedAt : state.clock - state.ttlOffset;
+        return isPaused() ? state.ttlPausedAt : state.ownClock() - state.ttlOffset;
     }
 
     public boolean isPaused()
@@ -75,11 +75,12 @@ public final class TtlClock
     /**
      * Pauses the clock if the next commit timestamp may have jumped. Must be called before the store's clock is advanced.
      *
-     * @param sent a timestamp that is known to have been reached in real time.
+     * @param timestamp the next value of {@link ShardState#ownClock}.
+     * @param sent      a timestamp that is known to have been reached in real time.
      */
     void checkForJump(final long timestamp, final long sent)
     {
-        final long reached = Math.max(state.clock, Math.min(sent, timestamp));
+        final long reached = Math.max(state.ownClock(), Math.min(sent, timestamp));
         if (!isPaused() && (isNewEpoch() || timestamp - reached > JUMP_MIN) && expiryIndex.hasTtl())
         {
             state.ttlPausedAt = reached - state.ttlOffset;
@@ -88,8 +89,12 @@ public final class TtlClock
         state.clockEpoch = state.epoch;
     }
 
-    /** Applies a KvTime frame. Must be called before the store's clock is advanced to the frame's timestamp. */
-    void set(final KvTimeDecoder frame, final long timestamp)
+    /**
+     * Applies a KvTime frame. Must be called before the store's clock is advanced to the frame's commit timestamp.
+     *
+     * @param timestamp the next value of {@link ShardState#ownClock}.
+     */
+    void set(final KvTimeDecoder frame, final long timestamp, final long commitTimestamp)
     {
         // A TTL that the sender has not seen may have begun just now, so none of it may be used up. If the sender has not seen
         // the last KvTime either, such a TTL may have begun at a lower value than the newest one.
@@ -102,17 +107,23 @@ public final class TtlClock
         // A replica that starts derives its estimate from the offset, so an outdated frame must not lower that.
         state.ttlOffset = !isStalled ? timestamp - value :
             Math.max(frame.wallClock() - claimed, isOvertaken ? state.ttlOffset : Long.MIN_VALUE);
-        state.ttlSetAt = timestamp;
+        state.ttlSetAt = commitTimestamp;
         state.clockEpoch = state.epoch;
     }
 
-    /** Starts a TTL in the current command, and returns its expiry. */
-    long startTtl(final long ttlMs)
+    /** Starts a TTL, given as a difference of timestamps, in the current command, and returns its expiry. */
+    long startTtl(final long span)
     {
         state.lastTtlStart = isPaused() ? now() + PAUSED_MARGIN : now();
         state.lastTtlTimestamp = state.clock;
 
-        return state.lastTtlStart + Hlc.of(ttlMs, 0);
+        return state.lastTtlStart + span;
+    }
+
+    /** Returns the value of the clock as a wall-clock timestamp. */
+    long nowAsTimestamp()
+    {
+        return now() + state.ttlOffset;
     }
 
     /** Converts a wall-clock timestamp to a value of this clock. */

@@ -76,7 +76,7 @@ final class VersionHistory
         final long timestamp = Version.timestamp(next);
         if (null == replaced)
         {
-            putRun(next, timestamp, 1, 0);
+            beginRun(next);
             if (store.state().isUpgraded())
             {
                 store.insert(Table.HISTORY, historyKey.timestampedKey(timestamp, key), ScratchBuffer.EMPTY);
@@ -111,6 +111,12 @@ final class VersionHistory
             store.insert(Table.HISTORY, historyKey.timestampedKey(timestamp, key), replaced);
             store.state().oldVersions++;
         }
+    }
+
+    /** Marks a version as the first one of its key that this shard knows. */
+    static void beginRun(final MutableDirectBuffer version)
+    {
+        putRun(version, Version.timestamp(version), 1, 0);
     }
 
     private static void putRun(final MutableDirectBuffer version, final long start, final int height, final int heightBefore)

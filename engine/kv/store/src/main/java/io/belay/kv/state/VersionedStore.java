@@ -20,6 +20,8 @@ public final class VersionedStore
     private final VersionHistory versionHistory;
     private final ExpiryIndex expiryIndex;
     private final TtlClock ttlClock;
+    private final ShardRouting routing;
+    private final LockTable locks;
     private final Crc32c crc = new Crc32c();
     private final PutBuffer putBuffer = new PutBuffer(this::write);
     private final ScratchBuffer key = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
@@ -48,6 +50,18 @@ public final class VersionedStore
         versionHistory = new VersionHistory(this);
         expiryIndex = new ExpiryIndex(this);
         ttlClock = new TtlClock(state, expiryIndex);
+        routing = new ShardRouting(this);
+        locks = new LockTable(this);
+    }
+
+    public ShardRouting routing()
+    {
+        return routing;
+    }
+
+    public LockTable locks()
+    {
+        return locks;
     }
 
     public TtlClock ttlClock()
@@ -203,13 +217,21 @@ public final class VersionedStore
         putBuffer.add(userKey, value, timestamp, expiry);
     }
 
-    private void write(final DirectBuffer userKey, final DirectBuffer value, final long timestamp, final long expiry)
+    /** Fills {@link #newVersion}, except for its run and its hash. */
+    private DirectBuffer encode(final DirectBuffer tableKey, final DirectBuffer value, final long timestamp, final long expiry)
     {
         newVersion.buffer.putLong(0, timestamp, LITTLE_ENDIAN);
         newVersion.buffer.putLong(Long.BYTES, expiry, LITTLE_ENDIAN);
         final DirectBuffer version = newVersion.copy(Version.HEAD_LENGTH, value);
-        final DirectBuffer tableKey = key.copy(0, userKey);
         newVersion.buffer.putInt(Version.CHECKSUM_OFFSET, checksum(tableKey, version), LITTLE_ENDIAN);
+
+        return version;
+    }
+
+    private void write(final DirectBuffer userKey, final DirectBuffer value, final long timestamp, final long expiry)
+    {
+        final DirectBuffer tableKey = key.copy(0, userKey);
+        final DirectBuffer version = encode(tableKey, value, timestamp, expiry);
         final DirectBuffer current = tables.get(Table.CURRENT, tableKey);
         final DirectBuffer replaced = null == current ? null : oldVersion.copy(0, current);
         if (null != replaced)
@@ -219,11 +241,40 @@ public final class VersionedStore
         }
 
         versionHistory.replace(tableKey, replaced, newVersion.buffer);
+        insertNewest(tableKey, version);
+    }
+
+    private void insertNewest(final DirectBuffer tableKey, final DirectBuffer version)
+    {
         Version.putHash(newVersion.buffer);
         insert(Table.CURRENT, tableKey, version);
         state.keys += Version.isTombstone(version) ? 0 : 1;
         state.liveBytes += liveCost(tableKey, version);
         expiryIndex.add(tableKey, version);
+    }
+
+    /** Stores a version that another shard has written. The history and the watches of this shard do not see that. */
+    void importVersion(final DirectBuffer userKey, final DirectBuffer value, final long timestamp, final long expiry)
+    {
+        flush();
+        final DirectBuffer version = encode(key.copy(0, userKey), value, timestamp, expiry);
+        erase(userKey);
+        VersionHistory.beginRun(newVersion.buffer);
+        expiryIndex.onPut(timestamp, expiry);
+        insertNewest(key.copy(0, userKey), version);
+    }
+
+    /** Removes a key's newest version without a trace. Only for ranges that the shard does not hold. */
+    void erase(final DirectBuffer userKey)
+    {
+        flush();
+        final DirectBuffer tableKey = key.copy(0, userKey);
+        final DirectBuffer current = Version.checked(tables.get(Table.CURRENT, tableKey));
+        if (null != current)
+        {
+            unaccount(tableKey, oldVersion.copy(0, current));
+            tables.delete(Table.CURRENT, tableKey);
+        }
     }
 
     /** Returns what a key's newest version contributes to the live bytes. */
@@ -307,6 +358,48 @@ public final class VersionedStore
     {
         state.count(1, table, tableKey, value);
         tables.put(table, tableKey, value);
+    }
+
+    /** Sets an entry of a table other than those of the versions. The key and the value may be on the heap. */
+    void replace(final Table table, final DirectBuffer tableKey, final DirectBuffer value)
+    {
+        flush();
+        removeIfPresent(table, tableKey);
+        insert(table, key.copy(0, tableKey), newVersion.copy(0, value));
+    }
+
+    /** Returns whether there was such an entry. The key may be on the heap. */
+    boolean removeIfPresent(final Table table, final DirectBuffer tableKey)
+    {
+        final DirectBuffer value = find(table, tableKey);
+        if (null != value)
+        {
+            remove(table, key.copy(0, tableKey), value);
+        }
+
+        return null != value;
+    }
+
+    /** Returns the value of an entry, or null. The key may be on the heap. */
+    DirectBuffer find(final Table table, final DirectBuffer tableKey)
+    {
+        return tables.get(table, key.copy(0, tableKey));
+    }
+
+    /** Visits the entries of {@link Table#DECISIONS} from an id on, which may be empty. */
+    public void scanDecisions(final DirectBuffer from, final Visitor visitor)
+    {
+        final Tables.Cursor cursor = tables.cursor(Table.DECISIONS);
+        boolean isAtEntry = 0 == from.capacity() ? cursor.first() : cursor.seek(key.copy(0, from));
+        while (isAtEntry)
+        {
+            isAtEntry = visitor.onKey(cursor.key(), cursor.value()) && cursor.next();
+        }
+    }
+
+    public boolean hasDecisions()
+    {
+        return routing.isSharded() && tables.cursor(Table.DECISIONS).first();
     }
 
     void remove(final Table table, final DirectBuffer tableKey, final DirectBuffer value)

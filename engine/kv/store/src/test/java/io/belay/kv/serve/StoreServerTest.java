@@ -16,6 +16,7 @@ import io.belay.sbe.kv.KvHelloEncoder;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.KvReadEncoder;
 import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvShardInfoEncoder;
 import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.KvStatusDecoder;
 import io.belay.sbe.kv.KvStatusEncoder;
@@ -80,7 +81,13 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Override
-    public void describe(final KvStatusEncoder status)
+    public boolean describe(final KvShardInfoEncoder info)
+    {
+        return false;
+    }
+
+    @Override
+    public void describe(final KvStatusEncoder status, final String problem)
     {
         status.conflicts(0).snapshotTxid(0).owner(BooleanType.F).node("alpha").market("stock").trouble("").nodes("");
     }

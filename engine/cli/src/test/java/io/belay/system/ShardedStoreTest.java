@@ -1,0 +1,164 @@
+package io.belay.system;
+
+import static io.belay.system.KvSite.STORE;
+import static io.belay.system.KvSite.TIMEOUT_NS;
+import static io.belay.system.KvSite.assertFails;
+import static io.belay.system.KvSite.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.kv.Answer;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.KeyOwner;
+import io.belay.kv.Range;
+import io.belay.kv.Result;
+import io.belay.kv.ShardPlan;
+import io.belay.kv.ShardPlanner;
+import io.belay.kv.Watch;
+import io.belay.node.Cluster;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** One store on three markets, from its first split until it is merged again, with real nodes and replicas. */
+@Timeout(value = 180, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ShardedStoreTest
+{
+    @TempDir
+    private Path directory;
+    private KvSite kv;
+    private BelayStore store;
+
+    @BeforeEach
+    void start()
+    {
+        kv = new KvSite(directory, STORE).withSpareMarkets("second", "third").start();
+        store = kv.connect(STORE);
+    }
+
+    @AfterEach
+    void stop()
+    {
+        kv.close();
+    }
+
+    private void change(final Function<ShardPlanner, ShardPlan> plan)
+    {
+        store.shards().execute(plan.apply(store.shards().planner()), (map) -> { });
+    }
+
+    private static List<String> text(final List<?> items)
+    {
+        return items.stream().map(Object::toString).toList();
+    }
+
+    @Test
+    void shouldServeEveryOperationAcrossShardsToClientsThatDoNotKnowOfTheSplit()
+    {
+        final long before = store.commit(new Batch().put("a", "1").put("m", "2").put("x", "3")).timestamp();
+        store.put(bytes("y"), new byte[300_000], Duration.ofHours(1));
+        final BelayStore reader = kv.connect(STORE);
+        final BelayStore writer = kv.connect(STORE);
+        final Watch watch = kv.connect(STORE).watch(Range.all().keysOnly());
+        change((planner) -> planner.split(bytes("t"), null));
+        change((planner) -> planner.split(bytes("g"), null));
+        assertEquals(List.of(STORE, "third", "second"), store.shards().map().shards());
+
+        final Answer answer = writer.commit(new Batch().add(bytes("x"), 10).add(bytes("a"), 10).delete(bytes("m")).put("n", "4"));
+
+        assertEquals(List.of(13L, 11L, 4L), List.of(answer.sum(0), answer.sum(1), answer.count()));
+        assertEquals(List.of("a=11", "n=4", "x=13"), text(reader.scan(Range.of("", "y"))));
+        assertEquals(List.of("x=13", "n=4", "a=11"), text(reader.reverseScan(Range.of("", "y"))));
+        assertEquals(List.of("a=1", "m=2", "x=3"), text(reader.at(before).scan(Range.all())));
+        assertEquals(300_000, reader.get("y").value().length);
+        assertTrue(reader.get("y").expiry() > answer.timestamp());
+        assertEquals(new KeyOwner("second", Cluster.ALPHA), reader.ownerOf(bytes("x")));
+        assertEquals(List.of("PUT a=", "DELETE m", "PUT n=", "PUT x="), text(KvSite.take(watch, 4)));
+        store.transaction((transaction) -> transaction.put("b", transaction.get("x").text() + transaction.get("n").text()));
+        assertEquals("13411", store.compute((transaction) -> transaction.get("b").text() + transaction.get("a").text()));
+        assertEquals(List.of("PUT b="), text(watch.poll(TIMEOUT_NS)));
+
+        change((planner) -> planner.merge(bytes("g")));
+        change((planner) -> planner.merge(bytes("t")));
+
+        assertEquals(List.of(STORE), store.shards().map().shards());
+        assertEquals(5, writer.deletePrefix(new byte[0], null));
+        assertEquals(5, KvSite.take(watch, 5).size());
+    }
+
+    @Test
+    void shouldRejectKeysOfUnknownPartitions()
+    {
+        store.put("orders/old", "1");
+        assertFails(Result.CONFLICT, "'orders/old'", () -> change((planner) -> planner.addRule("orders/", '/')));
+        store.delete("orders/old");
+        change((planner) -> planner.addRule("orders/", '/'));
+        change((planner) -> planner.assignPartition("orders/", "BTC", "second"));
+
+        assertFails(Result.UNROUTABLE, "'orders/ETH/1'", () -> store.put("orders/ETH/1", "1"));
+        assertFails(Result.UNROUTABLE, "'orders/BTC'", () -> store.get("orders/BTC"));
+        store.commit(new Batch().put("orders/BTC/1", "1").put("z", "2"));
+        assertEquals("second", store.ownerOf(bytes("orders/BTC/1")).shard());
+        assertEquals(List.of("orders/BTC/1=1", "z=2"), text(store.scan(Range.all())));
+    }
+
+    @Test
+    void shouldKeepTheTotalAndTheOrderOfWritesWhileRangesMove() throws Exception
+    {
+        final List<String> accounts = List.of("a", "h", "p", "w");
+        accounts.forEach((account) -> store.put(account, "100"));
+        final AtomicBoolean isDone = new AtomicBoolean();
+        final List<Long> sums = new ArrayList<>();
+        final BelayStore counter = kv.connect(kv.context(STORE).answerHandler((answer) -> sums.add(answer.sum())));
+        final BelayStore bank = kv.connect(STORE);
+        final BelayStore auditor = kv.connect(STORE);
+        final Random random = new Random(1);
+        final List<CompletableFuture<Void>> clients = Stream.<Runnable>of(
+            () -> KvSite.submit(counter, () -> counter.submit(new Batch().add(bytes("zz"), 1))),
+            () -> bank.transaction((transaction) -> List.of(-1, 1).forEach((amount) ->
+            {
+                final String account = accounts.get(random.nextInt(accounts.size()));
+                transaction.put(account, Long.toString(Long.parseLong(transaction.get(account).text()) + amount));
+            })),
+            () -> assertEquals(400,
+                auditor.scan(Range.of("", "z")).stream().mapToLong((item) -> Long.parseLong(item.text())).sum()))
+            .map((step) -> CompletableFuture.runAsync(() -> repeat(step, isDone), (task) -> new Thread(task).start())).toList();
+
+        change((planner) -> planner.split(bytes("t"), null));
+        change((planner) -> planner.split(bytes("g"), null));
+        change((planner) -> planner.drain("second", "third"));
+        change((planner) -> planner.split(bytes("p"), STORE));
+        isDone.set(true);
+
+        clients.forEach(CompletableFuture::join);
+        KvSite.awaitResponses(counter);
+        assertEquals(LongStream.rangeClosed(1, sums.size()).boxed().toList(), sums);
+        Await.until("no lock is left",
+            () -> Stream.of(STORE, "third").allMatch((shard) -> store.shards().locks(shard).isEmpty()));
+    }
+
+    private static void repeat(final Runnable step, final AtomicBoolean isDone)
+    {
+        do
+        {
+            step.run();
+        }
+        while (!isDone.get());
+    }
+}

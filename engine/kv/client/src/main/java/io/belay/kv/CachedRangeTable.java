@@ -1,0 +1,86 @@
+package io.belay.kv;
+
+import io.belay.kv.wire.RangeTable;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** A client's copy of one shard's range table, which it fetches when that shard has refused a key. */
+final class CachedRangeTable
+{
+    private static final long BACKOFF_NS_MIN = TimeUnit.MICROSECONDS.toNanos(250);
+    private static final long BACKOFF_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final ShardConnection shard;
+    private final ShardRouter router;
+    private final Set<Runnable> waiters = new LinkedHashSet<>();
+    private RangeTable table;
+    private Inspection request;
+    private boolean isRefreshing;
+    private long receivedNs;
+    /** Grows while the table does not change, as between the RELEASE and the ACQUIRE of a range. */
+    private long backoffNs;
+
+    CachedRangeTable(final ShardConnection shard, final ShardRouter router)
+    {
+        this.shard = shard;
+        this.router = router;
+    }
+
+    /** Returns the table, or null if it was never fetched. */
+    RangeTable table()
+    {
+        return table;
+    }
+
+    /** @param waiter runs within the duty cycle once the routes reflect the new table; may be null. */
+    void refresh(final Runnable waiter)
+    {
+        isRefreshing = true;
+        if (null != waiter)
+        {
+            waiters.add(waiter);
+        }
+    }
+
+    boolean isRefreshing()
+    {
+        return isRefreshing;
+    }
+
+    /** Takes a table that has arrived, and runs the waiters. */
+    void receive(final long nowNs)
+    {
+        if (null == request || !request.isDone())
+        {
+            return;
+        }
+
+        final RangeTable received = RangeTable.decode(request.record());
+        final boolean isNew = null != received && !received.equals(table);
+        backoffNs = isNew ? 0 : Math.min(BACKOFF_NS_MAX, Math.max(BACKOFF_NS_MIN, 2 * backoffNs));
+        receivedNs = nowNs;
+        request = null;
+        if (null != received)
+        {
+            table = received;
+            isRefreshing = false;
+            router.onTable(shard, received, isNew);
+            final List<Runnable> due = List.copyOf(waiters);
+            waiters.clear();
+            due.forEach(Runnable::run);
+        }
+    }
+
+    void doWork(final long nowNs)
+    {
+        if (isRefreshing && null == request && (0 == backoffNs || nowNs - receivedNs >= backoffNs))
+        {
+            request = new Inspection(shard, ReadSubject.RANGES, ReadMode.APPLIED);
+        }
+    }
+}

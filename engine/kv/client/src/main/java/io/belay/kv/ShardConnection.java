@@ -1,0 +1,163 @@
+package io.belay.kv;
+
+import io.belay.kv.wire.ShardLog;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAnswerDecoder;
+import io.belay.sbe.kv.KvRefusalDecoder;
+import io.belay.sbe.kv.KvResultDecoder;
+import io.belay.sbe.kv.ResultCode;
+import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+/** A client's replicas, commands and reads for one shard. It reads no clock and never waits. */
+final class ShardConnection implements ReplicaSelector.Listener
+{
+    /** A watch may wait for hours, so it checks less often than other calls whether its replica is still the right one. */
+    private static final long WATCH_PROBE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** {@link StoreFormat#FIRST_SHARD} or a market. */
+    final String name;
+    final ReplicaSelector replicas;
+    final ShardLog log;
+    final PendingCommands pendingCommands;
+    final ReadRequests readRequests;
+    final CachedRangeTable ranges;
+    int watchCount;
+    private final ShardRouter router;
+    private boolean hasLogOpened;
+
+    ShardConnection(
+        final String name, final ShardRouter router, final ReplicaSelector replicas, final ShardLog log, final long timeoutNs)
+    {
+        this.name = name;
+        this.router = router;
+        this.replicas = replicas;
+        this.log = log;
+        pendingCommands = new PendingCommands(log, replicas.session, timeoutNs, (answer) -> { });
+        readRequests = new ReadRequests(replicas);
+        ranges = new CachedRangeTable(this, router);
+    }
+
+    /** Returns the shard's market. For the first shard, a replica must have responded. */
+    String market()
+    {
+        return name.isEmpty() ? replicas.lastStatus().market() : name;
+    }
+
+    /** Returns whether the shard has anything to send or to receive. */
+    boolean isBusy(final long nowNs)
+    {
+        return !pendingCommands.isEmpty() || !readRequests.isEmpty() || ranges.isRefreshing() || replicas.isAwaitingStatus(nowNs);
+    }
+
+    /** The first half of a duty cycle. Returns the number of messages received from replicas. */
+    int receive(final long nowNs)
+    {
+        pendingCommands.pollOutcomes();
+        final int count = replicas.poll(this, nowNs);
+        pendingCommands.update(replicas.isUpgraded(), replicas.presentTimestamp());
+        if (pendingCommands.isStartNeeded() && replicas.isFresh(nowNs))
+        {
+            pendingCommands.provideStart(replicas.highestTimestamp());
+        }
+
+        pendingCommands.doWork(nowNs);
+
+        return count;
+    }
+
+    /** The second half of a duty cycle, which sends what the responses of all shards have caused. */
+    void send(final long nowNs)
+    {
+        pendingCommands.send();
+        ranges.doWork(nowNs);
+        readRequests.doWork(nowNs);
+        if (pendingCommands.isStartNeeded() || pendingCommands.waitedNs(nowNs) >= ReplicaSelector.PROBE_NS ||
+            readRequests.takeHasRepeated() || (null == replicas.selected() && !readRequests.isEmpty()))
+        {
+            replicas.probeIfDue(nowNs);
+        }
+        else if (watchCount > 0)
+        {
+            replicas.probeIfDue(nowNs, WATCH_PROBE_NS);
+        }
+
+        replicas.sendHellos();
+    }
+
+    /** Returns whether a command can be sent now and would get a recent start timestamp. */
+    boolean isWritable(final long nowNs)
+    {
+        final boolean isWritable = replicas.isFresh(nowNs) && log.open();
+        hasLogOpened |= isWritable;
+
+        return isWritable && !pendingCommands.isFull();
+    }
+
+    /** Like {@link #isWritable}, and otherwise asks the replicas for their status. */
+    boolean connect(final long nowNs)
+    {
+        final boolean isWritable = isWritable(nowNs);
+        if (!isWritable)
+        {
+            replicas.probeIfDue(nowNs);
+        }
+
+        return isWritable;
+    }
+
+    /** Returns whether the shard has ever been {@linkplain #isWritable writable}. From then on it can queue commands. */
+    boolean hasLogOpened()
+    {
+        return hasLogOpened;
+    }
+
+    /** Returns the result for a request that has timed out before it could be served. */
+    Result unavailability()
+    {
+        return null == replicas.selected() ? Result.NO_STORE : Result.NO_OWNER;
+    }
+
+    @Override
+    public void onAnswer(final KvAnswerDecoder answer, final long nowNs)
+    {
+        pendingCommands.onAnswer(answer, nowNs);
+    }
+
+    @Override
+    public void onResult(final KvResultDecoder result, final long nowNs)
+    {
+        pendingCommands.onResult(result, nowNs);
+    }
+
+    @Override
+    public void onPage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        readRequests.onPage(buffer, offset, length);
+    }
+
+    @Override
+    public void onRefusal(final KvRefusalDecoder refusal)
+    {
+        final byte[] key = new byte[refusal.keyLength()];
+        refusal.getKey(key, 0, key.length);
+        final StoreLock lock = ResultCode.LOCKED != refusal.code() ? null :
+            new StoreLock(null, market(), router.marketOf(refusal.primary()), key, refusal.ageMs(), 1);
+        if (BooleanType.T == refusal.read())
+        {
+            readRequests.onRefusal(refusal.ticket(), refusal.code(), lock);
+        }
+        else
+        {
+            pendingCommands.onLock(refusal.ticket(), lock);
+        }
+    }
+
+    @Override
+    public void onApplied(final long txid)
+    {
+        pendingCommands.onApplied(txid);
+    }
+}

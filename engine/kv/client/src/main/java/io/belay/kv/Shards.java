@@ -1,0 +1,266 @@
+package io.belay.kv;
+
+import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
+import io.belay.wire.MarketId;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Inspects and changes the shards of a store. Obtain it from {@link BelayStore#shards}. A shard is named by its market.
+ * <pre>{@code
+ * Shards shards = store.shards();
+ * ShardPlan plan = shards.planner().split("limit/m".getBytes(UTF_8), null);
+ * shards.execute(plan, (map) -> System.out.println(map.copiedKeys() + " keys copied"));
+ * }</pre>
+ * <p>
+ * All methods block, and throw {@link StoreException} if the shards that they need do not respond within
+ * {@link BelayStore.Context#timeoutNs}. Thread-safe.
+ */
+public final class Shards
+{
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Connection connection;
+
+    Shards(final Connection connection)
+    {
+        this.connection = connection;
+    }
+
+    /**
+     * Reads the current shard map.
+     *
+     * @return the map. For a store that was never split it has one range.
+     */
+    public ShardMap map()
+    {
+        return connection.withLock(() -> !isUpgraded() ? ShardMap.original(connection.first.market()) :
+            ShardQueries.map(connection, ReadMode.CURRENT));
+    }
+
+    private boolean isUpgraded()
+    {
+        if (!connection.isUpgraded())
+        {
+            new ReplicaSurvey(connection, connection.first).status();
+        }
+
+        return connection.isUpgraded();
+    }
+
+    /**
+     * Asks the store's process at each node which markets the store has.
+     *
+     * @return a new map from the name of each node that has responded to its {@code belay.kv.NAME.markets}.
+     */
+    public Map<String, List<String>> marketsByNode()
+    {
+        return connection.withLock(() ->
+        {
+            final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
+            survey.status();
+
+            return survey.marketsByNode();
+        });
+    }
+
+    /**
+     * Requests the status, gauges and counters of the replicas of one shard. Nodes that do not store the shard are left out.
+     *
+     * @param shard the market of the shard.
+     * @return a new map like that of {@link BelayStore#statistics}; empty for a market that was never used.
+     * @throws IllegalArgumentException if the name is not valid for a market.
+     */
+    public Map<String, ReplicaStatistics> statistics(final String shard)
+    {
+        return connection.withLock(() -> new ReplicaSurvey(connection, connectionOf(shard)).statistics());
+    }
+
+    private ShardConnection connectionOf(final String market)
+    {
+        if (!MarketId.isName(market))
+        {
+            throw new IllegalArgumentException("'" + market + "' is not a valid market name");
+        }
+
+        return connection.router.shard(connection.router.nameOf(market));
+    }
+
+    /**
+     * Lists the transactions that hold locks in one shard, as far as its replica has applied the log.
+     *
+     * @param shard the market of the shard.
+     * @return one entry for each transaction, the oldest first.
+     * @throws IllegalArgumentException if the name is not valid for a market.
+     */
+    public List<StoreLock> locks(final String shard)
+    {
+        return connection.withLock(() -> !isUpgraded() ? List.<StoreLock>of() : LockResolution.locksIn(connection.router, shard,
+            ShardQueries.inspect(connection, connectionOf(shard), ReadSubject.LOCKS, ReadMode.APPLIED)));
+    }
+
+    /**
+     * Finishes the transaction of a lock now, as the lock resolver does after a second: aborts it unless it has committed, and
+     * releases its locks in the lock's shard. This is always safe.
+     *
+     * @param lock a lock from {@link #locks}.
+     * @return a response whose result is {@link Result#DONE}, with the commit timestamp, if the transaction has committed, and
+     *         {@link Result#ABORTED} if it never will.
+     * @throws IllegalArgumentException if the lock is not from that method.
+     */
+    public Answer resolve(final StoreLock lock)
+    {
+        if (null == lock.id)
+        {
+            throw new IllegalArgumentException("only a lock that was listed can be resolved");
+        }
+
+        return connection.withLock(() ->
+        {
+            final LockResolution resolution = new LockResolution(connection.router, lock);
+            if (!connection.await(resolution::poll, connection.timeoutNs()) || null == resolution.outcome())
+            {
+                throw connection.failures.notWritable(resolution.awaitedShard());
+            }
+
+            return resolution.outcome();
+        });
+    }
+
+    /**
+     * Reads what is needed to plan a change: the map, the markets and the connected clients. Needs format 4.
+     *
+     * @return a planner for the current map.
+     * @throws StoreException with {@link Result#CONFLICT} if another change is in progress, or the nodes list different markets.
+     */
+    public ShardPlanner planner()
+    {
+        return connection.withLock(() ->
+        {
+            connection.requireUpgraded("changing the shards");
+            final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
+            final long releasedClients = survey.statistics().values().stream().filter(Objects::nonNull)
+                .mapToLong((replica) -> replica.get(Statistic.RELEASED_CLIENTS).orElse(0)).max().orElse(0);
+            final Map<String, List<String>> markets = survey.marketsByNode();
+            if (markets.values().stream().distinct().count() != 1)
+            {
+                throw markets.isEmpty() ? connection.failures.noStore(connection.first) : new StoreException(Result.CONFLICT,
+                    "nothing was changed, because belay.kv." + connection.store() + ".markets differs between the nodes: " +
+                    markets + ". Give all nodes the same list, and restart 'belay kv serve' where it has changed");
+            }
+
+            return new ShardPlanner(connection, requireIdle(map()), markets.values().iterator().next(), releasedClients);
+        });
+    }
+
+    private static ShardMap requireIdle(final ShardMap map)
+    {
+        if (map.isChanging())
+        {
+            throw new StoreException(Result.CONFLICT, "nothing was changed, because " + (map.pendingMoves().isEmpty() ?
+                "the partition rules are being changed" : "the store is moving " + map.pendingMoves().get(0)) +
+                ". Only one change runs at a time: wait until 'belay kv shards' no longer shows it");
+        }
+
+        return map;
+    }
+
+    /**
+     * Carries out a plan, and blocks until it has ended. The store's own processes do the work, so it goes on if this client
+     * exits. Reads and writes continue, except that the writes to a range pause briefly when it changes hands.
+     *
+     * @param plan     the plan.
+     * @param progress receives each new version of the map meanwhile, on the calling thread.
+     * @return the map afterwards.
+     * @throws StoreException with {@link Result#CONFLICT} if the map has changed since the plan was made, or clients of version
+     *         0.2 were connected and the plan is not {@linkplain ShardPlan#confirmed confirmed}; with {@link Result#UNKNOWN} if
+     *         the plan has made no progress within the timeout and may still complete; or with the cause for which a move was
+     *         cancelled, such as {@link Result#FULL}. Earlier moves of the plan stay in effect.
+     */
+    public ShardMap execute(final ShardPlan plan, final Consumer<ShardMap> progress)
+    {
+        if (plan.releasedClients() > 0 && plan.isFirstChange() && !plan.isConfirmed)
+        {
+            throw new StoreException(Result.CONFLICT, "nothing was changed, because " + plan.releasedClients() + " clients of " +
+                "version 0.2 are connected, which cannot use a sharded store. Upgrade them, or confirm the change");
+        }
+
+        final ShardMap current = requireIdle(map());
+        if (!current.shardsByRange.equals(plan.basis.shardsByRange) || !current.rules().equals(plan.basis.rules()))
+        {
+            throw new StoreException(Result.CONFLICT, "nothing was changed, because the shards have changed since the plan was " +
+                "made. Make it again");
+        }
+
+        final long requestId = connection.session() + current.version();
+        final ShardMap request =
+            current.with(new ShardOperation(requestId, plan.moves(), plan.ruleChange, ShardOperation.Progress.NONE));
+        final Answer answer =
+            connection.call(connection.first, (commands) -> commands.addFrame(ControlFrames.replaceMap(request)));
+        if (!answer.isDone() && Result.CONFLICT != answer.result())
+        {
+            throw connection.toException(answer);
+        }
+
+        return awaitOutcome(requestId, progress);
+    }
+
+    /** A CONFLICT may be the response to a repeated append, so only the map shows whether the request was accepted. */
+    private ShardMap awaitOutcome(final long requestId, final Consumer<ShardMap> progress)
+    {
+        long version = 0;
+        long changedNs = connection.nanoTime();
+        while (true)
+        {
+            final ShardMap map = readWhileWaiting();
+            final ShardOperation.Outcome outcome =
+                map.outcomes.stream().filter((each) -> requestId == each.requestId()).findFirst().orElse(null);
+            if (null != outcome && Result.DONE == outcome.result())
+            {
+                return map;
+            }
+
+            if (null != outcome || !map.isChanging() || requestId != map.operation.requestId())
+            {
+                throw null != outcome ? new StoreException(outcome.result(), outcome.message()) : new StoreException(
+                    Result.CONFLICT, "nothing was changed, because another change of the shards was requested at the same time");
+            }
+
+            if (version != map.version())
+            {
+                version = map.version();
+                changedNs = connection.nanoTime();
+                progress.accept(map);
+            }
+            else if (connection.nanoTime() - changedNs >= connection.timeoutNs())
+            {
+                throw inDoubt("it has made no progress" + FailureMessages.within(connection.timeoutNs()), null);
+            }
+
+            connection.sleep(POLL_NS);
+        }
+    }
+
+    private ShardMap readWhileWaiting()
+    {
+        try
+        {
+            return connection.withLock(() -> ShardQueries.map(connection, ReadMode.APPLIED));
+        }
+        catch (final StoreException ex)
+        {
+            throw inDoubt(ex.getMessage(), ex);
+        }
+    }
+
+    private static StoreException inDoubt(final String reason, final Throwable cause)
+    {
+        return new StoreException(Result.UNKNOWN, "the change of the shards has not ended: " + reason + ". It completes or is " +
+            "cancelled automatically once its shards are available: check 'belay kv shards'", null, cause);
+    }
+}

@@ -1,0 +1,83 @@
+package io.belay.kv.wire;
+
+import static io.belay.kv.wire.StoreFormat.FIRST_SHARD;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/**
+ * What a shard records about one range of keys.
+ *
+ * @param status      whether the shard has the range.
+ * @param transfer    the transfer that has last changed the status, or 0.
+ * @param since       the shard has served the timestamps after this one; 0 if it has had the range from the beginning.
+ * @param predecessor the shard that serves the timestamps up to {@code since}.
+ * @param until       the timestamp at which the shard has released the range, or 0.
+ * @param successor   the shard to ask for a range that this one does not hold.
+ * @param lostUpTo    the shard has deleted its history of the range up to this timestamp.
+ */
+public record Holding(Status status, long transfer, long since, String predecessor, long until, String successor, long lostUpTo)
+{
+    /** All keys of a store that was never sharded. */
+    public static final Holding ORIGINAL = new Holding(Status.HELD, 0, 0, FIRST_SHARD, 0, FIRST_SHARD, 0);
+    /** All keys of a new shard. The first shard knows a successor for every key. */
+    public static final Holding NONE = ORIGINAL.with(Status.ELSEWHERE, 0);
+
+    /** The life cycle of a range in a shard. The order is that of the file format. */
+    public enum Status
+    {
+        /** The shard has no keys of the range. */
+        ELSEWHERE,
+        /** The keys are being copied to this shard. */
+        INCOMING,
+        /** The shard serves the range. */
+        HELD,
+        /** The shard serves reads, but writes wait for the end of a transfer. */
+        FENCED,
+        /** The range has moved away. The shard keeps its keys for reads and watches of the past. */
+        RELEASED,
+        /** The keys are being deleted. */
+        PURGING
+    }
+
+    /** Returns whether the shard has the current values of the range. */
+    public boolean isHeld()
+    {
+        return Status.HELD == status || Status.FENCED == status;
+    }
+
+    /** Returns whether the shard has the values that the range had at a timestamp. */
+    public boolean serves(final long timestamp)
+    {
+        return timestamp > Math.max(since, lostUpTo) && (isHeld() || (Status.RELEASED == status && timestamp <= until));
+    }
+
+    /** Returns whether a read at a timestamp belongs to the predecessor. */
+    public boolean isBeforeAcquisition(final long timestamp)
+    {
+        return timestamp > lostUpTo && timestamp <= since;
+    }
+
+    public Holding with(final Status newStatus, final long newTransfer)
+    {
+        return new Holding(newStatus, newTransfer, since, predecessor, until, successor, lostUpTo);
+    }
+
+    void write(final DataOutput out) throws IOException
+    {
+        Records.writeConstant(status, out, Status.values());
+        out.writeLong(transfer);
+        out.writeLong(since);
+        Records.writeText(predecessor, out);
+        out.writeLong(until);
+        Records.writeText(successor, out);
+        out.writeLong(lostUpTo);
+    }
+
+    static Holding read(final DataInput in) throws IOException
+    {
+        return new Holding(Records.readConstant(in, Status.values()), in.readLong(), in.readLong(), Records.readShard(in),
+            in.readLong(), Records.readShard(in), in.readLong());
+    }
+}

@@ -1,0 +1,36 @@
+package io.belay.kv.wire;
+
+/**
+ * A shard's own record of the ranges that it holds. It is the authority; the shard map and the clients' caches only follow it.
+ *
+ * @param version      grows with each change; 0 for a shard that has never taken part in a transfer.
+ * @param lastTransfer the highest transfer that has begun or was cancelled here. Steps of earlier transfers are rejected.
+ * @param holdings     the state of each range.
+ */
+public record RangeTable(long version, long lastTransfer, RangeMap<Holding> holdings)
+{
+    /** The table of a store that was never sharded. */
+    public static final RangeTable ORIGINAL = new RangeTable(0, 0, RangeMap.of(Holding.ORIGINAL));
+
+    /** Returns whether the shard holds all keys, with all of their history. */
+    public boolean isOriginal()
+    {
+        return 1 == holdings.size() && Holding.ORIGINAL.equals(holdings.value(0));
+    }
+
+    public byte[] encode()
+    {
+        return Records.encode(this, (table, out) ->
+        {
+            out.writeLong(version);
+            out.writeLong(lastTransfer);
+            holdings.write(out, Holding::write);
+        });
+    }
+
+    /** Returns null if the bytes are malformed. */
+    public static RangeTable decode(final byte[] bytes)
+    {
+        return Records.decode(bytes, (in) -> new RangeTable(in.readLong(), in.readLong(), RangeMap.read(in, Holding::read)));
+    }
+}
