@@ -338,7 +338,7 @@ public final class ShardPlanner
         if (map.with(new ShardOperation(0, moves, ruleChange, ShardOperation.Progress.NONE)).encode().length >
             StoreFormat.ROUTING_BYTES_MAX * 7 / 8)
         {
-            throw new IllegalArgumentException("the shard map would exceed " + (StoreFormat.ROUTING_BYTES_MAX * 7 / 8 >> 10) +
+            throw new IllegalArgumentException("the shard map would exceed " + StoreFormat.ROUTING_BYTES_MAX * 7 / 8 / 1024 +
                 " KiB: merge some ranges, remove some partitions, or split at shorter keys");
         }
 

@@ -39,7 +39,11 @@ class ReadRequestsTest
     @Test
     void shouldRepeatAReadUntilItsPageArrives()
     {
+        alpha.isStopped = true;
+        store.beta.isStopped = true;
         read("a");
+        alpha.isStopped = false;
+        store.beta.isStopped = false;
         assertEquals(List.of(), alpha.keys());
         store.probe();
         store.run(150);
