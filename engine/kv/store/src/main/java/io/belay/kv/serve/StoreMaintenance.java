@@ -36,6 +36,8 @@ public final class StoreMaintenance
 {
     /** A lost frame is not always reported, so another is sent after this time. A duplicate is harmless. */
     private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A read barrier that nobody has asked about for this long is no longer sent. */
+    private static final long ABANDONED_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Limits the rate of frames that serve only to expire keys. */
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -71,6 +73,7 @@ public final class StoreMaintenance
     private long sent;
     private long applied;
     private long nowNs;
+    private long awaitedNs;
     private long sentNs;
     private long timeSentNs;
     private long checkedNs;
@@ -132,8 +135,14 @@ public final class StoreMaintenance
      */
     public long requestReadBarrier()
     {
-        requested = sent + 1;
+        awaitBarrier(sent + 1);
         return requested;
+    }
+
+    private void awaitBarrier(final long barrier)
+    {
+        requested = Math.max(requested, barrier);
+        awaitedNs = nowNs;
     }
 
     /** Requests a read barrier that also raises the clock to a timestamp. */
@@ -143,8 +152,14 @@ public final class StoreMaintenance
         return requestReadBarrier();
     }
 
+    /** Returns whether a barrier has been applied. If not, this call keeps it from being abandoned, or requests it again. */
     public boolean hasPassed(final long barrier)
     {
+        if (applied < barrier)
+        {
+            awaitBarrier(barrier);
+        }
+
         return applied >= barrier;
     }
 
@@ -184,6 +199,12 @@ public final class StoreMaintenance
         {
             checkedNs = nowNs;
             scheduleCompaction();
+        }
+
+        if (applied < requested && nowNs - awaitedNs >= ABANDONED_NS)
+        {
+            requested = applied;
+            advanceTo = 0;
         }
 
         // The estimate of the TTL clock includes the frames that were replayed only from the cycle after catching up.

@@ -73,6 +73,30 @@ class StoreMaintenanceTest
     }
 
     @Test
+    void shouldGiveUpABarrierOnlyWhileNobodyWaitsForIt()
+    {
+        run(10);
+        isOwner = false;
+        log.isOpen = false;
+        final long barrier = storeMaintenance.requestReadBarrier();
+        for (int second = 0; second < 30; second++)
+        {
+            run(1_000);
+            assertEquals("no owner", storeMaintenance.lastError());
+            assertFalse(storeMaintenance.hasPassed(barrier));
+        }
+
+        run(11_000);
+        assertEquals("", storeMaintenance.lastError());
+        log.isOpen = true;
+        assertEquals(List.of(), run(1_000));
+
+        assertFalse(storeMaintenance.hasPassed(barrier));
+        assertEquals(List.of(UpkeepKind.TICK), run(1_000));
+        assertTrue(storeMaintenance.hasPassed(barrier));
+    }
+
+    @Test
     void shouldAppendNothingUnaskedBesideAStandby()
     {
         isOwner = false;
