@@ -645,7 +645,9 @@ public final class BelayStore extends Reads implements AutoCloseable
      * @param timestamp the new limit. The limit never decreases, and stays below the store's clock and every {@link Pin}, so
      *                  {@link Long#MAX_VALUE} discards all history that is not pinned.
      * @return a response whose {@link Answer#timestamp} is the resulting limit and whose {@link Answer#count} is the number of
-     *         entries removed. In a sharded store they are the lowest limit and the total of all shards.
+     *         entries removed. In a sharded store they are the lowest limit and the total of all shards. The count is a lower
+     *         bound: if the response to a step is lost, as in a failover, the step is repeated, and the up to 1,000 entries of
+     *         its first execution are not counted. The compaction is complete nevertheless.
      * @throws StoreException if a step fails; calling this method again is safe.
      */
     public Answer compact(final long timestamp)
