@@ -26,13 +26,18 @@ public final class ReplicaStatistics
     private final CopyStatus status;
     private final Map<Statistic, Long> values;
     private final Map<String, Long> conflictsByPrefix;
+    private final boolean isAbsent;
 
     private ReplicaStatistics(
-        final CopyStatus status, final Map<Statistic, Long> values, final Map<String, Long> conflictsByPrefix)
+        final CopyStatus status,
+        final Map<Statistic, Long> values,
+        final Map<String, Long> conflictsByPrefix,
+        final boolean isAbsent)
     {
         this.status = status;
         this.values = values;
         this.conflictsByPrefix = conflictsByPrefix;
+        this.isAbsent = isAbsent;
     }
 
     /** Decodes a message whose encoding has been checked, or returns null if its lengths do not match. */
@@ -66,17 +71,28 @@ public final class ReplicaStatistics
             offset += prefix.getKey();
         }
 
-        return new ReplicaStatistics(null, values, Collections.unmodifiableMap(conflicts));
+        return new ReplicaStatistics(null, values, Collections.unmodifiableMap(conflicts), false);
     }
 
     static ReplicaStatistics ofFormats(final long format, final long newestFormat)
     {
-        return new ReplicaStatistics(null, Map.of(Statistic.FORMAT, format, Statistic.NEWEST_FORMAT, newestFormat), Map.of());
+        return new ReplicaStatistics(
+            null, Map.of(Statistic.FORMAT, format, Statistic.NEWEST_FORMAT, newestFormat), Map.of(), false);
     }
 
-    ReplicaStatistics with(final CopyStatus newStatus)
+    ReplicaStatistics with(final CopyStatus newStatus, final boolean isAbsentNow)
     {
-        return new ReplicaStatistics(newStatus, values, conflictsByPrefix);
+        return new ReplicaStatistics(newStatus, values, conflictsByPrefix, isAbsentNow);
+    }
+
+    /**
+     * Returns whether the node has reported that it does not store the shard. Only {@link Shards#survey} returns such responses.
+     *
+     * @return true if the shard is on other nodes, or its market has never been used.
+     */
+    public boolean isAbsent()
+    {
+        return isAbsent;
     }
 
     /**

@@ -88,6 +88,15 @@ final class ReplicaSurvey
 
     private <T> Map<String, T> byNode(final Function<StoreReplicaConnection, T> report)
     {
+        final Map<String, T> all = lastResponses(report);
+        replicas.connections().stream().filter(this::isAbsent).forEach((replica) -> all.remove(replica.status().node()));
+
+        return all;
+    }
+
+    /** Returns the last responses by node, including those of nodes that do not store the shard. */
+    <T> Map<String, T> lastResponses(final Function<StoreReplicaConnection, T> report)
+    {
         final Map<String, T> all = new TreeMap<>();
         for (final StoreReplicaConnection replica : replicas.connections())
         {
@@ -96,8 +105,6 @@ final class ReplicaSurvey
                 .orElse(replica.nodeOrAddress);
             all.put(name, replica.isAlive(connection.nanoTime()) ? report.apply(replica) : all.get(name));
         }
-
-        replicas.connections().stream().filter(this::isAbsent).forEach((replica) -> all.remove(replica.status().node()));
 
         return all;
     }

@@ -2,6 +2,7 @@ package io.belay.kv;
 
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.Records;
+import io.belay.kv.wire.UnroutableRanges;
 
 import java.io.DataInput;
 import java.io.IOException;
@@ -24,6 +25,8 @@ public final class ShardMap
     final List<ShardOperation.Outcome> outcomes;
     private final long version;
     private final List<PartitionRule> rules;
+    /** Derived from the rules on first use. Threads may race, because the value is immutable. */
+    private UnroutableRanges unroutable;
 
     private ShardMap(
         final long version,
@@ -85,6 +88,21 @@ public final class ShardMap
     public String shardOf(final byte[] key)
     {
         return shardsByRange.value(shardsByRange.indexOf(key));
+    }
+
+    /**
+     * Returns whether the partition rules accept a key.
+     *
+     * @param key the key.
+     * @return false if reads and writes of the key fail with {@link Result#UNROUTABLE}.
+     */
+    public boolean isRoutable(final byte[] key)
+    {
+        final UnroutableRanges known = unroutable;
+        final UnroutableRanges rejected = null != known ? known : PartitionRule.unroutable(rules);
+        unroutable = rejected;
+
+        return !rejected.ranges().value(rejected.ranges().indexOf(key));
     }
 
     /**

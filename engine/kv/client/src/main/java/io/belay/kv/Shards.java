@@ -70,6 +70,18 @@ public final class Shards
     }
 
     /**
+     * Requests the statistics of the replicas of all markets, including spare ones, and the shard map. This suits monitoring: it
+     * appends nothing, and does not fail if shards are down. Replicas that do not respond delay it by about one second in all,
+     * and later calls by 0.2 s.
+     *
+     * @return the responses.
+     */
+    public StoreSurvey survey()
+    {
+        return connection.withLock(() -> StoreSurveyor.survey(connection));
+    }
+
+    /**
      * Requests the status, gauges and counters of the replicas of one shard. Nodes that do not store the shard are left out.
      *
      * @param shard the market of the shard.

@@ -152,7 +152,8 @@ final class StoreReplicaConnection implements AutoCloseable
     /** Returns the last status with its statistics. Requires a status. */
     ReplicaStatistics statistics()
     {
-        return (null != statistics ? statistics : ReplicaStatistics.ofFormats(info.format, info.newestFormat)).with(status);
+        return (null != statistics ? statistics : ReplicaStatistics.ofFormats(info.format, info.newestFormat))
+            .with(status, shardInfo.isAbsent());
     }
 
     void requestStatus(final long nowNs)
@@ -165,6 +166,12 @@ final class StoreReplicaConnection implements AutoCloseable
     boolean isStatusPending()
     {
         return isStatusPending;
+    }
+
+    /** Returns whether a status is pending, and was first requested less than a time ago. */
+    boolean isStatusExpected(final long nowNs, final long timeoutNs)
+    {
+        return isStatusPending && nowNs - statusRequestedNs < timeoutNs;
     }
 
     void sendHelloIfDue(final MutableDirectBuffer buffer, final long session, final boolean isSelected)
