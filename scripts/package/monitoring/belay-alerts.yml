@@ -129,26 +129,29 @@ groups:
           summary: "Markets with diverged logs in the cold tier: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#two-clusters-write-to-one-cold-tier"
       # Only the owner's replica serves all clients at full speed. If a node's metrics are unavailable, BelayMetricsDown or
-      # BelayNodeMissing fires instead.
+      # BelayNodeMissing fires instead. A store with one market has no label "shard". While further markets are being added to the
+      # configuration, only some machines have that label.
       - alert: BelayStoreDown
         expr: |-
-          max by (job, store) (belay_expected_store)
-          unless on (job, store) belay_kv_owner == 1
+          (max by (job, store, shard) (belay_expected_shard) or on (job, store) max by (job, store) (belay_expected_store))
+          unless on (job, store, shard) belay_kv_owner == 1
+          unless on (job, store) belay_kv_owner{shard=""} == 1
           unless on (job) (up == 0 or belay_expected_node unless on (job, node) belay_node_up)
         for: 1m
         labels:
           severity: page
         annotations:
-          summary: "Store {{ $labels.store }} has no ready replica on the node that owns its market."
+          summary: "Store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            has no ready replica on the node that owns its market."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-store-process-is-down"
       # The other reasons for a refusal are results that applications handle, such as an add that is out of bounds.
       - alert: BelayStoreFull
-        expr: max by (job, store) (increase(belay_kv_refusals_total{reason="FULL"}[5m])) > 0
+        expr: max by (job, store, shard) (increase(belay_kv_refusals_total{reason="FULL"}[5m])) > 0
         for: 1m
         labels:
           severity: page
         annotations:
-          summary: "Store {{ $labels.store }} is full, and refuses writes."
+          summary: "Store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }} is full, and refuses writes."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-store-is-full"
       # A replica of version 0.2 does not know that it is outdated. The range covers an outage of the upgraded replica.
       - alert: BelayStoreReplicaOutdated
@@ -159,8 +162,19 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} does not support the store's format."
+          summary: "The replica of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            on {{ $labels.node }} does not support the store's format."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-does-not-support-the-stores-format"
+      # The lock resolver finishes a transaction after a few seconds. A standby that is behind may show locks that are gone.
+      - alert: BelayStoreLockOld
+        expr: max by (job, store, shard) (belay_kv_oldest_lock_age_seconds > 30 and belay_kv_owner == 1)
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "A lock has blocked keys of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            for {{ $value | humanizeDuration }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-lock-old.md"
   - name: belay-ticket
     rules:
       # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
@@ -265,36 +279,41 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} is down or not ready."
+          summary: "The replica of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            on {{ $labels.node }} is down or not ready."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-store-process-is-down"
       - alert: BelayStoreNearlyFull
-        expr: max by (job, store) (belay_kv_live_bytes / (belay_kv_capacity_bytes > 0)) >= 0.8
+        expr: max by (job, store, shard) (belay_kv_live_bytes / (belay_kv_capacity_bytes > 0)) >= 0.8
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "Store {{ $labels.store }} is {{ $value | humanizePercentage }} full."
+          summary: "Store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            is {{ $value | humanizePercentage }} full."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-store-is-full"
       - alert: BelayStoreHistoryShortened
-        expr: min by (job, store) (belay_kv_effective_history_seconds < belay_kv_history_seconds)
+        expr: min by (job, store, shard) (belay_kv_effective_history_seconds < belay_kv_history_seconds)
         for: 15m
         labels:
           severity: ticket
         annotations:
-          summary: "Store {{ $labels.store }} has shortened its history to {{ $value | humanizeDuration }}."
+          summary: "Store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            has shortened its history to {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-history-is-shortened"
       # Machines are scraped at different times, so a replica is compared with the owner's replica of a minute ago.
       - alert: BelayStoreReplicaLags
         expr: |-
           (belay_kv_lag_seconds > 10
             or belay_kv_applied_txid
-              < on (job, store) group_left max by (job, store) (belay_kv_applied_txid offset 1m and belay_kv_owner offset 1m == 1)
+              < on (job, store, shard) group_left
+                max by (job, store, shard) (belay_kv_applied_txid offset 1m and belay_kv_owner offset 1m == 1)
           ) and belay_kv_ready == 1
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} is behind."
+          summary: "The replica of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            on {{ $labels.node }} is behind."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-lags"
       # The range is shorter than "for", so the failures of a single failover do not fire the alert.
       - alert: BelayStoreAppendsFailing
@@ -303,7 +322,8 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} keeps failing to append."
+          summary: "The replica of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            on {{ $labels.node }} keeps failing to append."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-cannot-append"
       # Timestamps are up to 3 s ahead after every failover.
       - alert: BelayStoreClockAhead
@@ -312,16 +332,18 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Store {{ $labels.store }} is {{ $value | humanizeDuration }} ahead of the clock of {{ $labels.node }}."
+          summary: "Store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            is {{ $value | humanizeDuration }} ahead of the clock of {{ $labels.node }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-stores-clock-is-ahead"
       # A pin within the configured history holds nothing back.
       - alert: BelayStorePinOld
-        expr: max by (job, store) (belay_kv_oldest_pin_age_seconds > belay_kv_history_seconds)
+        expr: max by (job, store, shard) (belay_kv_oldest_pin_age_seconds > belay_kv_history_seconds)
         for: 1h
         labels:
           severity: ticket
         annotations:
-          summary: "A pin holds back the compaction of store {{ $labels.store }}: its age is {{ $value | humanizeDuration }}."
+          summary: "A pin holds back the compaction of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}:
+            its age is {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-pin-is-very-old"
       # Covers the problems that have no alert of their own, such as snapshots that cannot be stored.
       # A replica reports its fill level as a problem only from 90 %.
@@ -334,8 +356,21 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The replica of store {{ $labels.store }} on {{ $labels.node }} reports a problem: see 'belay kv status'."
+          summary: "The replica of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
+            on {{ $labels.node }} reports a problem: see 'belay kv status'."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-reports-another-problem"
+      # A move reports its progress twice a second, so a long one that makes progress does not fire the alert.
+      - alert: BelayStoreMoveStuck
+        expr: |-
+          max by (job, store) (belay_kv_shards_changing == 1
+            unless changes(belay_kv_move_copied_keys[2m]) > 0
+            unless changes(belay_kv_pending_moves[2m]) > 0)
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "A change of the shards of store {{ $labels.store }} makes no progress."
+          runbook: "/usr/share/doc/belay/manual/runbooks/store-move-stuck.md"
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0

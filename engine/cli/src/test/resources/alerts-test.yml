@@ -990,3 +990,103 @@ tests:
       - expr: count(ALERTS{alertname="BelayStoreReplicaUnhealthy",alertstate="firing"})
         eval_time: 17m
         exp_samples: [{ value: 1 }]
+  - name: The owner's replica of one shard fails, and a standby's process with a spare market is dead
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_store{job="belay",instance="a",store="risk"}', values: 1x20 }
+      - { series: 'belay_expected_shard{job="belay",instance="a",store="risk",shard="r1"}', values: 1x20 }
+      - { series: 'belay_expected_shard{job="belay",instance="a",store="risk",shard="r2"}', values: 1x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk",shard="r1"}', values: 1x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 1x4 0x15 }
+      - { series: 'belay_kv_absent{job="belay",instance="a",node="alpha",store="risk",shard="spare"}', values: 1x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="b",node="beta",store="risk",shard="spare"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+    alert_rule_test:
+      - alertname: BelayStoreDown
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: { job: belay, store: risk, shard: r2, severity: page }
+            exp_annotations:
+              summary: "Store risk (shard r2) has no ready replica on the node that owns its market."
+              runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-store-process-is-down"
+  - name: Only the standby's machine has been configured with a second market
+    interval: 1m
+    input_series:
+      - { series: 'belay_expected_store{job="belay",instance="b",store="risk"}', values: 1x20 }
+      - { series: 'belay_expected_shard{job="belay",instance="b",store="risk",shard="r1"}', values: 1x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="b",node="beta",store="risk",shard="r1"}', values: 0x20 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk"}', values: 1x4 0x15 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayStoreDown",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+  - name: Shards have different txids, and one of them is nearly full
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk",shard="r1"}', values: 1x10 }
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk",shard="r1"}', values: 1x10 }
+      - { series: 'belay_kv_applied_txid{job="belay",instance="a",node="alpha",store="risk",shard="r1"}', values: 9000x10 }
+      - { series: 'belay_kv_live_bytes{job="belay",instance="a",node="alpha",store="risk",shard="r1"}', values: 10x10 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="a",node="alpha",store="risk",shard="r1"}', values: 100x10 }
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 1x10 }
+      - { series: 'belay_kv_ready{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 1x10 }
+      - { series: 'belay_kv_applied_txid{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 5x10 }
+      - { series: 'belay_kv_live_bytes{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 90x10 }
+      - { series: 'belay_kv_capacity_bytes{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 100x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreReplicaLags",alertstate="firing"})
+        eval_time: 9m
+    alert_rule_test:
+      - alertname: BelayStoreNearlyFull
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { job: belay, store: risk, shard: r2, severity: ticket }
+            exp_annotations:
+              summary: "Store risk (shard r2) is 90% full."
+              runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#the-store-is-full"
+  - name: Locks come and go, a standby that is behind shows an old one, and then one stays
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_owner{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 1x12 }
+      - { series: 'belay_kv_oldest_lock_age_seconds{job="belay",instance="a",node="alpha",store="risk",shard="r2"}', values: 0 1 0 3 0 0 20+60x6 }
+      - { series: 'belay_kv_owner{job="belay",instance="b",node="beta",store="risk",shard="r2"}', values: 0x12 }
+      - { series: 'belay_kv_oldest_lock_age_seconds{job="belay",instance="b",node="beta",store="risk",shard="r2"}', values: 40+60x12 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreLockOld",alertstate="firing"})
+        eval_time: 7m
+      - expr: count(ALERTS{alertname="BelayStoreLockOld",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+    alert_rule_test:
+      - alertname: BelayStoreLockOld
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { job: belay, store: risk, shard: r2, severity: page }
+            exp_annotations:
+              summary: "A lock has blocked keys of store risk (shard r2) for 2m 20s."
+              runbook: "/usr/share/doc/belay/manual/runbooks/store-lock-old.md"
+  - name: A long move makes progress, empty ranges follow, and then a move is stuck until it is cancelled
+    interval: 1m
+    input_series:
+      - { series: 'belay_kv_shards_changing{job="belay",instance="a",store="risk"}', values: 1x32 0x5 }
+      - { series: 'belay_kv_move_copied_keys{job="belay",instance="a",store="risk"}', values: 0+1000x10 0x27 }
+      - { series: 'belay_kv_pending_moves{job="belay",instance="a",store="risk"}', values: 11x10 10-1x9 1x11 0x5 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStoreMoveStuck",alertstate="firing"})
+        eval_time: 10m
+      - expr: count(ALERTS{alertname="BelayStoreMoveStuck",alertstate="firing"})
+        eval_time: 20m
+      - expr: count(ALERTS{alertname="BelayStoreMoveStuck",alertstate="firing"})
+        eval_time: 25m
+      - expr: count(ALERTS{alertname="BelayStoreMoveStuck",alertstate="firing"})
+        eval_time: 29m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStoreMoveStuck",alertstate="firing"})
+        eval_time: 34m

@@ -4,27 +4,11 @@ import static io.belay.node.Cluster.ALPHA;
 import static io.belay.node.Cluster.BETA;
 import static io.belay.system.KvSite.STORE;
 import static io.belay.system.KvSite.bytes;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.io.IOException;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.Properties;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -36,6 +20,8 @@ import io.belay.cli.watch.MonitoredStores;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
+import io.belay.kv.ShardPlan;
+import io.belay.kv.Shards;
 import io.belay.kv.StoreException;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Cluster;
@@ -47,6 +33,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What the exporter, the dashboard and {@code belay kv status} report about a key-value store. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -96,6 +100,21 @@ class KvMonitoringTest
     private static String series(final String name, final String node, final String rest)
     {
         return "belay_kv_" + name + "{node=\"" + node + "\",store=\"" + STORE + '"' + rest;
+    }
+
+    private static String ofShard(final String name, final String node, final String shard, final long value)
+    {
+        return series(name, node, ",shard=\"" + shard + "\"} " + value);
+    }
+
+    private static String ofStore(final String name, final long value)
+    {
+        return "belay_kv_" + name + "{store=\"" + STORE + "\"} " + value;
+    }
+
+    private static List<String> linesWith(final String text, final String part)
+    {
+        return text.lines().filter((line) -> !line.startsWith("#") && line.contains(part)).toList();
     }
 
     private static String sample(final String name, final String node, final long value)
@@ -191,6 +210,10 @@ class KvMonitoringTest
         assertEquals(flagsOnly(ALPHA, 0), samplesOf(CommandRun.of("metrics", "--once", "--config", config).out(), ALPHA));
         Site.expect(0, "belay_expected_store{store=\"limits\"} 1",
             Site.belay("metrics", "--once", "--config", config, "--aeron-dir", directory));
+
+        cluster.with("belay.markets", "limits,spare").with("belay.kv.limits.markets", "limits, spare");
+        assertEquals(List.of(ofShard("up", ALPHA, STORE, 0), ofShard("up", ALPHA, "spare", 0)),
+            linesWith(CommandRun.of("metrics", "--once", "--config", cluster.file(ALPHA).toString()).out(), "belay_kv_up"));
     }
 
     @Test
@@ -233,6 +256,57 @@ class KvMonitoringTest
         {
             assertEquals(0, promtool.awaitExit(), promtool::output);
         }
+    }
+
+    @Test
+    void shouldTellAbsentShardsFromDeadOnesAndShowAStuckMove() throws IOException
+    {
+        site(STORE).withSpareMarkets("second", "far", "spare");
+        Map.of(STORE, ALPHA, "far", BETA).forEach((market, node) -> kv.cluster.with("belay.market." + market + ".owner", node)
+            .with("belay.market." + market + ".w", "1").with("belay.market." + market + ".standby", "none"));
+        final BelayStore store = kv.start().connect(STORE);
+        store.shards().execute(store.shards().planner().split(bytes("k/m"), "second"), (map) -> { });
+        awaitSamples(ofShard("healthy", ALPHA, "second", 1), ofShard("healthy", BETA, "second", 1));
+        store.commit(new Batch().put("k/a", "1").put("k/z", "1"));
+        conflict(store, bytes("k/a"));
+        assertEquals(Result.CONFLICT, store.commit(new Batch().put("k/a", "2").expect(bytes("k/z"), 1)).result());
+
+        final String text = awaitSamples(ofShard("owner", ALPHA, STORE, 1), ofShard("absent", BETA, STORE, 1),
+            ofShard("absent", ALPHA, "spare", 1), ofShard("absent", BETA, "spare", 1), ofShard("locks", ALPHA, "second", 0),
+            ofShard("cross_shard_commits_total", ALPHA, STORE, 1), ofStore("shards", 2), ofStore("shards_changing", 0),
+            series("prefix_conflicts_total", ALPHA, ",shard=\"limits\",prefix=\"k/\"} 1"),
+            series("prefix_conflicts_total", ALPHA, ",shard=\"second\",prefix=\"k/\"} 1"));
+        assertEquals(1, linesWith(text, "node=\"beta\",store=\"limits\",shard=\"limits\"").size(), text);
+        assertEquals(2, linesWith(text, "shard=\"spare\"").size(), text);
+        assertEquals(2, linesWith(text, "belay_expected_shard").size(), text);
+
+        kv.stopServing(BETA);
+        final ShardPlan plan = store.shards().planner().split(bytes("t"), "far");
+        final Shards impatient = kv.connect(kv.context(STORE).timeoutNs(TimeUnit.SECONDS.toNanos(1))).shards();
+        Await.until("the move is requested", () ->
+        {
+            assertThrows(StoreException.class, () -> impatient.execute(plan, (map) -> { }));
+
+            return store.shards().map().isChanging();
+        });
+        final String stuck = awaitSamples(ofStore("shards_changing", 1), ofStore("pending_moves", 1),
+            "belay_expected_shard{store=\"limits\",shard=\"far\"} 1", ofShard("healthy", ALPHA, "second", 1));
+        assertEquals(16, samplesOf(stuck, BETA).stream().filter((line) -> line.endsWith("} 0")).count(), stuck);
+        assertEquals(16, samplesOf(stuck, BETA).size(), "four flags for each market, and none is absent");
+
+        final Path page = directory.resolve("page.html");
+        Await.until("the dashboard shows the move", () ->
+        {
+            Site.expect(0, "", Site.belay("dashboard", kv.cluster.directoryOf(ALPHA), "--out", page));
+            final String html = assertDoesNotThrow(() -> Files.readString(page));
+
+            return html.contains("\"shard\":\"spare\",\"state\":\"absent\"}") && html.contains("\"movingTo\":\"far\"");
+        });
+
+        kv.stopServing(ALPHA);
+        final String dead = awaitSamples(ofShard("up", ALPHA, "spare", 0), ofShard("up", ALPHA, STORE, 0));
+        assertEquals(3, linesWith(dead, "belay_expected_shard").size(), dead);
+        assertEquals(List.of(), linesWith(dead, "belay_kv_shards"));
     }
 
     @Test

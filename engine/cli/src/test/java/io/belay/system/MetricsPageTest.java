@@ -76,7 +76,8 @@ class MetricsPageTest
     @Test
     void shouldListEachMetricThatTheExporterWrites() throws IOException
     {
-        final Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE);
+        final Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
+            .with("belay.markets", BTC + ",limits,spare").with("belay.kv.limits.markets", "limits,spare");
         closeables.push(cluster);
         final RunningNode owner = cluster.start(ALPHA);
         final RunningNode standby = cluster.start(BETA);

@@ -141,6 +141,7 @@ class MetricsTest
     {
         // Beta owns the store's market, so that alpha acknowledges only the ten appends.
         startPair(KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
+            .with("belay.markets", BTC + ",limits,spare").with("belay.kv.limits.markets", "limits,spare")
             .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
         closeables.push(KvSite.serve(cluster.properties(BETA), (message) -> { }));
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
@@ -150,7 +151,8 @@ class MetricsTest
         final String text = awaitLines(uri, "belay_node_up{node=\"beta\"} 1", "belay_acks_total{node=\"alpha\"} 10",
             "belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"8.589934592\"} 10",
             "belay_market_committed_txid{node=\"beta\",market=\"BTC-USD\"} 10", "belay_reader_lag_entries" + reader + "10",
-            "belay_kv_owner{node=\"beta\",store=\"limits\"} 1");
+            "belay_kv_owner{node=\"beta\",store=\"limits\",shard=\"limits\"} 1", "belay_kv_shards{store=\"limits\"} 1",
+            "belay_kv_absent{node=\"beta\",store=\"limits\",shard=\"spare\"} 1");
         assertTrue(text.contains("belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"0.000032768\"} 0\n"), text);
         assertFalse(text.contains("belay_sync_duration_seconds_sum{node=\"alpha\"} 0\n"), text);
         assertTrue(text.contains("belay_market_backup_info{node=\"alpha\",market=\"BTC-USD\",state=\"OLD\"} 1\n"), text);

@@ -37,7 +37,9 @@ public record ReplicaReport(String store, String node, ReplicaStatistics statist
             Statistic.REFUSED_TOO_LARGE, "TOO_LARGE",
             Statistic.REFUSED_COMPACTED, "COMPACTED",
             Statistic.REFUSED_OUT_OF_BOUNDS, "OUT_OF_BOUNDS",
-            Statistic.REFUSED_BAD_NUMBER, "BAD_NUMBER"));
+            Statistic.REFUSED_BAD_NUMBER, "BAD_NUMBER",
+            Statistic.REFUSED_LOCKED, "LOCKED",
+            Statistic.REFUSED_UNROUTABLE, "UNROUTABLE"));
     }
 
     /**

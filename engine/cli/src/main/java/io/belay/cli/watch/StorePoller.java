@@ -1,5 +1,10 @@
 package io.belay.cli.watch;
 
+import io.belay.kv.BelayStore;
+import io.belay.kv.StoreSurvey;
+import io.belay.support.thread.Daemons;
+import org.agrona.CloseHelper;
+
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,18 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-import io.belay.kv.BelayStore;
-import io.belay.kv.ReplicaStatistics;
-import io.belay.support.thread.Daemons;
-import org.agrona.CloseHelper;
-
 /**
- * Asks the replicas of one store at one media driver for their statistics, as a client that never appends. The client runs on a
- * thread of its own, because a stalled driver blocks it. It is kept between requests, because each new client makes the driver
- * allocate buffers. Not thread-safe.
+ * Asks the replicas of all shards of one store at one media driver for their statistics, as a client that never appends. The
+ * client runs on a thread of its own, because a stalled driver blocks it. It is kept between requests, because each new client
+ * makes the driver allocate buffers. Not thread-safe.
  */
 final class StorePoller implements AutoCloseable
 {
+    static final StoreSurvey NO_RESPONSE = new StoreSurvey(Map.of(), null);
+
     /** Longer than the second for which the client waits for one replica, and below the shipped scrape interval of 5 s. */
     static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -33,7 +35,7 @@ final class StorePoller implements AutoCloseable
     private final String store;
     private final Consumer<String> warnings;
     private final ExecutorService executor;
-    private Future<Map<String, ReplicaStatistics>> responses = CompletableFuture.completedFuture(Map.of());
+    private Future<StoreSurvey> responses = CompletableFuture.completedFuture(NO_RESPONSE);
     private long requestedNs;
     /** Only the executor's thread uses the client and the last warning. */
     private BelayStore client;
@@ -57,8 +59,8 @@ final class StorePoller implements AutoCloseable
         }
     }
 
-    /** Returns the responses by node, or none once the request is older than {@link #TIMEOUT_NS}. */
-    Map<String, ReplicaStatistics> awaitResponses()
+    /** Returns the responses, or {@link #NO_RESPONSE} once the request is older than {@link #TIMEOUT_NS}. */
+    StoreSurvey awaitSurvey()
     {
         try
         {
@@ -66,27 +68,27 @@ final class StorePoller implements AutoCloseable
         }
         catch (final TimeoutException ex)
         {
-            return Map.of();
+            return NO_RESPONSE;
         }
         catch (final InterruptedException ex)
         {
             Thread.currentThread().interrupt();
-            return Map.of();
+            return NO_RESPONSE;
         }
         catch (final ExecutionException ex)
         {
             warnings.accept(describe(ex.getCause().toString()));
-            return Map.of();
+            return NO_RESPONSE;
         }
     }
 
-    private Map<String, ReplicaStatistics> poll()
+    private StoreSurvey poll()
     {
         if (null != client)
         {
             try
             {
-                return client.statistics();
+                return client.shards().survey();
             }
             catch (final RuntimeException ex)
             {
@@ -100,7 +102,7 @@ final class StorePoller implements AutoCloseable
                 .connectTimeoutNs(CONNECT_TIMEOUT_NS).errorHandler((error) -> { }));
             lastWarning = "";
 
-            return client.statistics();
+            return client.shards().survey();
         }
         catch (final RuntimeException ex)
         {
@@ -113,7 +115,7 @@ final class StorePoller implements AutoCloseable
 
             lastWarning = warning;
 
-            return Map.of();
+            return NO_RESPONSE;
         }
     }
 

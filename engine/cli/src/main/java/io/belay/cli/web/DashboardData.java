@@ -1,5 +1,17 @@
 package io.belay.cli.web;
 
+import io.belay.cli.status.StatusJson;
+import io.belay.cli.watch.ClusterPoller;
+import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredStores;
+import io.belay.files.FilesDirectory;
+import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
+import io.belay.node.history.Event;
+import io.belay.node.history.EventFile;
+import io.belay.support.text.JsonLine;
+import org.agrona.CloseHelper;
+
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,20 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-
-import io.belay.cli.status.StatusJson;
-import io.belay.cli.watch.ClusterPoller;
-import io.belay.cli.watch.MonitoredNodes;
-import io.belay.cli.watch.MonitoredStores;
-import io.belay.cli.watch.ReplicaReport;
-import io.belay.files.FilesDirectory;
-import io.belay.kv.Statistic;
-import io.belay.node.Settings;
-import io.belay.node.config.FilesKeys;
-import io.belay.node.history.Event;
-import io.belay.node.history.EventFile;
-import io.belay.support.text.JsonLine;
-import org.agrona.CloseHelper;
 
 /**
  * Supplies the dashboard's data as JSON. The cluster is polled only on request, and the result is cached briefly, so additional
@@ -71,28 +69,13 @@ final class DashboardData implements AutoCloseable
             line.nested("cluster", view);
             line.nested("statuses", statuses);
             line.nested("files", files);
-            line.objects("stores", stores.sample(sample).replicas(), (replica) -> addReplica(line, replica));
+            line.objects("stores", StoreRow.of(stores.sample(sample)), (row) -> row.addTo(line));
             line.nested("events", events.stream().skip(Math.max(0, events.size() - EVENTS_MAX)).map(Event::json).toList());
             json = line.take();
             refreshedNs = System.nanoTime();
         }
 
         return json;
-    }
-
-    private static void addReplica(final JsonLine line, final ReplicaReport replica)
-    {
-        line.text("store", replica.store());
-        line.text("node", replica.node());
-        line.word("state", replica.state());
-        line.flag("healthy", replica.isHealthy());
-        line.text("problem", replica.isUp() ? replica.problem() : "is not running, or does not respond");
-        replica.get(Statistic.FORMAT).ifPresent((format) -> line.number("format", format));
-        replica.fullPercent().ifPresent((percent) -> line.number("fullPercent", percent));
-        replica.get(Statistic.EFFECTIVE_HISTORY_MS).ifPresent((ms) -> line.number("effectiveHistoryMs", ms));
-        line.flag("historyShortened", replica.isHistoryShortened());
-        replica.get(Statistic.LAG_MS).ifPresent((ms) -> line.number("lagMs", ms));
-        replica.get(Statistic.REFUSED_FULL).ifPresent((count) -> line.number("refusedFull", count));
     }
 
     private String files(final MonitoredNodes.NodeSample node)

@@ -215,20 +215,30 @@ function drawBackups({ cluster }) {
 }
 
 function drawStores({ stores = [] }) {
-  const verdict = (replica) => replica.healthy ? 'well' : ['silent', 'waits'].includes(replica.state) ? 'down' : 'at-risk';
+  const verdict = (replica) => replica.healthy ? 'well' : replica.state === 'absent' ? '' :
+    ['silent', 'waits'].includes(replica.state) ? 'down' : 'at-risk';
   const span = (ms) => ms === undefined ? '?' : ms === 0 ? '0 s' : time(ms * 1e6);
+  const rank = (replica) => ['down', 'at-risk', 'well', ''].indexOf(verdict(replica));
+  const ifStored = ([heading, valueOf, className]) => [heading, (replica) => replica.state === 'absent' ? '' : valueOf(replica), className];
+  const ifSharded = (column) => stores.some((replica) => replica.shard) ? [column] : [];
   $('#stores').hidden = !stores.length;
-  table('#stores', stores, 'None.', [
-    ['store', (replica) => replica.store, 'short'], ['node', (replica) => replica.node, 'short'],
+  table('#stores', [...stores].sort((one, other) => rank(one) - rank(other)), 'None.', [
+    ['store', (replica) => replica.store, 'short'], ...ifSharded(['shard', (replica) => replica.shard, 'short']),
+    ['node', (replica) => replica.node, 'short'],
     ['state', (replica) => element('span', verdict(replica), replica.state), 'short'],
-    ['format', (replica) => replica.format ?? '?', 'number'],
-    ['full', (replica) => replica.fullPercent === undefined ? '?' : replica.fullPercent + ' %', 'number'],
-    ['history', (replica) => replica.historyShortened ?
-      element('span', 'at-risk', 'shortened to ' + span(replica.effectiveHistoryMs)) :
-      span(replica.effectiveHistoryMs), 'number'],
-    ['behind for', (replica) => span(replica.lagMs), 'number'],
-    ['refused as full', (replica) => replica.refusedFull ?? '?', 'number'],
-    ['problem', (replica) => replica.problem, 'wide'],
+    ...[
+      ['format', (replica) => replica.format ?? '?', 'number'],
+      ['full', (replica) => replica.fullPercent === undefined ? '?' : replica.fullPercent + ' %', 'number'],
+      ['history', (replica) => replica.historyShortened ?
+        element('span', 'at-risk', 'shortened to ' + span(replica.effectiveHistoryMs)) :
+        span(replica.effectiveHistoryMs), 'number'],
+      ['behind for', (replica) => span(replica.lagMs), 'number'],
+      ['refused as full', (replica) => replica.refusedFull ?? '?', 'number'],
+      ...ifSharded(['locks', (replica) => replica.locks ? `${replica.locks}, oldest ${span(replica.oldestLockAgeMs)}` :
+        replica.locks ?? '?', 'number']),
+      ...ifSharded(['move', (replica) => replica.movingTo ? `to ${replica.movingTo}, ${count(replica.copiedKeys)} keys copied` : '']),
+      ['problem', (replica) => replica.problem, 'wide'],
+    ].map(ifStored),
   ]);
 }
 
