@@ -103,7 +103,8 @@ final class KvImport extends KvAction
     private int run(final BelayStore store, final ImportSource source) throws IOException
     {
         display = newDisplay(source, "rows checked");
-        final ImportCheck check = ImportCheck.run(source, options, (count) -> display.update(source.position(), count));
+        final ImportCheck check =
+            ImportCheck.run(source, options, store.shards().map(), (count) -> display.update(source.position(), count));
         check.notes().forEach(this::note);
         if (!check.errors().isEmpty())
         {

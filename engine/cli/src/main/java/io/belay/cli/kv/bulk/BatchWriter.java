@@ -1,27 +1,36 @@
 package io.belay.cli.kv.bulk;
 
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
+import io.belay.kv.ShardMap;
 import io.belay.kv.StoreException;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
 /**
- * Writes rows to a store in order, as pipelined batches. A batch that fails does not stop those that are already in flight. After
- * a failure the writer therefore resolves all unknown outcomes, and then writes the failed batch and all later ones again, one at
- * a time. Puts are idempotent, so the last row of each key still wins.
+ * Writes rows to a store as pipelined batches. Each batch has the rows of one shard, because one that spans shards needs a
+ * two-phase commit and runs alone. The rows of a key keep their order, but those of different shards overtake each other.
+ * <p>
+ * A batch that fails does not stop those that are already in flight. After a failure the writer therefore resolves all unknown
+ * outcomes, and then writes the failed batch and all later ones again, one at a time. Puts are idempotent, so the last row of
+ * each key still wins.
  */
 public final class BatchWriter
 {
@@ -37,6 +46,8 @@ public final class BatchWriter
     private static final int BATCH_ROWS_MAX = 500;
     private static final int BATCH_BYTES_MAX = 64 << 10;
     private static final int WINDOW = 8;
+    /** After this many full batches, the others are sent too, so that a shard with few rows does not hold back the progress. */
+    private static final int BATCHES_PER_ROUND = 64;
     private static final int RESEND_ATTEMPTS = 3;
     private static final long AWAIT_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -47,8 +58,12 @@ public final class BatchWriter
     private final boolean isUpgraded;
     private final Batch batch = new Batch();
     private final Deque<Submission> submissions = new ArrayDeque<>();
-    private List<Row> rows = new ArrayList<>();
-    private int length = BATCH_OVERHEAD;
+    /** The rows that are not submitted yet, by shard. The map orders them by their first rows. */
+    private final Map<String, Group> groups = new LinkedHashMap<>();
+    /** The last rows of the durable batches that the listener has not been told about, because earlier rows are not durable. */
+    private final Queue<Commit> unreported = new PriorityQueue<>(Comparator.comparingLong((commit) -> commit.row.line));
+    private ShardMap map;
+    private long fullBatchCount;
     private long writtenCount;
     private long expiredCount;
     private boolean isInDoubt;
@@ -57,11 +72,21 @@ public final class BatchWriter
     /** Receives the progress of a writer. */
     public interface Listener
     {
-        /** Called when this row and all before it are durable. */
+        /** Called when this row and all rows on earlier lines are durable. */
         void onDurable(Row row, long timestamp);
 
         /** Called before the writer tries to resolve an unknown outcome. */
         void onUnknownOutcome();
+    }
+
+    private record Commit(Row row, long timestamp)
+    {
+    }
+
+    private static final class Group
+    {
+        private final List<Row> rows = new ArrayList<>();
+        private int length = BATCH_OVERHEAD;
     }
 
     private static final class Submission
@@ -85,6 +110,7 @@ public final class BatchWriter
         this.listener = listener;
         commandLengthMax = store.commandLengthMax();
         isUpgraded = store.format() > StoreFormat.OLDEST;
+        map = store.shards().map();
     }
 
     /** Adds a row, unless it has expired. Blocks while too many batches are in flight. */
@@ -100,38 +126,61 @@ public final class BatchWriter
         {
             flush();
             commitWithSeparateExpiry(row);
+            reportProgress();
             return;
         }
 
-        if (BATCH_ROWS_MAX == rows.size() || length + ROW_OVERHEAD + row.length() > Math.min(BATCH_BYTES_MAX, commandLengthMax))
+        final Group full = groups.get(map.shardOf(row.key));
+        if (null != full && (BATCH_ROWS_MAX == full.rows.size() ||
+            full.length + ROW_OVERHEAD + row.length() > Math.min(BATCH_BYTES_MAX, commandLengthMax)))
         {
-            submit();
+            submit(map.shardOf(row.key));
+            if (0 == ++fullBatchCount % BATCHES_PER_ROUND)
+            {
+                submitAll();
+                refreshMap();
+            }
         }
 
-        rows.add(row);
-        length += ROW_OVERHEAD + row.length();
+        final Group group = groups.computeIfAbsent(map.shardOf(row.key), (shard) -> new Group());
+        group.rows.add(row);
+        group.length += ROW_OVERHEAD + row.length();
+    }
+
+    /** No group may exist, because a later row of one of its keys could join another group and overtake it. */
+    private void refreshMap()
+    {
+        try
+        {
+            map = isUpgraded ? store.shards().map() : map;
+        }
+        catch (final StoreException ignore)
+        {
+            // An outdated map only makes batches span shards. If the store is unavailable, the batches report that.
+        }
     }
 
     /** Blocks until all rows are durable. */
     public void flush()
     {
-        submit();
+        submitAll();
         awaitAtMost(0);
     }
 
-    private void submit()
+    private void submitAll()
     {
-        if (!rows.isEmpty())
-        {
-            awaitAtMost(isUpgraded ? WINDOW - 1 : 0); // In format 3, a command that is sent again may be overtaken.
-            final long ticket = store.submit(batchOf(rows));
-            assert BelayStore.TRY_LATER != ticket : "the client's window is smaller than " + WINDOW;
+        List.copyOf(groups.keySet()).forEach(this::submit);
+    }
 
-            submissions.add(new Submission(rows, ticket));
-            rows = new ArrayList<>();
-            length = BATCH_OVERHEAD;
-            receive(0);
-        }
+    private void submit(final String shard)
+    {
+        awaitAtMost(isUpgraded ? WINDOW - 1 : 0); // In format 3, a command that is sent again may be overtaken.
+        final List<Row> rows = groups.remove(shard).rows;
+        final long ticket = store.submit(batchOf(rows));
+        assert BelayStore.TRY_LATER != ticket : "the client's window is smaller than " + WINDOW;
+
+        submissions.add(new Submission(rows, ticket));
+        receive(0);
     }
 
     private Batch batchOf(final List<Row> batchRows)
@@ -170,6 +219,7 @@ public final class BatchWriter
             else if (oldest.answer.isDone())
             {
                 onDurable(submissions.removeFirst().rows, oldest.answer);
+                reportProgress();
             }
             else
             {
@@ -208,6 +258,7 @@ public final class BatchWriter
         while (!submissions.isEmpty())
         {
             commitRows(submissions.removeFirst().rows);
+            reportProgress();
         }
     }
 
@@ -225,7 +276,7 @@ public final class BatchWriter
             }
             catch (final StoreException ex)
             {
-                isInDoubt = Result.FULL != ex.result() && Result.TOO_LARGE != ex.result();
+                isInDoubt = Result.FULL != ex.result() && Result.TOO_LARGE != ex.result() && Result.UNROUTABLE != ex.result();
                 if (isInDoubt && RESEND_ATTEMPTS == attempt)
                 {
                     throw ex;
@@ -283,7 +334,20 @@ public final class BatchWriter
     {
         writtenCount += batchRows.size();
         wasDegraded |= 1 == answer.w();
-        listener.onDurable(batchRows.get(batchRows.size() - 1), answer.timestamp());
+        unreported.add(new Commit(batchRows.get(batchRows.size() - 1), answer.timestamp()));
+    }
+
+    /** Every row that was added must be durable, in a submission, or in a group. */
+    private void reportProgress()
+    {
+        final long firstPendingLine = Stream.concat(submissions.stream().map((submission) -> submission.rows),
+            groups.values().stream().limit(1).map((group) -> group.rows))
+            .mapToLong((rows) -> rows.get(0).line).min().orElse(Long.MAX_VALUE);
+        while (!unreported.isEmpty() && unreported.peek().row.line <= firstPendingLine)
+        {
+            final Commit commit = unreported.remove();
+            listener.onDurable(commit.row, commit.timestamp);
+        }
     }
 
     /** Returns the number of rows that are durable. */

@@ -76,7 +76,7 @@ final class CsvLayout
     {
         final Matcher delimiterLine = DELIMITER_LINE.matcher(text.head());
         final boolean hasDelimiterLine = delimiterLine.lookingAt();
-        final long skippedLines = Math.max(options.skippedLines, hasDelimiterLine ? 1 : 0);
+        final long skippedLines = text.skippedLines + (hasDelimiterLine ? 1 : 0);
         final String delimiters =
             null != options.delimiter ? options.delimiter.toString() : hasDelimiterLine ? delimiterLine.group(1) : DELIMITERS;
         final List<Sample> samples = new ArrayList<>();
@@ -212,7 +212,7 @@ final class CsvLayout
         Sample(final InputText text, final char delimiter, final long skippedLines) throws IOException
         {
             this.delimiter = delimiter;
-            final CsvRecords reader = new CsvRecords(text.newReader(), delimiter, false, skippedLines);
+            final CsvRecords reader = new CsvRecords(text, delimiter, false, skippedLines);
             try
             {
                 for (List<String> fields = reader.next(); null != fields && records.size() < SAMPLE_SIZE; fields = reader.next())

@@ -25,14 +25,23 @@ final class CsvRecords
 
     private final char delimiter;
     private final boolean keepsSpaces;
+    private final long linesBefore;
     private final long skippedLines;
     private final TerminatedReader input;
     private final FieldCollector collector = new FieldCollector();
     private final Iterator<List<String>> records;
     private boolean isEnded;
 
-    CsvRecords(final Reader reader, final char delimiter, final boolean keepsSpaces, final long skippedLines)
+    /** @param skippedLines the last line of the file on which a record that is not data begins, such as a header. */
+    CsvRecords(final InputText text, final char delimiter, final boolean keepsSpaces, final long skippedLines) throws IOException
     {
+        this(text.newReader(), text.skippedLines, delimiter, keepsSpaces, skippedLines);
+    }
+
+    private CsvRecords(
+        final Reader reader, final long linesBefore, final char delimiter, final boolean keepsSpaces, final long skippedLines)
+    {
+        this.linesBefore = linesBefore;
         this.delimiter = delimiter;
         this.keepsSpaces = keepsSpaces;
         this.skippedLines = skippedLines;
@@ -110,7 +119,7 @@ final class CsvRecords
         try
         {
             return 1 != fields.size() ? fields : Objects.requireNonNullElse(
-                new CsvRecords(new StringReader(fields.get(0)), delimiter, keepsSpaces, 0).next(), fields);
+                new CsvRecords(new StringReader(fields.get(0)), 0, delimiter, keepsSpaces, 0).next(), fields);
         }
         catch (final BadInputException ex)
         {
@@ -146,7 +155,7 @@ final class CsvRecords
         @Override
         protected void beginRecord(final long startingLine)
         {
-            line = startingLine;
+            line = linesBefore + startingLine;
             fields = new ArrayList<>();
             length = 0;
             trimmed.clear();

@@ -18,12 +18,14 @@ final class CsvRowReader extends RowReader
     /** The preceding parts of a value that is split into several rows. */
     private final ByteArrayOutputStream parts = new ByteArrayOutputStream();
     private String keyOfParts;
+    private long emptyValueCount;
+    private long firstEmptyValueLine;
 
     CsvRowReader(final InputText text, final ImportOptions options) throws IOException
     {
         super(text, options);
         layout = CsvLayout.detect(text, options);
-        records = new CsvRecords(text.newReader(), layout.delimiter, options.keepsSpaces, layout.skippedLines);
+        records = new CsvRecords(text, layout.delimiter, options.keepsSpaces, layout.skippedLines);
         isExport = CsvLayout.NONE != layout.marker;
         notes.addAll(layout.notes);
     }
@@ -54,6 +56,12 @@ final class CsvRowReader extends RowReader
             throw incompleteValue();
         }
 
+        if (emptyValueCount > 0)
+        {
+            notes.add("line " + firstEmptyValueLine + ": the value is blank, so the key gets an empty value. Rows with a blank " +
+                "value: " + emptyValueCount);
+        }
+
         if (!isExport && !records.endsWithLineBreak())
         {
             notes.add("the last line has no line break: if the file was cut off, its last value is incomplete");
@@ -71,8 +79,14 @@ final class CsvRowReader extends RowReader
             noteOnce("the key \"Total\" is imported like any other: remove the row if it is a sum");
         }
 
-        return newRow(bytesOf(key, options.isHexKeys), bytesOf(literalField(fields, layout.value), options.isHexValues),
-            field(fields, layout.expiry), field(fields, layout.ttl));
+        final String value = literalField(fields, layout.value);
+        if (value.isEmpty() && 0 == emptyValueCount++)
+        {
+            firstEmptyValueLine = line();
+        }
+
+        return newRow(bytesOf(key, options.isHexKeys), bytesOf(value, options.isHexValues), field(fields, layout.expiry),
+            field(fields, layout.ttl));
     }
 
     private String literalField(final List<String> fields, final int column)

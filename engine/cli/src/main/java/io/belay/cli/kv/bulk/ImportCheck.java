@@ -1,5 +1,9 @@
 package io.belay.cli.kv.bulk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.belay.kv.ShardMap;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +17,7 @@ public final class ImportCheck
     private final SpaceEstimate space = new SpaceEstimate();
     private final List<String> errors = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+    private final ShardMap map;
     private long badRowCount;
     private long rowCount;
     private long expiredCount;
@@ -20,15 +25,20 @@ public final class ImportCheck
     private long fileFingerprint;
     private long rowsFingerprint;
 
-    private ImportCheck()
+    private ImportCheck(final ShardMap map)
     {
+        this.map = map;
     }
 
-    /** @param progress receives the number of rows read so far. */
-    public static ImportCheck run(final ImportSource source, final ImportOptions options, final LongConsumer progress)
+    /**
+     * @param map      the shards of the store, or null to check only the file.
+     * @param progress receives the number of rows read so far.
+     */
+    public static ImportCheck run(
+        final ImportSource source, final ImportOptions options, final ShardMap map, final LongConsumer progress)
         throws IOException
     {
-        final ImportCheck check = new ImportCheck();
+        final ImportCheck check = new ImportCheck(map);
         try
         {
             final RowReader reader = RowReader.open(source, options);
@@ -56,11 +66,17 @@ public final class ImportCheck
             {
                 expiredCount++;
             }
+            else if (null != map && !map.isRoutable(row.key))
+            {
+                onBadRow(new BadInputException(row.line, "the key " + BadInputException.excerpt(new String(row.key, UTF_8)) +
+                    " is UNROUTABLE: it matches a partition rule, but belongs to none of its partitions. Correct the key, or " +
+                    "add its partition with 'belay kv partition add'"));
+            }
             else
             {
                 final long duplicateCount = duplicates.count();
                 final boolean isNew = duplicates.add(row);
-                space.add(row, isNew, duplicates.count() > duplicateCount);
+                space.add(row, null == map ? "" : map.shardOf(row.key), isNew, duplicates.count() > duplicateCount);
                 expiryCount += 0 == row.expiry ? 0 : 1;
             }
 
@@ -94,11 +110,16 @@ public final class ImportCheck
             }
             catch (final BadInputException ex)
             {
-                if (++badRowCount <= ERRORS_MAX)
-                {
-                    errors.add(ex.getMessage());
-                }
+                onBadRow(ex);
             }
+        }
+    }
+
+    private void onBadRow(final BadInputException error)
+    {
+        if (++badRowCount <= ERRORS_MAX)
+        {
+            errors.add(error.getMessage());
         }
     }
 

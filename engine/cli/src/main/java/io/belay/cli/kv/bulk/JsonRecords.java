@@ -15,15 +15,16 @@ final class JsonRecords
     private int position;
     private int limit;
     private char previous;
-    private long currentLine = 1;
+    private long currentLine;
     private long recordLine;
     private int depth;
     private boolean isEnded;
 
-    JsonRecords(final Reader reader, final boolean isArray)
+    JsonRecords(final InputText text) throws IOException
     {
-        this.reader = reader;
-        this.isArray = isArray;
+        reader = text.newReader();
+        isArray = text.head().stripLeading().startsWith("[");
+        currentLine = text.skippedLines + 1;
     }
 
     /**

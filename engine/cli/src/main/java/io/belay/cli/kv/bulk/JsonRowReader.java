@@ -32,7 +32,7 @@ final class JsonRowReader extends RowReader
     JsonRowReader(final InputText text, final ImportOptions options) throws IOException
     {
         super(text, options);
-        records = new JsonRecords(text.newReader(), text.head().stripLeading().startsWith("["));
+        records = new JsonRecords(text);
         keyName = Objects.requireNonNullElse(options.keyColumn, Row.KEY);
         valueName = Objects.requireNonNullElse(options.valueColumn, Row.VALUE);
         expiryName = Objects.requireNonNullElse(options.expiryColumn, Row.EXPIRY);
@@ -55,7 +55,7 @@ final class JsonRowReader extends RowReader
         for (String line = records.next(); null != line; line = records.next())
         {
             final boolean isComment = line.startsWith("//") && !line.contains("\n");
-            if (line() > options.skippedLines && !line.isBlank() && !isComment && !InputText.isCodeFence(line))
+            if (!line.isBlank() && !isComment && !InputText.isCodeFence(line))
             {
                 parse(line);
                 final String marker = members.get(ExportTrailer.FIELD);

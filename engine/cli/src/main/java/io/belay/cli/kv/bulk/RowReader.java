@@ -32,7 +32,7 @@ public abstract class RowReader
     /** Detects the encoding, format and layout, and returns a reader that is positioned before the first row. */
     public static RowReader open(final ImportSource source, final ImportOptions options) throws IOException
     {
-        final InputText text = new InputText(source, options.encoding);
+        final InputText text = new InputText(source, options.encoding, options.skippedLines);
         final boolean isJson = null == options.format ? text.head().stripLeading().matches("(?s)(\\[\\s*)?\\{.*") :
             FileFormat.JSON == options.format;
 

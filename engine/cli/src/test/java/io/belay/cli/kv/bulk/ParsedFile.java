@@ -33,7 +33,7 @@ record ParsedFile(List<Row> rows, String errors, String notes)
     {
         try (ImportSource source = ImportSource.of(file))
         {
-            final ImportCheck check = ImportCheck.run(source, options, (count) -> { });
+            final ImportCheck check = ImportCheck.run(source, options, null, (count) -> { });
             final List<Row> rows = new ArrayList<>();
             if (check.errors().isEmpty())
             {

@@ -92,6 +92,27 @@ class RowReaderTest
     }
 
     @Test
+    void shouldNotParseSkippedLines() throws IOException
+    {
+        final String titles = "\"Limits\" of 2026\r\n\"not closed\rkey,value\n";
+        assertEquals(ROWS, parse(titles + TABLE, "--skip-lines", "3").text());
+        assertEquals("a=1,5", parse(titles + "sep=:\na:1,5\n", "--skip-lines", "3", "--no-header").text());
+        assertEquals("a=1", parse(titles + "[{\"key\":\"a\",\"value\":1}]", "--skip-lines", "3").text());
+        assertEquals("a=1", parse("{ a title\na,1\n", "--skip-lines", "1", "--no-header").text());
+        parse(titles + TABLE + "b\n", "--skip-lines", "3").assertError("line 7: expected 2 columns");
+        parse(titles + "{\"key\":\"a\"}\n", "--skip-lines", "3").assertError("line 4: the member");
+        parse(TABLE, "--skip-lines", "9000000000").assertError("no rows");
+    }
+
+    @Test
+    void shouldCountBlankValues() throws IOException
+    {
+        final ParsedFile parsed = parse("key,value\na,1\nb,\nc,  \nd,\" \"\n");
+
+        assertEquals("a=1 b= c= d= ", parsed.assertNote("line 3: the value is blank").assertNote("blank value: 2").text());
+    }
+
+    @Test
     void shouldTakeTheFieldsOfOtherFilesLiterally() throws IOException
     {
         assertEquals("\\.=\\N 007='=1 folder/= #a=5\" disk b=x\0 c=1\r\n d= 1 e=C:\\",
@@ -263,7 +284,7 @@ class RowReaderTest
         final ImportOptions options = ParsedFile.options(file);
         try (ImportSource source = ImportSource.of(file))
         {
-            assertEquals(List.of(), ImportCheck.run(source, options, (count) -> { }).errors());
+            assertEquals(List.of(), ImportCheck.run(source, options, null, (count) -> { }).errors());
             for (final String changed : List.of(TABLE.replace("100", "900"), TABLE + "a,1\n", "key"))
             {
                 Files.writeString(file, changed);
