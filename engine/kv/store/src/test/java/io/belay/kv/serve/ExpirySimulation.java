@@ -4,6 +4,8 @@ import io.belay.clock.Hlc;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import io.belay.sbe.kv.KvTimeDecoder;
+import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,6 +34,9 @@ final class ExpirySimulation
 
     private static final long STEP_MS = 5;
     private static final long SLEEP_MS = 50;
+    /** A replica sends another frame after this time, and a standby's replica acts in place of the owner's after that one. */
+    private static final long RETRY_MS = 250 + SLEEP_MS;
+    private static final long STANDBY_DELAY_MS = 1_000 + SLEEP_MS;
     private static final long STATUS_INTERVAL_MS = 100;
     private static final long CEILING_MS = 3_000;
     private static final StoreConfig CONFIG = new StoreConfig("stock", "stock", 1L << 30, TimeUnit.DAYS.toNanos(365), 1);
@@ -48,6 +53,8 @@ final class ExpirySimulation
     private final List<LogEntry> log = new ArrayList<>();
     private final Queue<Append> appends = new PriorityQueue<>(Comparator.comparingLong(Append::arrivalMs));
     private final NavigableSet<Long> pauseEndsMs = new TreeSet<>(Set.of(0L));
+    /** When frames that had to set the TTL clock were lost or delayed, and when outdated ones arrive, which pause it. */
+    private final List<Long> clockFaultsMs = new ArrayList<>();
     private int ownerIndex;
     private long epoch = 1;
     private long ownerlessUntilMs;
@@ -78,6 +85,11 @@ final class ExpirySimulation
         long excusedMs;
         /** The duration of the failovers that began while the TTL clock was paused. */
         long outageMs;
+        /** The faults of frames that have concerned the TTL clock during this key's life, or its expiry. */
+        private long frameFaultCount;
+        /** Whether the owner's replica was missing while the TTL clock was paused, and while this key was due. */
+        private boolean wasClockAbandoned;
+        private boolean wasExpiryAbandoned;
 
         Key(final String name, final long ttlMs)
         {
@@ -88,6 +100,21 @@ final class ExpirySimulation
         long lateMs()
         {
             return expiredMs - writtenMs - ttlMs;
+        }
+
+        /**
+         * Returns how long replicas may have waited for frames that did not come. The waits add up, because a TTL that begins
+         * while the paused clock is overdue sets that clock back for all keys.
+         */
+        long waitsMs()
+        {
+            return frameFaultCount * RETRY_MS + (wasClockAbandoned ? STANDBY_DELAY_MS : 0) +
+                (wasExpiryAbandoned ? STANDBY_DELAY_MS : 0);
+        }
+
+        private boolean isDue(final long timeMs)
+        {
+            return timeMs >= writtenMs + ttlMs;
         }
 
         @Override
@@ -230,14 +257,29 @@ final class ExpirySimulation
     private void transmit(final byte[] frame)
     {
         final int fate = random.nextInt(100);
-        if (fate >= faultPercent)
+        final boolean isTimeFrame = KvTimeDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(frame), 0);
+        if (fate < 2 * faultPercent && (isTimeFrame || reference.store.ttlClock().isPaused()))
         {
-            appends.add(new Append(nowMs + (fate < 2 * faultPercent ? random.nextInt(2_000) : 0), frame, null));
+            clockFaultsMs.add(nowMs);
+        }
+        else if (fate < 2 * faultPercent)
+        {
+            living.values().forEach((key) -> key.frameFaultCount += key.isDue(nowMs) ? 1 : 0);
         }
 
-        if (fate >= Math.max(faultPercent, 100 - faultPercent))
+        if (fate >= 2 * faultPercent)
         {
-            appends.add(new Append(nowMs + random.nextInt(2_000), frame, null));
+            appends.add(new Append(nowMs, frame, null));
+        }
+
+        if (fate >= faultPercent && (fate < 2 * faultPercent || fate >= 100 - faultPercent))
+        {
+            final long arrivalMs = nowMs + random.nextInt(2_000);
+            appends.add(new Append(arrivalMs, frame, null));
+            if (isTimeFrame)
+            {
+                clockFaultsMs.add(arrivalMs);
+            }
         }
     }
 
@@ -256,12 +298,23 @@ final class ExpirySimulation
                 machine.cycle();
             }
 
+            if (!owner().isRunning())
+            {
+                living.values().forEach(this::noteMissingReplica);
+            }
+
             final Machine selected = owner().isRunning() ? owner() : standby();
             if (0 == nowMs % STATUS_INTERVAL_MS && selected.isRunning() && selected.maintenance.time().isLive())
             {
                 reportedPresent = selected.maintenance.time().presentTimestamp();
             }
         }
+    }
+
+    private void noteMissingReplica(final Key key)
+    {
+        key.wasClockAbandoned |= reference.store.ttlClock().isPaused();
+        key.wasExpiryAbandoned |= key.isDue(nowMs);
     }
 
     private void receive(final Append append)
@@ -282,6 +335,8 @@ final class ExpirySimulation
             if (null == reference.get(key.name))
             {
                 key.expiredMs = nowMs;
+                key.frameFaultCount += clockFaultsMs.stream().filter((ms) ->
+                    ms > key.writtenMs - RETRY_MS && ms <= nowMs).count();
                 expired.add(key);
                 keys.remove();
             }

@@ -163,13 +163,13 @@ class ExpirySimulationTest
         private void judge(final ExpirySimulation.Key key, final long lateMsPerFault)
         {
             final Supplier<String> message = () -> key + ", " + key.lateMs() + " ms late, after " + events.headMap(key.expiredMs);
-            final boolean isLasting = faults.contains(Fault.LOSSY_LOG) || faults.contains(Fault.MISSING_REPLICA);
+            final boolean isLasting = faults.contains(Fault.CLOCK_STEP) && faults.contains(Fault.MISSING_REPLICA);
             final int faultCount = events.subMap(key.writtenMs - 3_000, key.expiredMs).size() + (isLasting ? 1 : 0);
             final long lateMs = key.expiredMs - Math.max(key.writtenMs + key.ttlMs, simulation.lastPauseEndMs(key.expiredMs));
 
             assertTrue(key.lateMs() + key.excusedMs >= -1, message);
-            assertTrue(lateMs <= LATE_MS + key.outageMs + 250L * Long.signum(lateMsPerFault) + faultCount * lateMsPerFault,
-                message);
+            assertTrue(lateMs <= LATE_MS + key.outageMs + key.waitsMs() + 250L * Long.signum(lateMsPerFault) +
+                faultCount * lateMsPerFault, message);
         }
     }
 }
