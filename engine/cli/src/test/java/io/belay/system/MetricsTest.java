@@ -139,9 +139,10 @@ class MetricsTest
     @Test
     void shouldServeAllThatRulesAndPanelsNameAndTellOfADeath() throws IOException, InterruptedException
     {
-        // Beta owns the store's market, so that alpha acknowledges only the ten appends.
+        // Beta owns the store's markets, so that alpha acknowledges only the ten appends.
         startPair(KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
             .with("belay.markets", BTC + ",limits,spare").with("belay.kv.limits.markets", "limits,spare")
+            .with("belay.market.spare.owner", BETA).with("belay.market.spare.standby", ALPHA)
             .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
         closeables.push(KvSite.serve(cluster.properties(BETA), (message) -> { }));
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
