@@ -232,7 +232,13 @@ public final class Range
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    boolean contains(final byte[] key)
+    /**
+     * Returns whether a key lies within the bounds.
+     *
+     * @param key the key.
+     * @return true if it is at or after the start, and before the end.
+     */
+    public boolean contains(final byte[] key)
     {
         return Arrays.compareUnsigned(key, from) >= 0 && (0 == to.length || Arrays.compareUnsigned(key, to) < 0);
     }

@@ -145,6 +145,16 @@ public final class ShardMap
         return null == operation ? 0 : operation.progress().copiedKeys();
     }
 
+    /**
+     * Returns why the last plan that has ended was cancelled.
+     *
+     * @return the message; empty if that plan has completed, or there was none.
+     */
+    public String lastFailure()
+    {
+        return outcomes.isEmpty() ? "" : outcomes.get(0).message();
+    }
+
     /** Returns the next version. */
     ShardMap with(final ShardOperation newOperation)
     {

@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.StoreFormat;
-import io.belay.sbe.kv.ReadMode;
 import org.agrona.collections.MutableLong;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,15 +28,26 @@ public final class ShardPlanner
     private static final String RULE = "";
     private static final int SAMPLES_MAX = 1024;
 
-    private final Connection connection;
+    private final String store;
+    private final KeyReader keys;
     private final ShardMap map;
     private final List<String> markets;
     private final long releasedClients;
     private final RangeMap<String> plainRanges;
 
-    ShardPlanner(final Connection connection, final ShardMap map, final List<String> markets, final long releasedClients)
+    /** Reads the keys of the store. */
+    @FunctionalInterface
+    interface KeyReader
     {
-        this.connection = connection;
+        /** Passes the keys of a range to a handler, in ascending order. */
+        void read(Range range, Consumer<byte[]> handler);
+    }
+
+    ShardPlanner(
+        final String store, final KeyReader keys, final ShardMap map, final List<String> markets, final long releasedClients)
+    {
+        this.store = store;
+        this.keys = keys;
         this.map = map;
         this.markets = markets;
         this.releasedClients = releasedClients;
@@ -90,6 +101,27 @@ public final class ShardPlanner
     }
 
     /**
+     * Like {@link #split(byte[], String)}, but only if the key lies in the expected shard.
+     *
+     * @param shard       the market of the shard that must hold the key.
+     * @param key         the first key to move.
+     * @param destination the market of the shard that gets the keys, or null for a spare one.
+     * @return the plan.
+     */
+    public ShardPlan splitWithin(final String shard, final byte[] key, final String destination)
+    {
+        requireShard(shard);
+        final String holder = map.shardOf(Keys.checked(key));
+        if (!holder.equals(shard))
+        {
+            throw new IllegalArgumentException("key " + text(key) + " lies outside shard '" + shard + "', in shard '" + holder +
+                "'. 'belay kv shards' lists the ranges");
+        }
+
+        return split(key, destination);
+    }
+
+    /**
      * Plans to move the upper half of a shard's keys. Reads all of its keys to find the middle.
      *
      * @param shard       the market of the shard.
@@ -104,12 +136,11 @@ public final class ShardPlanner
         final List<byte[]> samples = new ArrayList<>();
         final MutableLong count = new MutableLong();
         final MutableLong stride = new MutableLong(1);
-        final View view = new View(connection, ReadMode.CURRENT, 0, View.Purpose.SINGLE_CALL);
-        rangesOf(plainRanges, shard).forEach((range) -> view.renew().scan(range.keysOnly(), (item) ->
+        rangesOf(plainRanges, shard).forEach((range) -> keys.read(range, (key) ->
         {
             if (0 == count.getAndIncrement() % stride.get())
             {
-                samples.add(item.key());
+                samples.add(key);
             }
 
             if (SAMPLES_MAX == samples.size())
@@ -117,8 +148,6 @@ public final class ShardPlanner
                 IntStream.rangeClosed(1, SAMPLES_MAX / 2).forEach(samples::remove); // Removes every second one.
                 stride.set(2 * stride.get());
             }
-
-            return true;
         }));
         if (samples.size() < 2)
         {
@@ -315,7 +344,7 @@ public final class ShardPlanner
 
     private String destinationFor(final String source, final String destination)
     {
-        final String setting = "belay.kv." + connection.store() + ".markets";
+        final String setting = "belay.kv." + store + ".markets";
         if (null == destination)
         {
             return spareMarkets().stream().findFirst().orElseThrow(() -> new IllegalArgumentException("the store has no spare " +

@@ -1,5 +1,7 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.Holding;
+import io.belay.kv.wire.RangeTable;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import io.belay.wire.MarketId;
@@ -41,6 +43,16 @@ public final class Shards
     {
         return connection.withLock(() -> !isUpgraded() ? ShardMap.original(connection.first.market()) :
             ShardQueries.map(connection, ReadMode.CURRENT));
+    }
+
+    /**
+     * Returns whether the store is sharded, as far as this client knows. Blocks only while another thread uses the store.
+     *
+     * @return true if a range has ever moved, or the store has a partition rule.
+     */
+    public boolean isSharded()
+    {
+        return connection.withLock(connection.router::isSharded);
     }
 
     private boolean isUpgraded()
@@ -101,6 +113,26 @@ public final class Shards
         }
 
         return connection.router.shard(connection.router.nameOf(market));
+    }
+
+    /**
+     * Returns whether a shard stores keys that it does not serve, as far as its replica has applied the log. They count in its
+     * statistics.
+     *
+     * @param shard the market of the shard.
+     * @return true while a range is being copied to the shard, and until the shard has deleted a range that has moved away.
+     * @throws IllegalArgumentException if the name is not valid for a market.
+     */
+    public boolean storesMovedKeys(final String shard)
+    {
+        return connection.withLock(() ->
+        {
+            final RangeTable table = !isUpgraded() ? RangeTable.ORIGINAL : RangeTable.decode(
+                ShardQueries.inspect(connection, connectionOf(shard), ReadSubject.RANGES, ReadMode.APPLIED).record());
+
+            return null == table || table.holdings().values().stream()
+                .anyMatch((holding) -> !holding.isHeld() && Holding.Status.ELSEWHERE != holding.status());
+        });
     }
 
     /**
@@ -166,7 +198,17 @@ public final class Shards
                     markets + ". Give all nodes the same list, and restart 'belay kv serve' where it has changed");
             }
 
-            return new ShardPlanner(connection, requireIdle(map()), markets.values().iterator().next(), releasedClients);
+            return new ShardPlanner(
+                connection.store(), this::readKeys, requireIdle(map()), markets.values().iterator().next(), releasedClients);
+        });
+    }
+
+    private void readKeys(final Range range, final Consumer<byte[]> handler)
+    {
+        new View(connection, ReadMode.CURRENT, 0, View.Purpose.SINGLE_CALL).scan(range.keysOnly(), (item) ->
+        {
+            handler.accept(item.key());
+            return true;
         });
     }
 
