@@ -365,7 +365,8 @@ public final class Belay implements Callable<Integer>
                 case NO_DRIVER, NO_STORE, NO_OWNER -> ExitCodes.UNREACHABLE;
                 case UNKNOWN -> ExitCodes.NOT_DURABLE;
                 case OUT_OF_BOUNDS, NOT_A_NUMBER, OVERFLOW -> ExitCodes.NEGATIVE;
-                case DONE, CONFLICT, COMPACTED, FULL, TOO_LARGE, FUTURE, UNSUPPORTED, INTERRUPTED -> ExitCodes.PRECONDITION;
+                case DONE, CONFLICT, COMPACTED, FULL, TOO_LARGE, FUTURE, UNSUPPORTED, INTERRUPTED, LOCKED, UNROUTABLE, ABORTED ->
+                    ExitCodes.PRECONDITION;
             };
         }
 

@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
 abstract class KvAction implements Callable<Integer>
 {
     static final String COMMON_EXIT_STATUSES = "2 invalid command line, 4 no replica or no owner is reachable,";
+    static final String SHARD_EXIT_STATUS = "In a sharded store, 6 also means that a key is locked or has no partition.";
     /** The TIME argument that means the present. */
     static final String NOW = "now";
 
@@ -280,6 +281,12 @@ abstract class KvAction implements Callable<Integer>
     {
         final String text = isAsHex ? null : EscapedText.textOf(bytes);
         line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);
+    }
+
+    /** Adds a key or a range bound to the JSON object. */
+    final void addJsonKey(final String name, final byte[] key)
+    {
+        addJsonField(name, key, isHexKeys);
     }
 
     /** Prints the key, a tab and the value. JSON output also includes the timestamps. */

@@ -54,7 +54,7 @@ abstract class KvReads extends KvAction
         description = "Prints the value of a key. A value that is not UTF-8 text is printed as 0x and hexadecimal digits. " +
             "For output that can be read back, use --escaped, --hex, --json or --out.",
         footer = {"Exit status: 0 found, 1 the key has no value,", COMMON_EXIT_STATUSES,
-            "6 the requested time is compacted or in the future."},
+            "6 the requested time is compacted or in the future.", SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Get extends KvReads
@@ -130,7 +130,8 @@ abstract class KvReads extends KvAction
         name = "scan",
         description = "Prints keys and values in key order, all as of one timestamp. Each line has a key, a tab and the value. " +
             "Backslashes, control characters and binary data are escaped; --escaped accepts that form as input.",
-        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future."},
+        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future.",
+            SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Scan extends RangeRead
@@ -177,7 +178,8 @@ abstract class KvReads extends KvAction
     @Command(
         name = "count",
         description = "Prints the number of keys that have a value. It reads all keys of the range, as of one timestamp.",
-        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future."},
+        footer = {"Exit status: 0 printed,", COMMON_EXIT_STATUSES, "6 the requested time is compacted or in the future.",
+            SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Count extends RangeRead
@@ -210,7 +212,7 @@ abstract class KvReads extends KvAction
         description = "Prints the writes of a key that compaction has left, newest first. The lines are those of 'belay kv " +
             "watch', except that a value that has expired appears only as its PUT.",
         footer = {"Exit status: 0 printed, 1 the store retains no write of the key,", COMMON_EXIT_STATUSES,
-            "6 the requested time is compacted or in the future, 141 output closed."},
+            "6 the requested time is compacted or in the future, 141 output closed.", SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class History extends KvReads

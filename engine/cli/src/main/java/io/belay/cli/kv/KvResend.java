@@ -8,7 +8,6 @@ import java.nio.file.Path;
 
 import io.belay.cli.common.InputPath;
 import io.belay.kv.Answer;
-import io.belay.kv.Result;
 import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -23,7 +22,8 @@ import picocli.CommandLine.Parameters;
         "timestamp; otherwise applies it now. The write is applied at most once, however often this runs. The outcome can be " +
         "resolved only until compaction passes the time of the write.",
     footer = {"Exit status: 0 durable, 1 not applied because data that it read has changed,",
-        "or because an add was rejected,", KvAction.COMMON_EXIT_STATUSES, KvWrites.WRITE_EXIT_STATUSES},
+        "an add was rejected, a key was locked, or the transaction was aborted,", KvAction.COMMON_EXIT_STATUSES,
+        KvWrites.WRITE_EXIT_STATUSES},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvResend extends KvAction
@@ -58,9 +58,7 @@ final class KvResend extends KvAction
             final Answer answer = store.resend(content.substring(storeName().length() + 1).getBytes(ISO_8859_1));
             if (!answer.isDone())
             {
-                warn("the write was not applied and never will be, because " + (Result.OUT_OF_BOUNDS == answer.result() ?
-                    describeOutOfBounds(answer) :
-                    "key '" + formatKey(answer.key()) + "' has changed: run the original command again"));
+                warn(describeRejection(answer, store.shards().isSharded()));
                 return ExitCodes.NEGATIVE;
             }
 
@@ -77,6 +75,22 @@ final class KvResend extends KvAction
             printCommit(answer);
 
             return ExitCodes.OK;
+        };
+    }
+
+    private String describeRejection(final Answer answer, final boolean isSharded)
+    {
+        final String never = "the write was not applied and never will be, because ";
+        final String remedy = ": run the original command again";
+
+        return switch (answer.result())
+        {
+            case OUT_OF_BOUNDS -> never + describeOutOfBounds(answer);
+            case ABORTED -> never + "its transaction across shards was aborted" + remedy;
+            // Within one shard this result is not stored, so another resend could still apply the write.
+            case LOCKED -> "the write was not applied, because a key was locked" + remedy + ", and delete " + file;
+            default -> never + (0 == answer.key().length && isSharded ? "a key" : "key '" + formatKey(answer.key()) + "'") +
+                " has changed" + (isSharded ? " or has moved to another shard" : "") + remedy;
         };
     }
 }

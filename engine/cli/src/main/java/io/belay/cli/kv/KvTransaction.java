@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
         "Enclose a word with spaces in \"quotes\", which allow the escapes \\\" \\\\ \\n \\r \\t \\xHH and \\uHHHH. Lines that " +
             "begin with # are ignored."},
     footer = {"Exit status: 0 durable, 1 an 'if' is false, or 'add' found a non-numeric value", "or exceeded a bound,",
-        KvAction.COMMON_EXIT_STATUSES, KvWrites.WRITE_EXIT_STATUSES, KvWrites.FORMAT_EXIT_STATUS},
+        KvAction.COMMON_EXIT_STATUSES, KvWrites.WRITE_EXIT_STATUSES, KvWrites.FORMAT_EXIT_STATUS, KvAction.SHARD_EXIT_STATUS},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvTransaction extends KvAction

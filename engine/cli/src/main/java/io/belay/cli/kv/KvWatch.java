@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
         "After a signal or an error, standard error names the --after option with which to resume."},
     footer = {"Exit status: 0 --limit is reached, 1 too late (changes have been compacted),",
         "2 invalid command line, 4 no replica or no owner is reachable,",
-        "6 the time is in the future or the store has format 3, 130 interrupted,", "141 output closed, 143 terminated."},
+        "6 the time is in the future or the store has format 3, 130 interrupted,", "141 output closed, 143 terminated.",
+        KvAction.SHARD_EXIT_STATUS},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvWatch extends KvAction

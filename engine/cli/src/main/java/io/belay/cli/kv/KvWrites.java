@@ -69,7 +69,8 @@ final class KvWrites
         name = "put",
         description = "Sets the value of a key and prints the commit timestamp. By default the key loses any time to live. " +
             "Put -- before a key or value that may begin with a minus sign.",
-        footer = {"Exit status: 0 durable,", KvAction.COMMON_EXIT_STATUSES, WRITE_EXIT_STATUSES, FORMAT_EXIT_STATUS},
+        footer = {"Exit status: 0 durable,", KvAction.COMMON_EXIT_STATUSES, WRITE_EXIT_STATUSES, FORMAT_EXIT_STATUS,
+            KvAction.SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Put extends KvAction
@@ -135,7 +136,7 @@ final class KvWrites
             "Needs format 4.",
         footer = {"Exit status: 0 durable, 1 not applied because the sum would be out of bounds",
             "or overflow, or because the value is not an integer,", KvAction.COMMON_EXIT_STATUSES, WRITE_EXIT_STATUSES,
-            FORMAT_EXIT_STATUS},
+            FORMAT_EXIT_STATUS, KvAction.SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Add extends KvAction
@@ -191,7 +192,7 @@ final class KvWrites
         name = "expire",
         description = "Sets or removes the expiry of a key, and prints the commit timestamp. The value stays the same.",
         footer = {"Exit status: 0 durable, 1 the key has no value,", KvAction.COMMON_EXIT_STATUSES, WRITE_EXIT_STATUSES,
-            FORMAT_EXIT_STATUS},
+            FORMAT_EXIT_STATUS, KvAction.SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Expire extends KvAction
@@ -248,7 +249,7 @@ final class KvWrites
         description = "Deletes a key, or all keys with a prefix, and prints how many keys were deleted. Their old values can " +
             "still be read with --at.",
         footer = {"Exit status: 0 durable,", KvAction.COMMON_EXIT_STATUSES,
-        "5 outcome unknown (the delete may have been applied)."},
+            "5 outcome unknown (the delete may have been applied).", KvAction.SHARD_EXIT_STATUS},
         sortOptions = false,
         mixinStandardHelpOptions = true)
     static final class Delete extends KvAction
