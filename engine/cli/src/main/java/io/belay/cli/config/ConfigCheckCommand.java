@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
@@ -16,9 +17,12 @@ import io.belay.driver.Check;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.Machine;
 import io.belay.driver.Preflight;
+import io.belay.kv.wire.NodeAddresses;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.Endpoint;
+import io.belay.node.config.KvKeys;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
@@ -85,6 +89,7 @@ final class ConfigCheckCommand implements Callable<Integer>
             final Set<String> warnings = new LinkedHashSet<>();
             nodes.forEach((node) -> warnings.addAll(node.warnings()));
             nodes.forEach((node) -> checkDriver(node, warnings));
+            nodes.forEach((node) -> checkShards(node, warnings));
             warnings.forEach((text) -> spec.commandLine().getErr().println("belay: WARNING " + TerminalText.of(prefix + text)));
             nodes.forEach((node) -> spec.commandLine().getOut().println(TerminalText.of(
                 path + ": node " + node.name() + " would start in " + node.config().directory() +
@@ -112,6 +117,24 @@ final class ConfigCheckCommand implements Callable<Integer>
             }
 
             warnings.add("no media driver would start with this file: " + refusal);
+        }
+    }
+
+    /** The shards of a store can have owners on different machines, which its clients and processes must all reach. */
+    private static void checkShards(final ConfiguredNode node, final Set<String> warnings)
+    {
+        final KvKeys keys = new KvKeys(node.settings());
+        final List<String> names = keys.nodes().stream().map(NodeAddresses::node).toList();
+        final long machineCount = names.stream().flatMap((name) -> node.address(name, "endpoint").stream()).map(Endpoint::host)
+            .map((host) -> Endpoint.isLoopback(host) ? "" : host).distinct().count();
+        final List<String> missing = names.stream().flatMap((name) -> Stream.of("kv", "clients")
+            .filter((suffix) -> node.address(name, suffix).isEmpty()).map((suffix) -> "belay.node." + name + "." + suffix))
+            .toList();
+        if (machineCount > 1 && !missing.isEmpty())
+        {
+            keys.stores().stream().filter((store) -> store.markets().size() > 1).forEach((store) -> warnings.add(
+                "store " + store.name() + " has several markets, but cannot reach a shard whose owner is on another machine: " +
+                "set " + String.join(", ", missing)));
         }
     }
 

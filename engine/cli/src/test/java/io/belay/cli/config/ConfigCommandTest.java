@@ -100,6 +100,21 @@ class ConfigCommandTest
     }
 
     @Test
+    void shouldWarnOfShardsOnSeveralMachinesWithoutAddresses() throws IOException
+    {
+        final String sharded = "belay.kv.risk.markets=A,B";
+        final String far = "belay.node.beta.endpoint=far:9002";
+        final String[] addresses = {"belay.link=network", "belay.node.alpha.kv=localhost:9011", "belay.node.beta.kv=far:9012",
+            "belay.node.alpha.clients=localhost:9021", sharded, far};
+
+        assertHas("WARNING store risk has several markets, but cannot reach a shard whose owner is on another machine: set " +
+            "belay.node.beta.clients", assertEnds(0, "config", "check", file("far", addresses)).err());
+        assertEquals("", assertEnds(0, "config", "check", file("far", addresses), "-Dbelay.node.beta.clients=far:9022").err());
+        assertEquals("", assertEnds(0, "config", "check", file("near", sharded)).err());
+        assertEquals("", assertEnds(0, "config", "check", file("one", "belay.link=network", "belay.kv.r.markets=A", far)).err());
+    }
+
+    @Test
     void shouldFindNoDifferenceInSpellingOrInWhatBelongsToAMachine() throws IOException
     {
         assertEquals(List.of(), differences(0,
