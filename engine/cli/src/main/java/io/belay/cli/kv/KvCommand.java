@@ -25,13 +25,15 @@ import picocli.CommandLine.Spec;
     name = "kv",
     header = "Serves, reads and writes a replicated key-value store.",
     description = {
-        "A store is replicated through the log of its own market, set by belay.kv.NAME.markets. 'belay kv serve' runs on each " +
+        "A store is replicated through the logs of its own markets, set by belay.kv.NAME.markets. It begins as one shard in " +
+            "the first market, and 'belay kv split' moves ranges of keys to the others. 'belay kv serve' runs on each " +
             "node's machine, with the node's configuration, and maintains a replica of the store. A write that exits with " +
             "status 0 is as durable as an append. Old versions stay readable for the duration belay.kv.NAME.history."},
     subcommands = {
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
         KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvTransaction.class, KvWatch.class, KvReads.History.class,
-        KvExport.class, KvImport.class, KvResend.class, KvWrites.Compact.class, KvStatus.class, KvUpgrade.class},
+        KvExport.class, KvImport.class, KvResend.class, KvWrites.Compact.class, KvStatus.class, KvUpgrade.class,
+        KvShards.class, KvSplit.class, KvMerge.class, KvPartition.class, KvLocks.class},
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
 {

@@ -121,11 +121,7 @@ final class KvStatisticsText
 
     private void addPrefixes()
     {
-        final Map<String, Long> highest = new TreeMap<>();
-        replicas.forEach((replica) ->
-            replica.conflictsByPrefix().forEach((prefix, count) -> highest.merge(prefix, count, Math::max)));
-        final List<String> top = highest.entrySet().stream().filter((prefix) -> prefix.getValue() > 0)
-            .sorted(Map.Entry.<String, Long>comparingByValue().reversed()).limit(PREFIXES_MAX).map(Map.Entry::getKey).toList();
+        final List<String> top = topPrefixes(highestConflicts(replicas));
         if (!top.isEmpty())
         {
             rows.add(new Row("conflicts by key prefix", (replica) -> ""));
@@ -139,7 +135,24 @@ final class KvStatisticsText
         })));
     }
 
-    private static String abbreviate(final String prefix)
+    /** Returns, for each prefix, the highest number of conflicts that any replica of one shard has counted. */
+    static Map<String, Long> highestConflicts(final List<ReplicaReport> replicas)
+    {
+        final Map<String, Long> highest = new TreeMap<>();
+        replicas.forEach((replica) ->
+            replica.conflictsByPrefix().forEach((prefix, count) -> highest.merge(prefix, count, Math::max)));
+
+        return highest;
+    }
+
+    /** Returns the prefixes that have the most conflicts. */
+    static List<String> topPrefixes(final Map<String, Long> conflicts)
+    {
+        return conflicts.entrySet().stream().filter((prefix) -> prefix.getValue() > 0)
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed()).limit(PREFIXES_MAX).map(Map.Entry::getKey).toList();
+    }
+
+    static String abbreviate(final String prefix)
     {
         return prefix.codePointCount(0, prefix.length()) <= PREFIX_COLUMNS_MAX ? prefix :
             prefix.substring(0, prefix.offsetByCodePoints(0, PREFIX_COLUMNS_MAX - 3)) + "...";
@@ -169,7 +182,7 @@ final class KvStatisticsText
         return value.isPresent() ? format.apply(value.getAsLong()) : UNKNOWN;
     }
 
-    private static String time(final long ms)
+    static String time(final long ms)
     {
         return 0 == ms ? "0s" : CompactNumbers.time(TimeUnit.MILLISECONDS.toNanos(ms));
     }

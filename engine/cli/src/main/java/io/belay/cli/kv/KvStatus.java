@@ -3,57 +3,147 @@ package io.belay.cli.kv;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.watch.ReplicaReport;
 import io.belay.clock.Hlc;
+import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
 import io.belay.kv.Statistic;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Prints the status of each replica of a store. */
 @Command(
     name = "status",
     description = "Shows the status of each reachable replica (column 'copy'), its statistics, and any condition that it is " +
-        "waiting for. Replicas at the same txid must have the same digest.",
+        "waiting for. Replicas at the same txid must have the same digest. If the store has several markets, shows the " +
+        "replicas of each shard, and then its commands, conflicts and locks.",
     footer = {"Exit status: 0 all replicas are healthy, 1 a replica is unresponsive, waiting or",
-        "nearly full, 2 invalid command line, 3 two replicas have diverged,",
-        "4 no replica is reachable."},
+        "nearly full, a shard is unknown, or the nodes list different markets,",
+        "2 invalid command line, 3 two replicas have diverged, 4 no replica is reachable."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
-final class KvStatus extends KvAction
+final class KvStatus extends KvShardAction
 {
+    @Option(names = "--shard", paramLabel = "MARKET", order = 1, description = "Shows all statistics of this shard only.")
+    private String market;
+
     @Override
     Action prepare()
     {
-        return (store) -> show(ReplicaReport.of(storeName(), store.statistics()));
+        return this::show;
     }
 
-    private int show(final List<ReplicaReport> all)
+    private int show(final BelayStore store)
     {
-        final List<ReplicaReport> responding = all.stream().filter(ReplicaReport::isUp).toList();
+        final Map<String, List<String>> markets = store.shards().marketsByNode();
+        if (null == market && !store.shards().isSharded() && markets.values().stream().allMatch((list) -> 1 == list.size()))
+        {
+            final List<ReplicaReport> replicas = ReplicaReport.of(storeName(), store.statistics());
+            printReplicas(replicas, null);
+
+            return exitStatus(hasDiverged(replicas), replicas.stream().allMatch(ReplicaReport::isHealthy));
+        }
+
+        final ShardOverview overview = ShardOverview.of(storeName(), store.shards(), markets);
+
+        return null == market ? showShards(overview) : showShard(overview);
+    }
+
+    private int showShard(final ShardOverview overview)
+    {
+        final ShardSummary shard = overview.shard(market);
+        if (null == shard && null == overview.map())
+        {
+            overview.problems().forEach(this::warn);
+            return ExitCodes.UNREACHABLE;
+        }
+
+        if (null == shard)
+        {
+            throw new IllegalArgumentException("market '" + market + "' is not a shard of store '" + storeName() + "', which " +
+                "has " + overview.shards().stream().map(ShardSummary::market).collect(Collectors.joining(", ")));
+        }
+
+        printReplicas(shard.replicas(), market);
+        shard.ownerProblem().ifPresent(this::warn);
+
+        return exitStatus(hasDiverged(shard.replicas()), shard.isHealthy());
+    }
+
+    private int showShards(final ShardOverview overview)
+    {
+        final ShardTotals totals = new ShardTotals(overview);
         if (isJson())
         {
-            all.forEach(this::printJson);
+            overview.shards().forEach((shard) -> printReplicas(shard.replicas(), shard.market()));
+            printSummary(overview, totals);
+        }
+        else
+        {
+            for (final ShardSummary shard : overview.shards())
+            {
+                println("shard " + shard.market() + ": " + shard.state());
+                printTable(shard.replicas());
+                println("");
+            }
+
+            totals.print(spec.commandLine().getOut());
+            printNotes(overview.problems());
+        }
+
+        return exitStatus(overview.shards().stream().anyMatch((shard) -> hasDiverged(shard.replicas())), overview.isHealthy());
+    }
+
+    private void printSummary(final ShardOverview overview, final ShardTotals totals)
+    {
+        line.text("store", storeName());
+        line.objects("shards", overview.shards(), (shard) ->
+        {
+            line.text("shard", shard.market());
+            line.word("state", shard.state());
+        });
+        totals.addTo(line);
+        line.texts("problems", overview.problems());
+        printLine();
+    }
+
+    /** @param shard the market of the replicas, or null for a store that has only one. */
+    private void printReplicas(final List<ReplicaReport> all, final String shard)
+    {
+        if (isJson())
+        {
+            all.forEach((replica) -> printJson(replica, shard));
         }
         else
         {
             printTable(all);
-            printDetails(responding);
+            printDetails(all.stream().filter(ReplicaReport::isUp).toList());
         }
+    }
 
+    private static boolean hasDiverged(final List<ReplicaReport> replicas)
+    {
         // An outdated replica is known to differ, and a restart of the same version does not repair it.
-        final List<CopyStatus> comparable =
-            responding.stream().filter((replica) -> !replica.isOutdated()).map(ReplicaReport::status).toList();
-        if (comparable.stream().anyMatch((one) ->
-            comparable.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest())))
+        final List<CopyStatus> comparable = replicas.stream().filter((replica) -> hasFigures(replica) && !replica.isOutdated())
+            .map(ReplicaReport::status).toList();
+
+        return comparable.stream().anyMatch((one) ->
+            comparable.stream().anyMatch((other) -> one.timestamp() == other.timestamp() && one.digest() != other.digest()));
+    }
+
+    private int exitStatus(final boolean hasDiverged, final boolean isHealthy)
+    {
+        if (hasDiverged)
         {
             warn("two replicas have different digests at the same frame. Restart each 'belay kv serve', one at a time: a " +
                 "corrupt replica is rebuilt at startup. If they still differ, this is a bug: keep both directories " +
@@ -61,14 +151,20 @@ final class KvStatus extends KvAction
             return ExitCodes.CORRUPTION;
         }
 
-        return all.stream().allMatch(ReplicaReport::isHealthy) ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return isHealthy ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
+    /** Returns false for a replica that is silent or cannot read its data. The zeros in its status are not figures. */
+    private static boolean hasFigures(final ReplicaReport replica)
+    {
+        return replica.isUp() && replica.statistics().get(Statistic.FORMAT).isPresent();
     }
 
     private void printTable(final List<ReplicaReport> all)
     {
         final TextTable<ReplicaReport> table = new TextTable<>(all);
         final BiConsumer<String, Function<CopyStatus, String>> column =
-            (heading, cell) -> table.right(heading, (replica) -> replica.isUp() ? cell.apply(replica.status()) : "-");
+            (heading, cell) -> table.right(heading, (replica) -> hasFigures(replica) ? cell.apply(replica.status()) : "-");
         table.left("copy", (replica) -> TerminalText.of(replica.node()));
         table.left("state", ReplicaReport::state);
         column.accept("txid", (replica) -> Long.toString(replica.txid()));
@@ -95,14 +191,8 @@ final class KvStatus extends KvAction
                 statistics.printTable();
             });
 
-        final List<String> problems = responding.stream().filter((replica) -> !replica.problem().isEmpty())
-            .map((replica) -> TerminalText.of(replica.node() + " " + replica.problem())).toList();
-        if (!problems.isEmpty())
-        {
-            final int width = Terminal.widthOfStandardOutput();
-            println("");
-            problems.forEach((problem) -> Paragraph.fold(problem, width).forEach(this::println));
-        }
+        printNotes(responding.stream().filter((replica) -> !replica.problem().isEmpty())
+            .map((replica) -> replica.node() + " " + replica.problem()).toList());
     }
 
     private void printShard(final CopyStatus replica)
@@ -116,15 +206,24 @@ final class KvStatus extends KvAction
         }
     }
 
-    private void printJson(final ReplicaReport report)
+    private void printJson(final ReplicaReport report, final String shard)
     {
+        if (null != shard)
+        {
+            line.text("shard", shard);
+        }
+
         line.text("copy", report.node());
         line.word("state", report.state());
         if (report.isUp())
         {
-            final CopyStatus replica = report.status();
-            line.text("market", replica.market());
+            line.text("market", report.status().market());
             line.text("trouble", report.problem());
+        }
+
+        if (hasFigures(report))
+        {
+            final CopyStatus replica = report.status();
             line.number("txid", replica.txid());
             line.number("snapshotTxid", replica.snapshotTxid());
             timestamp("timestamp", replica.timestamp());
@@ -137,7 +236,13 @@ final class KvStatus extends KvAction
             line.number("foreignFrames", replica.foreignCount());
             line.number("foreignTxid", replica.foreignTxid());
             line.word("digest", HexFormat.of().toHexDigits(replica.digest()));
-            addStatistics(report);
+        }
+
+        addStatistics(report);
+        if (null != shard)
+        {
+            report.get(Statistic.LOCKS).ifPresent((count) -> line.number("locks", count));
+            report.get(Statistic.OLDEST_LOCK_AGE_MS).ifPresent((ageMs) -> line.number("oldestLockAgeMs", ageMs));
         }
 
         printLine();

@@ -1,0 +1,48 @@
+package io.belay.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.belay.transport.Await;
+
+import java.util.List;
+
+/** Acts as the clients that the public API cannot stand in for. */
+public final class UnusualClients
+{
+    private static final long OLD_SESSION = 1;
+
+    private UnusualClients()
+    {
+    }
+
+    /** Locks a key in a shard other than the first, as a client does that dies after it has prepared a transaction. */
+    public static void abandonLock(final BelayStore store, final String shard, final String primary, final String key)
+    {
+        final long start = store.current().timestamp();
+        final long sequence = Long.MAX_VALUE - start;
+        final ShardRouter router = store.connection.router;
+        final byte[] head = ControlFrames.prepareHead(router.nameOf(primary), start, sequence);
+
+        assertEquals(Result.DONE, store.connection.call(router.shard(shard),
+            (commands) -> commands.addPart(head, new Batch().put(key, "abandoned"), start, sequence)).result());
+    }
+
+    /** Runs a task while a client with a session id of version 0.2 is connected. */
+    public static void withOldClient(final BelayStore.Context context, final Runnable task)
+    {
+        try (AeronEnvironment environment = new AeronEnvironment(context);
+            ReplicaSelector replicas = new ReplicaSelector("store", null, List.of(), environment.dialer(""), OLD_SESSION))
+        {
+            final ClientCycle cycle =
+                new ClientCycle((shard) -> replicas, environment::log, context.timeoutNs, (answer) -> { });
+            Await.until("the client has a session", () ->
+            {
+                replicas.probeIfDue(environment.nanoTime());
+                cycle.doWork(environment.nanoTime());
+
+                return null != replicas.selected();
+            });
+            task.run();
+        }
+    }
+}
