@@ -85,12 +85,15 @@ final class ShardReadGuard
             return nowNs - read.receivedNs < LOCK_WAIT_NS ? ReadService.NOT_YET : describe(out, read.ticket, true, lock);
         }
 
-        return ReadSubject.CLOCK == read.subject || !routing.isSharded() ? PERMITTED : checkRanges(out, read, isRange);
+        return ReadSubject.CLOCK == read.subject || !routing.isSharded() ? PERMITTED :
+            checkRanges(out, read, isRange, ReadMode.AT == request.mode());
     }
 
-    private int checkRanges(final MutableDirectBuffer out, final PendingRead read, final boolean isRange)
+    private int checkRanges(final MutableDirectBuffer out, final PendingRead read, final boolean isRange, final boolean isAt)
     {
         final RangeMap<Holding> holdings = routing.table().holdings();
+        // The successor of a released range may have newer values, even if the release is this shard's last frame.
+        final long newestWanted = isAt ? read.chosenTimestamp : read.timestampMax;
         final int first = holdings.indexOf(read.from);
         final int last = isRange ? Math.max(first, holdings.indexBefore(read.to)) : first;
         for (int i = first; i <= last; i++)
@@ -101,7 +104,7 @@ final class ShardReadGuard
                 return pages.refuse(out, read.ticket, KvCode.COMPACTED, holding.lostUpTo() + 1);
             }
 
-            if (!holding.serves(read.chosenTimestamp))
+            if (!holding.serves(read.chosenTimestamp) || !holding.serves(newestWanted))
             {
                 return refuse(out, read, ResultCode.WRONG_SHARD);
             }
