@@ -73,6 +73,7 @@ final class ShardReadGuard
         final long lockedAfter = null == lock ? Long.MAX_VALUE : lock.intent().timestamp();
         // A transaction that was acknowledged before the read arrived may have a commit timestamp above this shard's clock.
         read.arrivalClock = 0 == read.arrivalClock && ReadMode.CURRENT == request.mode() ? state.clock() : read.arrivalClock;
+        read.chosenTimestamp = read.chosenTimestamp < state.compacted() ? 0 : read.chosenTimestamp;
         if (0 == read.chosenTimestamp && lockedAfter > read.arrivalClock)
         {
             read.chosenTimestamp =
