@@ -132,8 +132,9 @@ final class PageWriter
             resumeLength = key.capacity();
         }
 
-        resumeLength = 0;
-
+        // The rest of a timestamp that the client has in part may still be locked here.
+        resumeLength = upTo < watch.timestamp ? watch.lastKey.capacity() : 0;
+        resume.putBytes(0, watch.lastKey, 0, resumeLength);
         return 0 == count && mayWait ? 0 : encode(target, watch.ticket, KvCode.DONE, Math.max(upTo, watch.timestamp));
     }
 
