@@ -124,7 +124,9 @@ final class TwoPhaseCommit
     {
         if (CommandResult.Role.COMMIT == result.role)
         {
-            result.code = commit.floor() < state.clock ? ResultCode.DONE : ResultCode.FUTURE;
+            // The secondaries would refuse a timestamp so far ahead, and stay locked until their own clocks had reached it.
+            final boolean isTooLate = 0 != commit.floor() && state.clock - SKEW_MAX > commit.floor();
+            result.code = commit.floor() >= state.clock ? ResultCode.FUTURE : isTooLate ? ResultCode.ABORTED : ResultCode.DONE;
         }
         else if (!isReachable(prepare.primaryStart(), SKEW_MAX))
         {
