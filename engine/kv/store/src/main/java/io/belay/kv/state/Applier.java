@@ -263,7 +263,12 @@ public final class Applier
             return maintenanceFrame.number();
         }
 
-        return !ttlClock.isNewEpoch() ? timestamp : KvCommandDecoder.TEMPLATE_ID == template ? timestamp - FAILOVER_JUMP_MAX : 0;
+        if (KvCommandDecoder.TEMPLATE_ID == template)
+        {
+            return ttlClock.isNewEpoch() ? timestamp - FAILOVER_JUMP_MAX : timestamp;
+        }
+
+        return KvUpkeepDecoder.TEMPLATE_ID == template && !ttlClock.isNewEpoch() ? timestamp : 0;
     }
 
     /** Returns whether the command was decided now, and its result was stored. */

@@ -54,7 +54,8 @@ final class CommandWriter
         final long expiry = switch (ops.kind())
         {
             case PUT, EXPIRE -> 0 == ops.number() ? Version.NEVER : ttlClock.startTtl(Hlc.of(ops.number(), 0));
-            case PUT_UNTIL, EXPIRE_AT -> ttlClock.fromTimestamp(ops.number());
+            // The time may have passed while the command was prepared. The key must still exist at its commit timestamp.
+            case PUT_UNTIL, EXPIRE_AT -> Math.max(ttlClock.now() + 1, ttlClock.fromTimestamp(ops.number()));
             default -> currentExpiry();
         };
 

@@ -80,7 +80,8 @@ public final class TtlClock
      */
     void checkForJump(final long timestamp, final long sent)
     {
-        final long reached = Math.max(state.ownClock(), Math.min(sent, timestamp));
+        // A client states the highest timestamp that it has seen, which another shard may have raised.
+        final long reached = sent <= state.clock ? state.ownClock() : Math.min(sent, timestamp);
         if (!isPaused() && (isNewEpoch() || timestamp - reached > JUMP_MIN) && expiryIndex.hasTtl())
         {
             state.ttlPausedAt = reached - state.ttlOffset;
