@@ -23,6 +23,7 @@ final class RangeImporter
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
     private KvImportDecoder.ItemsDecoder items;
     private int offset;
+    private long highestTimestamp;
 
     RangeImporter(final VersionedStore store, final CommandResult result)
     {
@@ -36,9 +37,11 @@ final class RangeImporter
     {
         long length = 0;
         boolean isValid = true;
+        highestTimestamp = 0;
         for (items = frame.wrapAndApplyHeader(buffer, frameOffset, header).items(); items.hasNext();)
         {
             length += items.next().keyLength() + items.partLength();
+            highestTimestamp = Math.max(highestTimestamp, items.timestamp());
             isValid &= items.keyLength() > 0 && items.keyLength() <= Keys.LENGTH_MAX && isSpan(items.timestamp()) &&
                 isSpan(items.ttl()) &&
                 items.valueOffset() + items.partLength() <= ScratchBuffer.VALUE_BYTES - Version.HEAD_LENGTH;
@@ -47,6 +50,12 @@ final class RangeImporter
         frame.wrapBytes(bytes);
 
         return isValid && length == bytes.capacity();
+    }
+
+    /** Returns the timestamp of the newest version in the decoded frame. No version may be ahead of the shard's clock. */
+    long highestTimestamp()
+    {
+        return highestTimestamp;
     }
 
     private static boolean isSpan(final long number)
@@ -97,6 +106,7 @@ final class RangeImporter
     {
         final RangeMap<Holding> holdings = store.routing().table().holdings();
         long added = 0;
+        result.code = highestTimestamp < state.clock ? ResultCode.DONE : ResultCode.FUTURE;
         for (rewind(); ResultCode.DONE == result.code && next();)
         {
             final Holding holding = holdings.value(holdings.indexOf(key));

@@ -118,7 +118,8 @@ final class RangeSteps
     private boolean initialize()
     {
         store.flush();
-        if (0 == routing.table().version() && 0 == routing.mapVersion() && !store.tables().cursor(Table.CURRENT).first())
+        if (0 == routing.table().version() && 0 == routing.mapVersion() && store.locks().isEmpty() &&
+            !store.tables().cursor(Table.CURRENT).first())
         {
             routing.setTable(0, RangeMap.of(Holding.NONE));
         }

@@ -60,6 +60,9 @@ final class ShardingFrames
         {
             case KvAdvanceDecoder.TEMPLATE_ID ->
                 twoPhaseCommit.isReachable(advance.floor(), TwoPhaseCommit.SKEW_MAX) ? advance.floor() : 0;
+            case KvImportDecoder.TEMPLATE_ID ->
+                twoPhaseCommit.isReachable(importer.highestTimestamp(), 2 * TwoPhaseCommit.SKEW_MAX) ?
+                    importer.highestTimestamp() : 0;
             case KvRangeStepDecoder.TEMPLATE_ID -> rangeSteps.floor();
             default -> twoPhaseCommit.floor(template);
         };
