@@ -285,17 +285,12 @@ final class RangeSteps
             holding.with(Status.PURGING, 0) : holding);
     }
 
-    /** The result is CONFLICT if a key in the range has a value and would become unroutable. */
+    /** The result is CONFLICT if a key that would become unroutable has a value, and LOCKED if it may be about to get one. */
     private ResultCode setRules()
     {
         if (transfer < routing.table().lastTransfer())
         {
             return ResultCode.ABORTED;
-        }
-
-        if (hasLocks())
-        {
-            return ResultCode.LOCKED;
         }
 
         final RangeMap<Boolean> toCheck = unroutable.ranges().combine(routing.table().holdings(),
@@ -320,6 +315,12 @@ final class RangeSteps
 
     private void refuseIfNotEmpty(final byte[] start, final byte[] end)
     {
+        if (null != store.locks().oldestInRange(new UnsafeBuffer(start), new UnsafeBuffer(end), false))
+        {
+            result.code = ResultCode.LOCKED;
+            return;
+        }
+
         store.scan(new UnsafeBuffer(start), new UnsafeBuffer(end), false, state.clock, (key, version) ->
         {
             if (store.isAlive(version, state.clock))
