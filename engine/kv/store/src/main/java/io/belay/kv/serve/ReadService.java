@@ -289,7 +289,7 @@ final class ReadService
     /** Raises the clock to a timestamp of another shard. If that fails, it is tried again when the client repeats the request. */
     private int advance(final PendingRead read)
     {
-        if (read.advanceTo - storeMaintenance.time().wallClock() > SKEW_MAX)
+        if (!state.isUpgraded() || read.advanceTo - storeMaintenance.time().wallClock() > SKEW_MAX)
         {
             return pages.refuse(out, read.ticket, KvCode.FUTURE, state.clock());
         }

@@ -86,6 +86,8 @@ public final class StoreMaintenance
     private boolean hasPinEnded;
     /** The timestamp to which a read wants the clock raised, or 0. */
     private long advanceTo;
+    /** The ticket of the last KvAdvance. */
+    private long advanceTicket;
     /** The limit for the next PURGE step, or 0 if none is due. */
     private long purgeLimit;
     private long purgedNs;
@@ -171,7 +173,6 @@ public final class StoreMaintenance
             applied = Math.max(applied, Math.min(sent, result.ticket()));
             // A KvAdvance may have been sent in place of the KvTime frame.
             correctionTicket = applied >= correctionTicket && !result.isTransaction() ? 0 : correctionTicket;
-            advanceTo = applied >= requested ? 0 : advanceTo;
         }
         else if (store.ttlClock().setAt() == state.clock())
         {
@@ -218,10 +219,9 @@ public final class StoreMaintenance
             send(formatEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).capacity(config.capacity())
                 .format((short)StoreFormat.NEWEST).creates(BooleanType.T).limit());
         }
-        else if (advanceTo > state.clock())
+        else if (advanceTo > state.clock() && advanceTicket != sent) // After each KvAdvance, the other frames go first.
         {
-            send(advanceEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).floor(advanceTo)
-                .sent(time.presentTimestamp()).limit());
+            sendAdvance();
         }
         else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()))
         {
@@ -231,9 +231,29 @@ public final class StoreMaintenance
         {
             send(UpkeepKind.CAPACITY, config.capacity());
         }
-        else if (!sendCompaction() && !sendPurge() && (applied < requested || isExpiryDue() || isHeartbeatDue()))
+        else if (!sendCompaction() && !sendPurge())
         {
-            sendTick();
+            if (advanceTo > state.clock())
+            {
+                sendAdvance();
+            }
+            else if (applied < requested || isExpiryDue() || isHeartbeatDue())
+            {
+                sendTick();
+            }
+        }
+    }
+
+    /** If the frame is lost or refused, the client's repeated request causes another one. */
+    private void sendAdvance()
+    {
+        final long ticket = sent + 1;
+        send(advanceEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(ticket).floor(advanceTo)
+            .sent(time.presentTimestamp()).limit());
+        if (ticket == sent)
+        {
+            advanceTicket = ticket;
+            advanceTo = 0;
         }
     }
 
