@@ -1,17 +1,30 @@
 package io.belay.wire;
 
 import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvAbortEncoder;
+import io.belay.sbe.kv.KvAddressedCommandEncoder;
+import io.belay.sbe.kv.KvAdvanceEncoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvBundleEncoder;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvCommandEncoder;
+import io.belay.sbe.kv.KvCommitEncoder;
+import io.belay.sbe.kv.KvForgetEncoder;
 import io.belay.sbe.kv.KvFormatEncoder;
 import io.belay.sbe.kv.KvHelloEncoder;
+import io.belay.sbe.kv.KvImportEncoder;
+import io.belay.sbe.kv.KvMapEncoder;
 import io.belay.sbe.kv.KvPageEncoder;
 import io.belay.sbe.kv.KvPinEncoder;
+import io.belay.sbe.kv.KvPrepareEncoder;
+import io.belay.sbe.kv.KvRangeStepEncoder;
 import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvRefusalEncoder;
 import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvResolveEncoder;
 import io.belay.sbe.kv.KvResultEncoder;
+import io.belay.sbe.kv.KvShardInfoEncoder;
+import io.belay.sbe.kv.KvShardRequestEncoder;
 import io.belay.sbe.kv.KvStateEncoder;
 import io.belay.sbe.kv.KvStateExtensionEncoder;
 import io.belay.sbe.kv.KvStatisticsEncoder;
@@ -24,8 +37,10 @@ import io.belay.sbe.kv.KvWatchEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.Operation;
+import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.MutableDirectBuffer;
@@ -67,6 +82,7 @@ final class KvSamples
             .foreignCount(samples.nextLong()).foreignTxid(samples.nextLong()).limit());
         samples.add("kv/KvBundle", this::bundle);
         addFormat4();
+        addSharding();
     }
 
     private void addFormat4()
@@ -95,10 +111,67 @@ final class KvSamples
             .liveBytes(samples.nextLong()).upgradedAt(samples.nextLong()).changesAfter(samples.nextLong())
             .shortenedTo(samples.nextLong()).pinCount(samples.nextLong()).clockEpoch(samples.nextLong())
             .ttlOffset(samples.nextLong()).ttlPausedAt(samples.nextLong()).ttlSetAt(samples.nextLong())
-            .lastTtlStart(samples.nextLong()).lastTtlTimestamp(samples.nextLong()).limit());
+            .lastTtlStart(samples.nextLong()).lastTtlTimestamp(samples.nextLong()).lead(samples.nextLong())
+            .importCount(samples.nextLong()).limit());
         samples.add("kv/KvStatisticsRequest", (buffer) -> new KvStatisticsRequestEncoder().wrapAndApplyHeader(buffer, 0, header)
             .session(samples.nextLong()).limit());
         samples.add("kv/KvStatistics", this::statistics);
+    }
+
+    private void addSharding()
+    {
+        samples.add("kv/KvPrepare", (buffer) -> new KvPrepareEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .primaryStart(samples.nextLong()).primarySequence(samples.nextLong()).primary("stock-2")
+            .putCommand(SampleMessages.bytes(9), 0, 9).limit());
+        samples.add("kv/KvCommit", (buffer) -> new KvCommitEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .floor(samples.nextLong()).secondaries("\nstock-3\n").putCommand(SampleMessages.bytes(9), 0, 9).limit());
+        samples.add("kv/KvAbort", (buffer) -> new KvAbortEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).start(samples.nextLong()).client(samples.nextLong())
+            .sequence(samples.nextLong()).limit());
+        samples.add("kv/KvResolve", (buffer) -> new KvResolveEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).start(samples.nextLong()).client(samples.nextLong())
+            .sequence(samples.nextLong()).timestamp(samples.nextLong()).limit());
+        samples.add("kv/KvForget", (buffer) -> new KvForgetEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).putIds(SampleMessages.bytes(24), 0, 24).limit());
+        samples.add("kv/KvAdvance", (buffer) -> new KvAdvanceEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).floor(samples.nextLong()).sent(samples.nextLong()).limit());
+        samples.add("kv/KvRangeStep", (buffer) -> new KvRangeStepEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).transfer(samples.nextLong()).timestamp(samples.nextLong())
+            .step(RangeStep.RULES).putFrom(SampleMessages.bytes(3), 0, 3).putTo(SampleMessages.bytes(5), 0, 5).peer("stock-2")
+            .putUnroutable(SampleMessages.bytes(7), 0, 7).limit());
+        samples.add("kv/KvImport", this::imports);
+        samples.add("kv/KvMap", (buffer) -> new KvMapEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(samples.nextLong()).ticket(samples.nextLong()).putShardMap(SampleMessages.bytes(9), 0, 9).limit());
+        samples.add("kv/KvShardRequest", (buffer) -> new KvShardRequestEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .timestampMax(samples.nextLong()).advanceTo(samples.nextLong()).rangesVersion(samples.nextLong())
+            .subject(ReadSubject.DECISIONS).putRequest(SampleMessages.bytes(9), 0, 9).limit());
+        samples.add("kv/KvRefusal", (buffer) -> new KvRefusalEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .ticket(samples.nextLong()).timestamp(samples.nextLong()).ageMs(samples.nextLong()).code(ResultCode.LOCKED)
+            .read(BooleanType.T).putKey(SampleMessages.bytes(5), 0, 5).primary("stock-2").limit());
+        samples.add("kv/KvShardInfo", (buffer) -> new KvShardInfoEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .sharded(BooleanType.T).absent(BooleanType.F).markets("stock,stock-2").limit());
+        samples.add("kv/KvAddressedCommand", this::addressedCommand);
+    }
+
+    private int imports(final MutableDirectBuffer buffer)
+    {
+        final KvImportEncoder frame = new KvImportEncoder().wrapAndApplyHeader(buffer, 0, header);
+        frame.session(samples.nextLong()).ticket(samples.nextLong()).transfer(samples.nextLong()).number(samples.nextLong())
+            .itemsCount(2)
+            .next().timestamp(samples.nextLong()).ttl(samples.nextLong()).valueOffset(unsigned()).partLength(2).keyLength(3)
+            .next().timestamp(samples.nextLong()).ttl(samples.nextLong()).valueOffset(0).partLength(6).keyLength(4);
+
+        return frame.putBytes(SampleMessages.bytes(15), 0, 15).limit();
+    }
+
+    private int addressedCommand(final MutableDirectBuffer buffer)
+    {
+        final KvAddressedCommandEncoder command = new KvAddressedCommandEncoder().wrapAndApplyHeader(buffer, 0, header);
+        command.count(samples.nextLong()).sumsCount(2)
+            .next().value(samples.nextLong()).index(1)
+            .next().value(samples.nextLong()).index(999);
+
+        return command.shard("stock-2").putCommand(SampleMessages.bytes(9), 0, 9).limit();
     }
 
     private int transaction(final MutableDirectBuffer buffer)

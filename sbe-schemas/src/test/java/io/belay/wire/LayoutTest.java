@@ -112,7 +112,20 @@ class LayoutTest
         Map.entry("kv/KvWatch", 0xA09F),
         Map.entry("kv/KvStateExtension", 0xA0B0),
         Map.entry("kv/KvStatisticsRequest", 0xA0B1),
-        Map.entry("kv/KvStatistics", 0xA0B2));
+        Map.entry("kv/KvStatistics", 0xA0B2),
+        Map.entry("kv/KvPrepare", 0xA0B3),
+        Map.entry("kv/KvCommit", 0xA0B4),
+        Map.entry("kv/KvAbort", 0xA0B5),
+        Map.entry("kv/KvResolve", 0xA0B6),
+        Map.entry("kv/KvForget", 0xA0B7),
+        Map.entry("kv/KvAdvance", 0xA0B8),
+        Map.entry("kv/KvRangeStep", 0xA0B9),
+        Map.entry("kv/KvImport", 0xA0BA),
+        Map.entry("kv/KvMap", 0xA0BB),
+        Map.entry("kv/KvShardRequest", 0xA0BC),
+        Map.entry("kv/KvRefusal", 0xA0BD),
+        Map.entry("kv/KvShardInfo", 0xA0BE),
+        Map.entry("kv/KvAddressedCommand", 0xA0BF));
 
     @Test
     void shouldUseEachOpcodeOnceOverAllSchemas()
