@@ -6,32 +6,41 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
-import java.util.List;
-import java.util.Random;
-import java.util.stream.IntStream;
-
 import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.Table;
+import io.belay.kv.state.Tables;
+import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 class LmdbStoreTest
 {
@@ -103,6 +112,58 @@ class LmdbStoreTest
 
             return new TestShard(found).summary();
         }
+    }
+
+    /** LMDB refuses to append a key that is not the highest, so the store must never be wrong about that. */
+    @ParameterizedTest
+    @EnumSource(names = { "HISTORY", "ANSWERS" })
+    void shouldStoreEveryKeyOfAGrowingTableWhateverItsOrder(final Table table) throws IOException
+    {
+        final Random random = new Random(1);
+        final NavigableMap<String, String> expected = new TreeMap<>();
+        for (int i = 1_000; i < 4_000; i++)
+        {
+            final String key = 0 == random.nextInt(5) && !expected.isEmpty() ? expected.lastKey() :
+                i - random.nextInt(5) + "\377".repeat(random.nextInt(2) * 507);
+            if (0 == random.nextInt(4))
+            {
+                file.delete(table, offHeap(key));
+                expected.remove(key);
+            }
+            else
+            {
+                file.put(table, offHeap(key), offHeap("v" + i));
+                expected.put(key, "v" + i);
+            }
+
+            if (0 == i % 250)
+            {
+                file.commit();
+            }
+
+            if (0 == i % 500)
+            {
+                close();
+                open();
+            }
+        }
+
+        final Map<String, String> stored = new TreeMap<>();
+        final Tables.Cursor cursor = file.cursor(table);
+        for (boolean isAtKey = cursor.first(); isAtKey; isAtKey = cursor.next())
+        {
+            stored.put(TestCommand.text(cursor.key()), TestCommand.text(cursor.value()));
+        }
+
+        assertEquals(expected, stored);
+    }
+
+    private static DirectBuffer offHeap(final String text)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(text.length()));
+        buffer.putBytes(0, TestCommand.bytes(text), 0, text.length());
+
+        return buffer;
     }
 
     private void overwrite(final String name, final long offset, final byte[] bytes) throws IOException

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.lmdb.LmdbStore;
+import io.belay.sbe.kv.RangeStep;
 import io.belay.wire.FuzzRun;
 import io.belay.wire.MessageCorruptor;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +40,12 @@ class Format4SnapshotTest
         shard.passMs(10);
         add = shard.frameOf(new TestCommand().increment("a", 2).delete("b"));
         shard.apply(add);
+        shard.apply(TestShardFrames.prepare(new TestShardFrames.Id(first, 1), TestCommand.putting("e", "1"), first));
+        shard.apply(TestShardFrames.commit(new TestShardFrames.Id(first, 2), new TestCommand(), shard.state.clock + 9));
+        shard.apply(TestShardFrames.map(1, true, ""));
+        shard.apply(TestShardFrames.step(RangeStep.FENCE, 1, "m", "", 0));
+        shard.apply(TestShardFrames.step(RangeStep.RELEASE, 1, "m", "", 0));
+        shard.apply(TestShardFrames.step(RangeStep.RULES, 2, "x", "", 0, TestShardFrames.unroutable("y", "z")));
         shard.apply(TestCommand.time(shard.state.clock, shard.state.clock, first - Hlc.of(3_000, 0)));
         stream = shard.snapshot();
         Stream.of(Table.values()).forEach((table) -> assertTrue(shard.store.tables().cursor(table).first(), table::name));
@@ -65,6 +72,11 @@ class Format4SnapshotTest
             assertEquals(List.of("a=1", "b=", "c=", "d=", "c EXPIRE", "a=3", "b DELETE"), copy.changesAfter(0));
             assertEquals(List.of(3L), copy.apply(add).sums());
             assertEquals(shard.applier.compactor().oldestPin(), copy.applier.compactor().oldestPin());
+            assertEquals(shard.store.locks().intents().keySet(), copy.store.locks().intents().keySet());
+            assertEquals(shard.store.routing().table(), copy.store.routing().table());
+            assertEquals(shard.store.routing().unroutable(), copy.store.routing().unroutable());
+            assertTrue(copy.store.hasDecisions() && copy.store.routing().hasOperation());
+            assertTrue(copy.state.ownClock() < copy.state.clock);
         }
     }
 
@@ -73,7 +85,7 @@ class Format4SnapshotTest
     void shouldWriteTheAgreedBytes() throws NoSuchAlgorithmException
     {
         assertEquals("BELAYKV4", new String(stream, 0, 8, US_ASCII));
-        assertEquals("e8461a53db3f9b8ba89c5978486b81df6967001f6477b9dfb8aedda1795f3cfb",
+        assertEquals("3dea46a82dc9d1c09e66a01b2b1227e1c323ec4034ce117e4b04982296a3feae",
             HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));
     }
 

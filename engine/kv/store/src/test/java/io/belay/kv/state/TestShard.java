@@ -13,8 +13,10 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -160,6 +162,26 @@ public final class TestShard
         StoreStream.write(store.tables(), MARKET_ID, out);
 
         return out.toByteArray();
+    }
+
+    /** Returns another replica that has started from a snapshot of this one, and gets frames with the same time and epoch. */
+    TestShard restored()
+    {
+        final MemoryStore tables = new MemoryStore();
+        try
+        {
+            StoreStream.load(new ByteArrayInputStream(snapshot()), MARKET_ID, tables);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+
+        final TestShard copy = new TestShard(tables);
+        copy.hlc = hlc;
+        copy.epoch = epoch;
+
+        return copy;
     }
 
     public Response upkeep(final UpkeepKind kind, final long number)
