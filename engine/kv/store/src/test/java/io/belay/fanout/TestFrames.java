@@ -5,13 +5,18 @@ import io.belay.sbe.wal.WalFrameEncoder;
 import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Creates committed frames without a log. It is in this package because their constructor is not public. */
+/** Creates committed frames and failures without a log. It is in this package because their constructors are not public. */
 public final class TestFrames
 {
     public static final long EPOCH = 1L << 16 | 1;
 
     private TestFrames()
     {
+    }
+
+    public static ReaderException failure(final ReaderException.Code code, final String message)
+    {
+        return new ReaderException(code, message);
     }
 
     public static CommittedFrame of(final long txid, final long hlc, final byte[] bytes)

@@ -6,10 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.TestCommand;
+import io.belay.kv.state.TestShardFrames;
 import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.OpKind;
+import io.belay.sbe.kv.RangeStep;
+import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ResultCode;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -24,14 +29,23 @@ class ReplicaAllocationTest
 
     private final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
 
-    @Test
-    void shouldAllocateNothingForWritesExpiriesReadsAndWatches(@TempDir final Path directory) throws IOException
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void shouldAllocateNothingForWritesExpiriesReadsAndWatches(final boolean isSharded, @TempDir final Path directory)
+        throws IOException
     {
         try (LmdbStore file = LmdbStore.open(directory, 64 << 20, Runnable::run))
         {
             // The capacity is so small that commands also shorten the history.
             final TestReplica replica = new TestReplica(file, 400_000, StoreFormat.NEWEST);
-            final TestClient client = replica.connect();
+            final TestClient client = replica.connectRouting();
+            if (isSharded)
+            {
+                replica.release(1, "d", "e");
+                replica.apply(TestShardFrames.step(RangeStep.RULES, 2, "", "", 0, TestShardFrames.unroutable("f", "g")));
+                replica.lock(TestCommand.putting("locked", "").add(OpKind.READ_RANGE, "x", "y", 0));
+            }
+
             client.isDecoding = false;
             long least = Long.MAX_VALUE;
             for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first ones compile, and fill the pools.
@@ -52,8 +66,17 @@ class ReplicaAllocationTest
         long bytes = 0;
         for (int i = 0; i < CYCLES; i++)
         {
-            client.watchKey("put", replica.state.clock());
-            client.get("put");
+            if (replica.store.routing().isSharded())
+            {
+                client.send(TestPage.watch("put", "put\0", replica.state.clock(), ""), TestClient.Routing.KEYS);
+                client.send(TestPage.read(ReadKind.GET, "put", ""), TestClient.Routing.KEYS);
+            }
+            else
+            {
+                client.watchKey("put", replica.state.clock());
+                client.get("put");
+            }
+
             bytes += measureCycle(replica);
             replica.passMs(2);
             replica.append(TestCommand.putting("put", VALUE));

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.belay.kv.Statistic;
 import io.belay.kv.state.TestCommand;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvHelloEncoder;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.KvReadEncoder;
+import io.belay.sbe.kv.KvRefusalDecoder;
+import io.belay.sbe.kv.KvShardInfoDecoder;
+import io.belay.sbe.kv.KvShardRequestEncoder;
 import io.belay.sbe.kv.KvStatisticsDecoder;
 import io.belay.sbe.kv.KvStatisticsRequestEncoder;
 import io.belay.sbe.kv.KvStatusDecoder;
@@ -15,6 +19,8 @@ import io.belay.sbe.kv.KvWatchEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadSubject;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Defect;
 import io.belay.wire.MessageGuard;
@@ -36,9 +42,13 @@ final class TestClient implements OutboundStream
     final List<TestPage> pages = new ArrayList<>();
     final Map<Statistic, Long> statistics = new EnumMap<>(Statistic.class);
     final Map<String, Long> conflictsByPrefix = new HashMap<>();
+    final List<Refusal> refusals = new ArrayList<>();
     final long session;
     String trouble;
     boolean isReplicaReady;
+    /** The fields of the last KvShardInfo. */
+    boolean isSharded;
+    boolean isAbsent;
     boolean isConnected = true;
     /** False for a client that does not read, so that its stream is full. */
     boolean isReading = true;
@@ -47,6 +57,27 @@ final class TestClient implements OutboundStream
     int offerCount;
     private final TestReplica replica;
     private long ticket;
+
+    /** A decoded KvRefusal. */
+    record Refusal(ResultCode code, boolean isRead, String key, String primary, long ageMs)
+    {
+    }
+
+    /** The fields of a KvShardRequest. */
+    record Routing(ReadSubject subject, long timestampMax, long advanceTo, long rangesVersion)
+    {
+        static final Routing KEYS = of(ReadSubject.KEYS);
+
+        static Routing of(final ReadSubject subject)
+        {
+            return new Routing(subject, Long.MAX_VALUE, 0, StoreFormat.ANY_VERSION);
+        }
+
+        static Routing advancingTo(final long timestamp)
+        {
+            return new Routing(ReadSubject.KEYS, Long.MAX_VALUE, timestamp, StoreFormat.ANY_VERSION);
+        }
+    }
 
     TestClient(final TestReplica replica, final long session)
     {
@@ -90,6 +121,34 @@ final class TestClient implements OutboundStream
     {
         final KvReadEncoder read = TestPage.read(ReadKind.GET, key, "").session(session).ticket(++ticket);
         replica.send(read.buffer(), read.limit());
+    }
+
+    void send(final KvReadEncoder read, final Routing routing)
+    {
+        send(read.session(session).ticket(++ticket).buffer(), read.limit(), routing);
+    }
+
+    void send(final KvWatchEncoder watch, final Routing routing)
+    {
+        send(watch.session(session).ticket(++ticket).buffer(), watch.limit(), routing);
+    }
+
+    private void send(final DirectBuffer request, final int length, final Routing routing)
+    {
+        final KvShardRequestEncoder envelope = new KvShardRequestEncoder()
+            .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder()).timestampMax(routing.timestampMax)
+            .advanceTo(routing.advanceTo).rangesVersion(routing.rangesVersion).subject(routing.subject)
+            .putRequest(request, 0, length);
+        replica.send(envelope.buffer(), envelope.limit());
+    }
+
+    /** Runs the replica, which must respond with one refusal and no page. */
+    Refusal takeRefusal()
+    {
+        assertEquals(List.of(), takePages());
+        assertEquals(1, refusals.size());
+
+        return refusals.remove(0);
     }
 
     /** Runs the replica, and returns the pages that have arrived since the last call. */
@@ -138,6 +197,20 @@ final class TestClient implements OutboundStream
             status.skipNode();
             status.skipMarket();
             trouble = status.trouble();
+        }
+        else if (KvRefusalDecoder.TEMPLATE_ID == header.templateId())
+        {
+            final KvRefusalDecoder refusal = new KvRefusalDecoder().wrapAndApplyHeader(buffer, offset, header);
+            final UnsafeBuffer key = new UnsafeBuffer(0, 0);
+            refusal.wrapKey(key);
+            refusals.add(new Refusal(
+                refusal.code(), BooleanType.T == refusal.read(), TestCommand.text(key), refusal.primary(), refusal.ageMs()));
+        }
+        else if (KvShardInfoDecoder.TEMPLATE_ID == header.templateId())
+        {
+            final KvShardInfoDecoder info = new KvShardInfoDecoder().wrapAndApplyHeader(buffer, offset, header);
+            isSharded = BooleanType.T == info.sharded();
+            isAbsent = BooleanType.T == info.absent();
         }
         else if (KvStatisticsDecoder.TEMPLATE_ID == header.templateId())
         {

@@ -13,6 +13,7 @@ final class TestFollower implements NodeFollower
 {
     private final Deque<CommittedFrame> frames = new ArrayDeque<>();
     boolean hasNode = true;
+    boolean hasLease;
     private long txid;
 
     void append(final byte[] frame, final long hlc)
@@ -60,7 +61,7 @@ final class TestFollower implements NodeFollower
     @Override
     public long leasedPosition()
     {
-        return NO_LEASE;
+        return hasLease ? txid : NO_LEASE;
     }
 
     @Override

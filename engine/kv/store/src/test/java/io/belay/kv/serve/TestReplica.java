@@ -1,18 +1,22 @@
 package io.belay.kv.serve;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
+import io.belay.fanout.ReaderException;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.OrderedStore;
 import io.belay.kv.state.ShardState;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShard;
+import io.belay.kv.state.TestShardFrames;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
@@ -27,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 
 /** Runs a {@link ReplicaCycle} on the owner's node, in simulated time and without Aeron. */
 final class TestReplica implements ReplicaCycle.Host
@@ -40,12 +45,16 @@ final class TestReplica implements ReplicaCycle.Host
     ResultCode code;
     /** How far the timestamps of frames are ahead of the wall clock. */
     long aheadMs;
+    /** Unless null, it runs instead of the duty cycle, with the time in nanoseconds. */
+    ObjLongConsumer<ReplicaCycle> insteadOfWork;
+    /** Unless null, opening the log fails with it. */
+    ReaderException readerFailure;
     private final StoreConfig config;
     final TestFollower follower = new TestFollower();
     private final TestLog log = new TestLog();
     private final Requests requests = new Requests();
     private final List<TestClient> clients = new ArrayList<>();
-    private ReplicaCycle cycle;
+    ReplicaCycle cycle;
     private long nowMs;
     private long sequence;
 
@@ -87,11 +96,17 @@ final class TestReplica implements ReplicaCycle.Host
     /** Creates the store, and runs until it is ready. */
     TestReplica(final OrderedStore tables, final long sizeBytes, final int format)
     {
-        config = new StoreConfig("stock", "stock", sizeBytes, TimeUnit.MILLISECONDS.toNanos(HISTORY_MS), 1, format);
+        this(tables, new StoreConfig("stock", "stock", sizeBytes, TimeUnit.MILLISECONDS.toNanos(HISTORY_MS), 1, format));
+        run(100);
+    }
+
+    /** Does not run the replica yet. */
+    TestReplica(final OrderedStore tables, final StoreConfig config)
+    {
+        this.config = config;
         store = new VersionedStore(tables, TestShard.MARKET_ID);
         state = store.state();
         restart();
-        run(100);
     }
 
     /** Discards everything but the tables. */
@@ -101,9 +116,21 @@ final class TestReplica implements ReplicaCycle.Host
             TimeUnit.MILLISECONDS.toNanos(nowMs));
     }
 
+    /** Connects a client whose session id is one of release 4599dc31. */
     TestClient connect()
     {
-        clients.add(new TestClient(this, clients.size() + 1));
+        return connect(0);
+    }
+
+    /** Connects a client that supports shards. */
+    TestClient connectRouting()
+    {
+        return connect(StoreFormat.sessionOf(0) - 1);
+    }
+
+    private TestClient connect(final long sessionBase)
+    {
+        clients.add(new TestClient(this, sessionBase + clients.size() + 1));
 
         return clients.get(clients.size() - 1).refresh();
     }
@@ -143,6 +170,33 @@ final class TestReplica implements ReplicaCycle.Host
         return state.clock();
     }
 
+    /** Applies a frame, and returns the store's clock. */
+    long apply(final byte[] frame)
+    {
+        append(frame);
+        settle();
+
+        return state.clock();
+    }
+
+    /** Prepares a secondary's part of a new transaction. */
+    TestShardFrames.Id lock(final TestCommand part)
+    {
+        final TestShardFrames.Id id = new TestShardFrames.Id(state.clock(), ++sequence);
+        apply(TestShardFrames.prepare(id, part, id.start()));
+        assertEquals(ResultCode.DONE, code);
+
+        return id;
+    }
+
+    /** Fences and releases a range, and returns the timestamp of the release. */
+    long release(final long transfer, final String from, final String to)
+    {
+        apply(TestShardFrames.step(RangeStep.FENCE, transfer, from, to, 0));
+
+        return apply(TestShardFrames.step(RangeStep.RELEASE, transfer, from, to, 0));
+    }
+
     long put(final String key, final String value)
     {
         return apply(TestCommand.putting(key, value));
@@ -151,6 +205,12 @@ final class TestReplica implements ReplicaCycle.Host
     /** Runs one duty cycle, and returns whether the replica is busy. */
     boolean doWork()
     {
+        if (null != insteadOfWork)
+        {
+            insteadOfWork.accept(cycle, TimeUnit.MILLISECONDS.toNanos(nowMs));
+            return false;
+        }
+
         try
         {
             return ReplicaCycle.BUSY == cycle.doWork(TimeUnit.MILLISECONDS.toNanos(nowMs), wallMs());
@@ -167,10 +227,16 @@ final class TestReplica implements ReplicaCycle.Host
         for (int i = 0; doWork() || !log.frames.isEmpty(); i++)
         {
             assertTrue(i < 10_000, "the replica never becomes idle");
-            while (!log.frames.isEmpty())
-            {
-                append(log.frames.remove());
-            }
+            commitOwnFrames();
+        }
+    }
+
+    /** Commits the frames that the replica has appended. */
+    void commitOwnFrames()
+    {
+        while (!log.frames.isEmpty())
+        {
+            append(log.frames.remove());
         }
     }
 
@@ -203,6 +269,11 @@ final class TestReplica implements ReplicaCycle.Host
     @Override
     public NodeFollower openReader(final ReadPosition from)
     {
+        if (null != readerFailure)
+        {
+            throw readerFailure;
+        }
+
         return follower;
     }
 
