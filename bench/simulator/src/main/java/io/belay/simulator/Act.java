@@ -96,7 +96,16 @@ enum Act
     /** Without this, a replica would rarely be behind its leased position when a read arrives. */
     STORE_LAG(6, true, (acts) -> acts.store().lag(), Mix::hasStore),
     COPY_DEATH_OR_START(8, true, (acts) -> acts.store().killOrStart(), Mix::hasStore),
-    DISTURBED_STORE_USE(30, false, (acts) -> acts.store().disturb(), Mix::hasStore);
+    DISTURBED_STORE_USE(30, false, (acts) -> acts.store().disturb(), Mix::hasStore),
+    SHARD_USE(200, true, (acts) -> acts.shardedStore().use(), Mix::hasShards),
+    SHARD_CHANGE(15, true, (acts) -> acts.shardedStore().changeShards(), Mix::hasShards),
+    /** The next process that appends a certain frame dies, stalls or loses the frame. */
+    SHARD_TRAP(50, true, (acts) -> acts.shardedStore().setAnyTrap(), Mix::hasShards),
+    DISTURBED_SHARD_REPLICA(30, false, (acts) -> acts.shardedStore().disturbReplica(), Mix::hasShards),
+    DISTURBED_SHARD_PROCESS(30, false, (acts) -> acts.shardedStore().disturbProcess(), Mix::hasShards),
+    /** Without these two, all shards would rarely be available for as long as a move takes. */
+    REPAIR(12, true, SimActs::repair, Mix::hasShards),
+    SHARD_REPLICA_START(12, true, (acts) -> acts.shardedStore().startReplicas(), Mix::hasShards);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;
@@ -148,7 +157,8 @@ enum Act
     {
         final boolean isWanted = random.nextBoolean() || isAlways;
         final int randomWeight = 1 + random.nextInt(weightMax);
-        final boolean isRarer = mix.storesSnapshots() || (mix.hasStore() && (!isAlways || SUDDEN_PROMOTION == this));
+        final boolean isRarer =
+            mix.storesSnapshots() || mix.hasShards() || (mix.hasStore() && (!isAlways || SUDDEN_PROMOTION == this));
         final int share = isRarer ? (randomWeight + 3) / 4 : randomWeight;
 
         return !isIn(mix) || !isWanted ? 0 : isNormalOperation() ? weightMax : share * faultIntensity;
@@ -160,7 +170,7 @@ enum Act
         {
             case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK,
                 BACKUP_WORK -> true;
-            case STORE_WORK, STORE_USE -> true;
+            case STORE_WORK, STORE_USE, SHARD_USE, SHARD_CHANGE, REPAIR, SHARD_REPLICA_START -> true;
             default -> false;
         };
     }

@@ -61,7 +61,11 @@ enum Mix
     /** Like ARBITER, with a store as in KV. */
     KV_ARBITER(2),
     /** Like CHANGES, with a store as in KV. */
-    KV_MANUAL(2);
+    KV_MANUAL(2),
+    /** Like RESTARTS, with a store whose ranges move between three markets. */
+    SHARDS(2),
+    /** Like SPARES, with a store as in SHARDS. Each market begins on another pair of nodes. */
+    SHARDS_SPARES(3);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
@@ -111,7 +115,7 @@ enum Mix
 
     boolean stopsNodes()
     {
-        return RESTARTS == this || asksForHeld() || KV == this;
+        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this;
     }
 
     /** Returns whether there are trading processes that use the production client. */
@@ -132,13 +136,13 @@ enum Mix
     /** Returns whether a standby that stays unavailable is replaced automatically. */
     boolean replacesStandbys()
     {
-        return SPARES == this || LEASES_ARBITER == this;
+        return SPARES == this || LEASES_ARBITER == this || SHARDS_SPARES == this;
     }
 
     /** Returns whether any market has read leases. The nodes' monotonic clocks then drift. */
     boolean hasLeases()
     {
-        return hasStore() || disturbsLeases();
+        return hasStore() || hasShards() || disturbsLeases();
     }
 
     /** Returns whether all markets have read leases, and some faults are aimed at them. */
@@ -151,6 +155,12 @@ enum Mix
     boolean hasStore()
     {
         return KV == this || KV_ARBITER == this || KV_MANUAL == this;
+    }
+
+    /** Returns whether the replicated markets hold a sharded key-value store. */
+    boolean hasShards()
+    {
+        return SHARDS == this || SHARDS_SPARES == this;
     }
 
     boolean storesSnapshots()

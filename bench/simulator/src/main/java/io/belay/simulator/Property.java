@@ -83,6 +83,16 @@ enum Property
     LASTS("no key expires early"),
     /** In format 4, once all faults are healed, each key expires soon after its TTL has passed. */
     EXPIRES("keys expire once faults are healed"),
+    /** In a sharded store, a command makes all of its writes once, at one timestamp, or none, as its result says. */
+    ATOMIC("a transaction takes effect in all of its shards or in none"),
+    /** In a sharded store, transactions and gets have the results of a serial order that agrees with real time. */
+    SERIAL("transactions across shards are strictly serializable"),
+    /** In a sharded store, a scan or a view has exactly the writes up to its timestamp. */
+    SNAPSHOT("a read across shards is one snapshot"),
+    /** No key has two holders, a moved key keeps its value, and the shards agree with the map once faults are healed. */
+    OWNED("each key is held by one shard"),
+    /** Once all faults are healed, clients make progress, and no lock, decision, fence or change of the shards is left. */
+    SETTLED("a sharded store finishes its work once faults are healed"),
     /** The position of a valid read lease covers every frame that anyone has observed as committed; see {@link SimLeases}. */
     LEASED("a read under a lease is never stale"),
     /** Once all faults are healed, an owner holds its read lease at least 95% of the time, and never if a replica disables it. */

@@ -111,6 +111,9 @@ enum Scenario
             world = new SimWorld(++seed, mix, trace);
         }
 
-        new SimScript(world).play(play);
+        try (SimWorld chosen = world)
+        {
+            new SimScript(chosen).play(play);
+        }
     }
 }

@@ -86,6 +86,11 @@ final class SimActs
         return world.store();
     }
 
+    SimShardedStore shardedStore()
+    {
+        return world.shardedStore();
+    }
+
     SimCoordinators coordinators()
     {
         return world.coordinators();
@@ -183,7 +188,7 @@ final class SimActs
             for (int i = random.nextInt(6); i >= 0; i--)
             {
                 final long marketId = random.oneIn(60) ? UNKNOWN_MARKET : nextMarket().marketId();
-                if (null == store() || store().acceptsPlainAppends(marketId))
+                if (world.acceptsPlainAppends(marketId))
                 {
                     client.append(marketId);
                 }
@@ -624,6 +629,12 @@ final class SimActs
     {
         random.seed(world.seed());
         world.endFaults();
+        repair();
+    }
+
+    /** Heals the present faults of nodes and the network. */
+    void repair()
+    {
         for (final SimNode node : world.nodes())
         {
             node.wake();

@@ -142,6 +142,11 @@ final class SimLeases
             final SimMarket first = world.ledger().market(world.markets().get(0).marketId());
             world.nodes().forEach((node) -> readers.add(new Reader(node, first)));
         }
+        else if (world.mix().hasShards())
+        {
+            world.markets().stream().filter((market) -> 2 == market.w())
+                .forEach((market) -> observedByMarketId.put(market.marketId(), new Observed()));
+        }
         else
         {
             observedByMarketId.put(world.markets().get(0).marketId(), new Observed()); // The store's market.

@@ -120,10 +120,10 @@ final class SimNetwork
         return channel("responses to " + streamId);
     }
 
-    /** Returns the request channel of a node's store replica. */
-    SimChannel toStore(final int nodeId)
+    /** Returns the request channel of a node's replica of a shard. */
+    SimChannel toStore(final SimMarket market, final int nodeId)
     {
-        return channel("requests to the store replica at " + nodeId);
+        return channel("requests to the replica of " + market + " at " + nodeId);
     }
 
     /** Returns the channel from store replicas to one client, by stream id. */

@@ -93,6 +93,17 @@ final class SimReceiver implements InboundStream
         }
     }
 
+    /** Returns whether a poll would deliver a message. */
+    boolean hasMessages()
+    {
+        return lanes.stream().anyMatch(this::isReadable);
+    }
+
+    private boolean isReadable(final Lane lane)
+    {
+        return !lane.messages.isEmpty() && !lane.isPaused && !channel.network().isCut(lane.fromNodeId, nodeId);
+    }
+
     boolean isSpy()
     {
         return ALL_SOURCES != onlySourceId;
@@ -146,7 +157,7 @@ final class SimReceiver implements InboundStream
 
     private int poll(final Lane lane, final MessageHandler handler, final int countLimit)
     {
-        if (lane.messages.isEmpty() || lane.isPaused || channel.network().isCut(lane.fromNodeId, nodeId))
+        if (!isReadable(lane))
         {
             return 0;
         }

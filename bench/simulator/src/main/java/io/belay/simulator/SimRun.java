@@ -124,6 +124,10 @@ final class SimRun
         {
             world.store().start();
         }
+        if (null != world.shardedStore())
+        {
+            world.shardedStore().start();
+        }
 
         final SimActs acts = new SimActs(world);
         for (final Schedule.Step step : schedule.steps())
@@ -134,6 +138,11 @@ final class SimRun
 
         world.trace(() -> "all faults are healed");
         acts.stop();
+        if (null != world.shardedStore())
+        {
+            world.shardedStore().heal();
+            return; // Other mixes check the markets themselves.
+        }
         checkHealed();
         if (world.mix().storesSnapshots())
         {

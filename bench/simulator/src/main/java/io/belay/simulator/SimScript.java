@@ -42,6 +42,13 @@ final class SimScript
         {
             world.store().startForScenario();
         }
+        if (null != world.shardedStore())
+        {
+            world.shardedStore().startForScenario();
+            steps.accept(this);
+            world.shardedStore().heal();
+            return;
+        }
 
         settle();
         append(alpha, 8);

@@ -12,7 +12,7 @@ import io.belay.kv.wire.ShardLog;
 import io.belay.sbe.client.OutcomeKind;
 
 /** One process's connection for appending to a shard, through any node that believes it is the owner. It never retries. */
-final class SimShardLog implements ShardLog
+class SimShardLog implements ShardLog
 {
     private static final long CONNECT_NS = 300_000_000L;
     /** After this timeout the outcome of an append is unknown, although it may still be numbered. */
@@ -102,6 +102,12 @@ final class SimShardLog implements ShardLog
                 listener.onOutcome(sent.sequence, null != append && OutcomeKind.REFUSED == append.outcome ? REFUSED : 0, 0);
             }
         }
+    }
+
+    /** Returns whether a node has responded to an append since the last poll. */
+    boolean hasOutcome()
+    {
+        return open.stream().anyMatch((sent) -> null != sent.append && sent.append.isAnswered());
     }
 
     @Override

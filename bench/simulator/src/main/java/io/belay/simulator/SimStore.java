@@ -1,7 +1,10 @@
 package io.belay.simulator;
 
+import io.belay.fanout.CommittedFrame;
 import io.belay.kv.serve.StoreConfig;
+import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.VersionedStore;
 import io.belay.sbe.kv.KvPinEncoder;
 import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
@@ -20,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** A key-value store on the first market of a world: one replica per node, a few clients, and their faults. */
-final class SimStore
+final class SimStore implements SimStoreReplica.Observer
 {
     private static final int CLIENT_COUNT = 3;
     private static final int LAG_ROUNDS = 6;
@@ -43,6 +46,8 @@ final class SimStore
     /** Commands that ended without a response. */
     private final Deque<byte[]> doubts = new ArrayDeque<>();
 
+    /** The results of the frame that a replica is applying. */
+    private final List<SimShard.Step> steps = new ArrayList<>();
     /** The format in which the store is created. */
     private int format;
     private byte[] snapshot;
@@ -119,8 +124,9 @@ final class SimStore
         final StoreConfig config =
             new StoreConfig("store", shard.market.definition.name(), replicaSizeBytes, historyNs, 0, format);
         final MemoryStore left = files.remove(node);
-        replicas.put(node, new SimStoreReplica(world, shard, node,
-            null == left ? SimStoreReplica.restore(snapshot, shard.market.definition.marketId()) : left, config));
+        replicas.put(node, new SimStoreReplica(world, this, node,
+            null == left ? SimStoreReplica.restore(snapshot, shard.market.definition.marketId()) : left, config,
+            -nextSession()));
     }
 
     /**
@@ -289,7 +295,39 @@ final class SimStore
         }
     }
 
-    void onSnapshot(final byte[] stored)
+    @Override
+    public SimMarket market()
+    {
+        return shard.market;
+    }
+
+    @Override
+    public void onState(final SimStoreReplica replica, final VersionedStore store)
+    {
+        shard.checkState(replica, store);
+    }
+
+    @Override
+    public void onWallClockTrusted(final long ttlClock)
+    {
+        shard.expiry.onWallClockTrusted(ttlClock);
+    }
+
+    @Override
+    public void onResult(final CommandResult result, final VersionedStore store)
+    {
+        steps.add(shard.stepOf(result, store));
+    }
+
+    @Override
+    public void onFrame(final SimStoreReplica replica, final CommittedFrame frame, final VersionedStore store)
+    {
+        shard.onApplied(replica, frame, steps, store);
+        steps.clear();
+    }
+
+    @Override
+    public void onSnapshot(final byte[] stored)
     {
         snapshot = stored;
     }

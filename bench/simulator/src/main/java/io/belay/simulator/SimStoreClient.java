@@ -103,7 +103,7 @@ final class SimStoreClient
         receivers.add(receiver);
 
         return new SimulatedStoreClient.Line(
-            world.network().toStore(node.nodeId).open(home.nodeId, (message) -> { }), receiver, streamId);
+            world.network().toStore(shard.market, node.nodeId).open(home.nodeId, (message) -> { }), receiver, streamId);
     }
 
     void step()

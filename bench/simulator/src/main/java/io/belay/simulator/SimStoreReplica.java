@@ -1,6 +1,7 @@
 package io.belay.simulator;
 
 import io.belay.clock.Hlc;
+import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.kv.Statistic;
@@ -10,8 +11,10 @@ import io.belay.kv.serve.StoreServer;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.CorruptStoreException;
 import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.OrderedStore;
 import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.ShardDuties;
 import io.belay.replication.OwnerView;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.KvStatisticsDecoder;
@@ -26,7 +29,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -46,14 +48,13 @@ final class SimStoreReplica implements ReplicaCycle.Host
     final SimNode node;
 
     private final SimWorld world;
-    private final SimShard shard;
+    private final Observer observer;
     private final long marketId;
     private final MemoryStore tables;
     private final VersionedStore store;
     private final SimShardLog log;
     private final ReplicaCycle cycle;
     private final SimReceiver requests;
-    private final List<SimShard.Step> steps = new ArrayList<>();
 
     private boolean isStarting = true;
     private boolean hasSentPage;
@@ -63,21 +64,55 @@ final class SimStoreReplica implements ReplicaCycle.Host
     private boolean isSnapshotDue;
     private long pauseEndNs;
 
+    /** Checks what the replicas of one shard do. */
+    interface Observer
+    {
+        SimMarket market();
+
+        /** Returns the tables as the replica should use them. */
+        default OrderedStore observe(final MemoryStore tables)
+        {
+            return tables;
+        }
+
+        /** Called at the start, and after each duty cycle. */
+        default void onState(final SimStoreReplica replica, final VersionedStore store)
+        {
+        }
+
+        /** Called when a replica that starts takes a value of the TTL clock from its wall clock. */
+        default void onWallClockTrusted(final long ttlClock)
+        {
+        }
+
+        void onResult(CommandResult result, VersionedStore store);
+
+        /** Called after the results of the frame. */
+        void onFrame(SimStoreReplica replica, CommittedFrame frame, VersionedStore store);
+
+        void onSnapshot(byte[] snapshot);
+    }
+
     SimStoreReplica(
-        final SimWorld world, final SimShard shard, final SimNode node, final MemoryStore tables, final StoreConfig config)
+        final SimWorld world,
+        final Observer observer,
+        final SimNode node,
+        final MemoryStore tables,
+        final StoreConfig config,
+        final long session)
     {
         this.world = world;
-        this.shard = shard;
+        this.observer = observer;
         this.node = node;
         this.tables = tables;
-        marketId = shard.market.definition.marketId();
+        marketId = observer.market().definition.marketId();
         write();
-        store = new VersionedStore(tables, marketId);
-        shard.checkState(this, store);
-        log = new SimShardLog(world, shard.market);
-        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.name(), List.of(), -world.store().nextSession()),
+        store = new VersionedStore(observer.observe(tables), marketId);
+        observer.onState(this, store);
+        log = new SimShardLog(world, observer.market());
+        cycle = new ReplicaCycle(config, new ReplicaCycle.Identity(node.name(), List.of(), session),
             store, log, this, node.nanoTime());
-        requests = world.network().toStore(node.nodeId).listen(node.nodeId, null, SimReceiver.ALL_SOURCES);
+        requests = world.network().toStore(observer.market(), node.nodeId).listen(node.nodeId, null, SimReceiver.ALL_SOURCES);
         world.trace(() -> this + " starts after txid " + txid());
     }
 
@@ -106,6 +141,17 @@ final class SimStoreReplica implements ReplicaCycle.Host
         return store.state().txid();
     }
 
+    ShardDuties duties()
+    {
+        return cycle.duties();
+    }
+
+    /** Runs instead of {@link #step} for a spare shard, and returns whether the node has a frame of it now. */
+    boolean isUsed()
+    {
+        return cycle.isUsed(node.nanoTime());
+    }
+
     void step()
     {
         if (world.nowNs() < pauseEndNs)
@@ -124,12 +170,12 @@ final class SimStoreReplica implements ReplicaCycle.Host
             throw new UncheckedIOException(ex);
         }
 
-        shard.checkState(this, store);
+        observer.onState(this, store);
         if (isStarting && (wasReady || cycle.isReady()))
         {
             // The replica trusts its wall clock in the cycle in which it catches up, and in the next one.
             isStarting = !wasReady;
-            shard.expiry.onWallClockTrusted(ttlByWallClock);
+            observer.onWallClockTrusted(ttlByWallClock);
         }
 
         if (hasSentPage)
@@ -206,12 +252,16 @@ final class SimStoreReplica implements ReplicaCycle.Host
     MemoryStore die()
     {
         world.inject(Fault.PROCESS_DEATH, () -> this + " dies at txid " + txid());
-        world.network().toStore(node.nodeId).removeReceiver(requests);
+        close();
+        tables.crash();
+        return tables;
+    }
+
+    void close()
+    {
+        world.network().toStore(observer.market(), node.nodeId).removeReceiver(requests);
         cycle.close();
         log.die();
-        tables.crash();
-
-        return tables;
     }
 
     @Override
@@ -230,11 +280,7 @@ final class SimStoreReplica implements ReplicaCycle.Host
     @Override
     public NodeFollower openReader(final ReadPosition from)
     {
-        return new SimNodeFollower(world, node, shard.market, from, (frame) ->
-        {
-            shard.onApplied(this, frame, steps, store);
-            steps.clear();
-        });
+        return new SimNodeFollower(world, node, observer.market(), from, (frame) -> observer.onFrame(this, frame, store));
     }
 
     @Override
@@ -252,7 +298,7 @@ final class SimStoreReplica implements ReplicaCycle.Host
     @Override
     public void onResult(final CommandResult commandResult)
     {
-        steps.add(shard.stepOf(commandResult, store));
+        observer.onResult(commandResult, store);
     }
 
     @Override
@@ -297,7 +343,7 @@ final class SimStoreReplica implements ReplicaCycle.Host
     {
         world.trace(() -> this + " stores a snapshot of txid " + txid());
         isSnapshotDue = false;
-        world.store().onSnapshot(write());
+        observer.onSnapshot(write());
     }
 
     @Override
@@ -321,6 +367,6 @@ final class SimStoreReplica implements ReplicaCycle.Host
     @Override
     public String toString()
     {
-        return "the store replica at " + node;
+        return "the replica of " + observer.market() + " at " + node;
     }
 }

@@ -1,5 +1,13 @@
 package io.belay.simulator;
 
+import io.belay.journal.JournalException;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.OwnerView;
+import io.belay.replication.log.OwnerState;
+import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,13 +17,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-
-import io.belay.journal.JournalException;
-import io.belay.replication.MarketDefinition;
-import io.belay.replication.OwnerView;
-import io.belay.replication.log.OwnerState;
-import io.belay.wire.Epoch;
-import io.belay.wire.MarketId;
 
 /**
  * The state of one simulation run: nodes, disks, clients, network and time, all driven by one thread and one seed.
@@ -55,6 +56,7 @@ final class SimWorld implements AutoCloseable
     private final SimTempDirectory tempDirectory = new SimTempDirectory();
     private final SimCoordinators coordinators;
     private final SimStore store;
+    private final SimShardedStore shardedStore;
     private final SimLeases leases;
     private long nowNs = 1;
     private boolean isLossy;
@@ -88,6 +90,7 @@ final class SimWorld implements AutoCloseable
 
         leases = new SimLeases(this);
         store = mix.hasStore() ? new SimStore(this) : null;
+        shardedStore = mix.hasShards() ? new SimShardedStore(this) : null;
     }
 
     private void addMarkets()
@@ -248,6 +251,19 @@ final class SimWorld implements AutoCloseable
     SimStore store()
     {
         return store;
+    }
+
+    /** Returns the sharded key-value store, or null if the mix has none. */
+    SimShardedStore shardedStore()
+    {
+        return shardedStore;
+    }
+
+    /** Returns whether a market may get frames that are not commands of a store. */
+    boolean acceptsPlainAppends(final long marketId)
+    {
+        return (null == store || store.acceptsPlainAppends(marketId)) &&
+            (null == shardedStore || shardedStore.acceptsPlainAppends(marketId));
     }
 
     SimLeases leases()
@@ -426,6 +442,10 @@ final class SimWorld implements AutoCloseable
         {
             store.step();
         }
+        if (null != shardedStore)
+        {
+            shardedStore.step();
+        }
     }
 
     /** Advances time in steps that are short enough for heartbeats, running all agents. */
@@ -476,7 +496,7 @@ final class SimWorld implements AutoCloseable
     {
         if (null == readers)
         {
-            readers = Mix.LOST_DISKS == mix || null != store ? List.of() :
+            readers = Mix.LOST_DISKS == mix || null != store || null != shardedStore ? List.of() :
                 List.of(new SimFollower(this), new SimRemoteReader(this), new SimJournalingReader(this));
         }
 
@@ -512,6 +532,7 @@ final class SimWorld implements AutoCloseable
     @Override
     public void close()
     {
+        CloseHelper.close(shardedStore);
         nodes.forEach(SimNode::close);
         tempDirectory.close();
     }

@@ -37,7 +37,7 @@ public final class SimulatedStoreClient
         pageReader = new PageReader(cycle.first.readRequests, () -> { });
     }
 
-    private record LocalDialer(Endpoints endpoints) implements ReplicaSelector.Dialer
+    record LocalDialer(Endpoints endpoints) implements ReplicaSelector.Dialer
     {
         @Override
         public List<String> localNodes()

@@ -223,7 +223,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
      * Runs instead of {@link #doWork} for a replica that has no file yet, and returns whether it needs one now: because its node
      * has frames of the shard, or owns the first shard and must create the store.
      */
-    boolean isUsed(final long timeNs)
+    public boolean isUsed(final long timeNs)
     {
         nowNs = timeNs;
         String problem = readerProblem;
