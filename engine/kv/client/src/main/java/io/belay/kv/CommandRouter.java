@@ -344,7 +344,7 @@ final class CommandRouter
 
     private void complete(final Submission submission, final Answer answer)
     {
-        router.observe(submission.isBatch && answer.isDone() ? answer.timestamp() : 0);
+        router.observe((submission.isBatch || null != submission.address) && answer.isDone() ? answer.timestamp() : 0);
         submission.isPending = false;
         submission.batch = null;
         count--;
