@@ -520,8 +520,13 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Watch watch(final Range range)
     {
-        final long timestamp = connection.withLock(
-            () -> connection.router.isSharded() ? ShardQueries.currentTimestamp(connection, range, true) : current().timestamp());
+        final long timestamp = connection.withLock(() ->
+        {
+            final long present =
+                connection.router.isSharded() ? ShardQueries.currentTimestamp(connection, range, true) : current().timestamp();
+            ShardQueries.raiseClocks(connection, range, present);
+            return present;
+        });
 
         return watch(range, timestamp);
     }

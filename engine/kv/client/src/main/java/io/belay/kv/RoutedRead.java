@@ -17,6 +17,7 @@ import java.util.Arrays;
  */
 final class RoutedRead
 {
+    private static final byte[] NONE = {};
     private static final int PREDECESSORS_MAX = 64;
 
     final PageReader page;
@@ -121,6 +122,14 @@ final class RoutedRead
         shard = target;
         subject = ReadSubject.CLOCK;
         start(ReadMode.CURRENT, 0, newFrom, newTo);
+    }
+
+    /** Like {@link #probe}, but waits until the shard's clock has reached a timestamp. */
+    void advance(final ShardConnection target, final long floor)
+    {
+        shard = target;
+        subject = ReadSubject.CLOCK;
+        start(ReadMode.AT, floor, NONE, NONE);
     }
 
     private void send()

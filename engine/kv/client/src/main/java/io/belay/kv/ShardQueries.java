@@ -5,6 +5,7 @@ import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Blocking questions to the shards that are not reads of keys. The caller holds the connection's lock. */
 final class ShardQueries
@@ -37,6 +38,22 @@ final class ShardQueries
      */
     static long currentTimestamp(final Connection connection, final Range range, final boolean waitsForLocks)
     {
+        return highestClock(connection, range, (shard) -> connection.beginRead(
+            waitsForLocks ? ReadKind.SCAN : ReadKind.GET, 0, true, 0).probe(shard, waitsForLocks ? range.from : NONE, range.to));
+    }
+
+    /** Makes the shards of a range reach a timestamp that one shard has issued, so that all later writes to it are above that. */
+    static void raiseClocks(final Connection connection, final Range range, final long timestamp)
+    {
+        if (connection.router.isSharded())
+        {
+            highestClock(connection, range, (shard) -> connection.beginRead(ReadKind.GET, 0, true, 0).advance(shard, timestamp));
+        }
+    }
+
+    /** Sends a request for the clock to each shard of a range, and begins again if ranges move meanwhile. */
+    private static long highestClock(final Connection connection, final Range range, final Consumer<ShardConnection> request)
+    {
         final long startNs = connection.nanoTime();
         do
         {
@@ -46,8 +63,7 @@ final class ShardQueries
             boolean isCovered = true;
             for (int i = 0; isCovered && i < shards.size(); i++)
             {
-                connection.beginRead(waitsForLocks ? ReadKind.SCAN : ReadKind.GET, 0, true, 0)
-                    .probe(shards.get(i), waitsForLocks ? range.from : NONE, range.to);
+                request.accept(shards.get(i));
                 isCovered = connection.awaitRead() && version == connection.router.tablesVersion();
                 highest = isCovered ? Math.max(highest, connection.read.page.open(0)) : highest;
             }

@@ -28,8 +28,8 @@ import java.util.function.Predicate;
  * {@link Result#COMPACTED}; {@link #pin} prevents that. A scan that takes longer than a second is pinned automatically until
  * it ends, if the store has format 4 and the client can reach the market's owner. Not thread-safe.
  * <p>
- * In a sharded store a view never shows part of a transaction. Of two unrelated writes to different shards that both overlap the
- * view's first read, it may have the later one without the earlier one. A {@link Transaction} excludes that too.
+ * In a sharded store a view never shows part of a transaction. Of two unrelated writes to different shards that both complete
+ * after the view's first read has begun, it may have the later one without the earlier one. A {@link Transaction} excludes that.
  */
 public final class View extends Reads
 {
@@ -138,6 +138,8 @@ public final class View extends Reads
                 fetchPage(ReadKind.SCAN, range.from, range.to, 1, true);
             }
 
+            // A shard that is behind could otherwise pass a range, with this timestamp, to a shard that lacks the pin.
+            ShardQueries.raiseClocks(connection, range, timestamp);
             return new Pin(connection, range, timestamp, duration.toMillis());
         });
         try
