@@ -83,7 +83,37 @@ enum Scenario
     /** LASTS: after a failover to a node whose clock is ahead, a command reaches the log before any KvTime frame. */
     STORE_WRITE_FIRST_AFTER_A_FAILOVER(Mix.KV, (script) -> script.store().writeFirstAfterAFailover()),
     /** LASTS: a KvTime frame follows a command with a TTL that its sender has not seen. */
-    STORE_TIME_BEHIND_A_TTL(Mix.KV, (script) -> script.store().sendTimeBehindATtl());
+    STORE_TIME_BEHIND_A_TTL(Mix.KV, (script) -> script.store().sendTimeBehindATtl()),
+    /** SERIAL: keys that a prepared transaction has read are written and expire, while the primary's clock is ahead. */
+    SHARD_WRITES_DURING_A_COMMIT(Mix.SHARDS, (script) -> script.shards().writeDuringACommit()),
+    /** SNAPSHOT: a get, a view and a watch meet the lock of a transaction that has committed. */
+    SHARD_READS_BEFORE_A_RESOLVE(Mix.SHARDS, (script) -> script.shards().readBeforeAResolve()),
+    /** SERIAL: reads and a commit begin at a shard whose clock is behind. */
+    SHARD_BEHIND_ANOTHER(Mix.SHARDS, (script) -> script.shards().useAShardThatIsBehind()),
+    /** WATCHED: a shard whose clock is behind gets a write just after a watch has begun. */
+    SHARD_WATCHED_WHILE_BEHIND(Mix.SHARDS, (script) -> script.shards().watchAShardThatIsBehind()),
+    /** PINNED: a range leaves a shard whose clock was behind the pinned timestamp. */
+    SHARD_PINNED_RANGE_MOVES(Mix.SHARDS, (script) -> script.shards().moveAPinnedRange()),
+    /** SEEN: a client resends a command to one shard, and then reads another whose clock is behind. */
+    SHARD_RESEND_AHEAD(Mix.SHARDS, (script) -> script.shards().resendToAShardThatIsAhead()),
+    /** LASTS: timestamps jump at a restart, and the first frame is from a client that has seen the raised clock of the shard. */
+    SHARD_RESTART_AFTER_A_RAISE(Mix.SHARDS, (script) -> script.shards().restartAfterARaise()),
+    /** ATOMIC: a client stalls before its commit until a lock resolver has aborted the transaction. */
+    SHARD_COMMIT_AFTER_THE_ABORT(Mix.SHARDS, (script) -> script.shards().commitAfterTheAbort()),
+    /** ATOMIC: a client dies after its commit, and the primary compacts before a lock resolver asks it. */
+    SHARD_COMPACTION_BEFORE_A_RESOLVE(Mix.SHARDS, (script) -> script.shards().compactBeforeAResolve()),
+    /** OWNED: a watched range is written before and after its fence, and moves to a shard whose clock is behind. */
+    SHARD_WRITES_DURING_A_MOVE(Mix.SHARDS, (script) -> script.shards().writeDuringAMove()),
+    /** SERIAL: a range is moved and written while a prepared transaction has read it. */
+    SHARD_MOVE_OF_A_READ_KEY(Mix.SHARDS, (script) -> script.shards().moveAKeyThatWasRead()),
+    /** ORDERED: a transaction and pipelined batches reach the source of a move that has ended. */
+    SHARD_OUTDATED_ROUTES(Mix.SHARDS, (script) -> script.shards().useOutdatedRoutes()),
+    /** LINEARIZABLE: a get reaches a source whose last frame is the RELEASE, after a write at the destination. */
+    SHARD_READ_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().readAtTheSourceAfterTheRelease()),
+    /** OWNED: a mover dies between the RELEASE and the ACQUIRE. */
+    SHARD_MOVER_DIES_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().dieAfterTheRelease()),
+    /** OWNED: a mover sends its RELEASE after another mover has cancelled the transfer. */
+    SHARD_SLOW_MOVER(Mix.SHARDS, (script) -> script.shards().continueAfterATakeover());
 
     private final Mix mix;
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimScript.

@@ -68,6 +68,12 @@ final class SimScript
         return new SimStoreScript(world);
     }
 
+    /** Splits the store, and returns the steps of the scenarios about shards. */
+    SimShardScript shards()
+    {
+        return new SimShardScript(world);
+    }
+
     void dieUnattended()
     {
         world.kill(alpha);

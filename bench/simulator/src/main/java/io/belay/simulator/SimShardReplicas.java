@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.fanout.CommittedFrame;
 import io.belay.kv.serve.StoreConfig;
 import io.belay.kv.state.CommandResult;
+import io.belay.clock.Hlc;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.OrderedStore;
 import io.belay.kv.state.Table;
@@ -228,11 +229,9 @@ final class SimShardReplicas implements SimStoreReplica.Observer
 
         states.add(state);
         final SimFrameKind kind = SimFrameKind.of(frame.buffer(), frame.offset(), frame.length());
-        if (SimFrameKind.OTHER != kind)
-        {
-            world.tally().onStoreAnswer("frame " + kind + " " + lastResult);
-            world.trace(() -> this + " applies " + kind + " at " + store.state().clock() + ": " + lastResult);
-        }
+        world.tally().onStoreAnswer("frame " + kind + " " + lastResult);
+        world.trace(() -> this + " applies " + kind + " at " + store.state().clock() + ": " + lastResult + ", TTL clock " +
+            Hlc.millis(store.ttlClock().now()) + (store.ttlClock().isPaused() ? " (paused)" : ""));
         onNewState(store);
     }
 

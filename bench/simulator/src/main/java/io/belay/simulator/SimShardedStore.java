@@ -396,8 +396,8 @@ final class SimShardedStore implements AutoCloseable
         awaitQuiet();
 
         replaceDeadClients();
-        clients.forEach((client) -> complete(client, this::useAllShards));
         complete(clients.get(0), this::checkRouting);
+        clients.forEach((client) -> complete(client, this::useAllShards));
         await("keys do not expire", () -> SimVersions.KEYS.stream().map((key) -> versions.liveAt(key, Long.MAX_VALUE))
             .noneMatch((version) -> null != version && version.hasTtl()));
         awaitQuiet();
