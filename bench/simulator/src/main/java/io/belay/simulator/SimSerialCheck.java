@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -69,7 +70,7 @@ final class SimSerialCheck
         }
 
         Property.ATOMIC.check(!operation.isRejected, () -> operation + " was rejected, but has committed at " + timestamp);
-        checkItems(Property.SERIAL, operation, timestamp - 1);
+        checkItems(Property.SERIAL, operation, (key) -> versions.liveBefore(key, timestamp));
 
         final List<Long> sums = new ArrayList<>();
         final long count = operation.writes.stream().mapToLong((write) -> execute(operation, write, timestamp, sums)).sum();
@@ -87,7 +88,7 @@ final class SimSerialCheck
         long count = 0;
         for (final String key : write.keys())
         {
-            final Written before = versions.liveAt(key, timestamp - 1);
+            final Written before = versions.liveBefore(key, timestamp);
             final String value = switch (write.verb())
             {
                 case PUT -> operation.valueOf(write);
@@ -137,7 +138,7 @@ final class SimSerialCheck
             return;
         }
 
-        checkItems(Property.SNAPSHOT, read, read.timestamp);
+        checkItems(Property.SNAPSHOT, read, (key) -> versions.liveAt(key, read.timestamp));
         if (Kind.SNAPSHOT != read.kind)
         {
             versions.between(read.keys(), read.timestamp, Long.MAX_VALUE).forEach((later) -> Property.LINEARIZABLE.check(
@@ -161,12 +162,12 @@ final class SimSerialCheck
         }
     }
 
-    private void checkItems(final Property property, final SimOperation operation, final long timestamp)
+    private void checkItems(final Property property, final SimOperation operation, final Function<String, Written> state)
     {
         for (final SimOperation.Read read : operation.reads)
         {
-            property.checkEqual(read.keys().stream().map((key) -> versions.liveAt(key, timestamp)).filter(Objects::nonNull)
-                .map(Written::toString).toList(), read.items(), () -> "the items of " + operation + " at " + timestamp);
+            property.checkEqual(read.keys().stream().map(state).filter(Objects::nonNull).map(Written::toString).toList(),
+                read.items(), () -> "the items of " + operation);
         }
     }
 

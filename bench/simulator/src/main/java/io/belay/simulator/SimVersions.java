@@ -6,9 +6,11 @@ import io.belay.kv.state.Version;
 import org.agrona.DirectBuffer;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Every version that any shard has written for the keys of a sharded store. {@link SimSerialCheck} must explain them all. */
@@ -23,6 +25,8 @@ final class SimVersions
 
     private final SimWorld world;
     private final Map<String, NavigableMap<Long, Written>> byKey = new TreeMap<>();
+    /** A key can expire at the timestamp of a command. If that writes the key, its version replaces the tombstone. */
+    private final Set<Map.Entry<String, Long>> expiries = new HashSet<>();
 
     /**
      * @param value     null if the key was deleted or has expired.
@@ -72,8 +76,14 @@ final class SimVersions
     {
         final Written written = decode(key.getStringWithoutLengthUtf8(0, key.capacity()), version);
         final NavigableMap<Long, Written> versions = byKey.get(written.key);
-        if (null == versions.putIfAbsent(written.timestamp, written))
+        final Written known = versions.get(written.timestamp);
+        if (null == known || (known.isExpiry && !written.isExpiry))
         {
+            versions.put(written.timestamp, written);
+            if (written.isExpiry)
+            {
+                expiries.add(Map.entry(written.key, written.timestamp));
+            }
             world.trace(() -> "the store writes " + written);
             Property.SERIAL.check(written.timestamp == versions.lastKey(),
                 () -> written + " is written after " + versions.lastEntry().getValue());
@@ -90,6 +100,12 @@ final class SimVersions
     {
         final Map.Entry<Long, Written> entry = of(key).floorEntry(timestamp);
         return null == entry || null == entry.getValue().value ? null : entry.getValue();
+    }
+
+    /** Like {@link #liveAt}, for what a command with this commit timestamp finds. */
+    Written liveBefore(final String key, final long timestamp)
+    {
+        return expiries.contains(Map.entry(key, timestamp)) ? null : liveAt(key, timestamp - 1);
     }
 
     /** Returns the versions of some keys after one timestamp and up to another, in the order of a watch. */

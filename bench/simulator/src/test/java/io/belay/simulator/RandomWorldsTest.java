@@ -24,13 +24,15 @@ class RandomWorldsTest
     private static final int SEEDS_PER_FILES = 10;
     /** Fewer worlds may all lack a degraded market, or a lease. */
     private static final int LEASE_SHARE_SEEDS_MIN = 20;
+    /** A world with shards takes as long as several others, because it switches between threads. */
+    private static final int SEEDS_PER_SHARDS = 5;
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
 
     @ParameterizedTest
     @EnumSource
     void shouldKeepEveryProperty(final Mix mix)
     {
-        final int count = Mix.FILES == mix ? Math.max(1, SEED_COUNT / SEEDS_PER_FILES) : SEED_COUNT;
+        final int count = Math.max(1, SEED_COUNT / (Mix.FILES == mix ? SEEDS_PER_FILES : mix.hasShards() ? SEEDS_PER_SHARDS : 1));
         final Tally tally = new Tally();
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
         {
@@ -43,6 +45,17 @@ class RandomWorldsTest
         {
             assertLeasesServeManyReads(tally.storeAnswers);
         }
+        if (mix.hasShards() && count > 1)
+        {
+            assertShardsAreExercised(tally.storeAnswers);
+        }
+    }
+
+    private static void assertShardsAreExercised(final Map<String, Long> counts)
+    {
+        assertTrue(counts.keySet().containsAll(List.of("frame COMMIT DONE", "frame COMMAND LOCKED", "frame COMMAND WRONG_SHARD",
+            "frame FORGET DONE", "frame ADVANCE DONE", "frame ACQUIRE DONE", "watched PUT")), counts::toString);
+        assertTrue(counts.keySet().stream().anyMatch((kind) -> kind.startsWith("frame ABORT")), counts::toString);
     }
 
     /** Otherwise the worlds would check only reads that take a barrier. */
@@ -56,7 +69,7 @@ class RandomWorldsTest
     @EnumSource
     void shouldRunASeedTheSameWayTwice(final Mix mix)
     {
-        final int count = Mix.FILES == mix ? 1 : 3;
+        final int count = Mix.FILES == mix || mix.hasShards() ? 1 : 3;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
         {
             assertEquals(hash(seed, mix), hash(seed, mix), "seed " + seed);
