@@ -81,6 +81,11 @@ final class CachedRangeTable
         if (isRefreshing && null == request && (0 == backoffNs || nowNs - receivedNs >= backoffNs))
         {
             request = new Inspection(shard, ReadSubject.RANGES, ReadMode.APPLIED);
+            if (BACKOFF_NS_MAX == backoffNs)
+            {
+                // The replica of a former owner can respond at once, and always with the same outdated table.
+                shard.replicas.probeIfDue(nowNs);
+            }
         }
     }
 }

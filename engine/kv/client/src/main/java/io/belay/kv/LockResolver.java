@@ -55,6 +55,12 @@ public final class LockResolver
 
     private void beginRound(final String name, final ShardDuties duties)
     {
+        if (duties.needsResolver())
+        {
+            // The replica of a former owner would keep responding with the lists that it had.
+            connection.router.shard(name).replicas.probeIfDue(connection.nanoTime());
+        }
+
         if (duties.hasLocks())
         {
             locksByShard.computeIfAbsent(name, (key) -> new ShardLocks(connection.router.shard(name))).list(duties.isOwner());

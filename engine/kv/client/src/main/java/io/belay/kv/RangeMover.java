@@ -61,7 +61,12 @@ public final class RangeMover
      */
     public void doWork(final Map<String, ShardDuties> duties)
     {
-        final ShardMap current = connection.withLock(() -> ShardQueries.map(connection, ReadMode.APPLIED));
+        final ShardMap current = connection.withLock(() ->
+        {
+            // The replica of a former owner would keep responding with the map that it had.
+            connection.first.replicas.probeIfDue(connection.nanoTime());
+            return ShardQueries.map(connection, ReadMode.APPLIED);
+        });
         changedNs = null != map && map.version() == current.version() ? changedNs : connection.nanoTime();
         map = current;
         final long mover = map.isChanging() ? map.operation.progress().mover() : 0;

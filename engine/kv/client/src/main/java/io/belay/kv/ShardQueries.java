@@ -42,7 +42,7 @@ final class ShardQueries
             waitsForLocks ? ReadKind.SCAN : ReadKind.GET, 0, true, 0).probe(shard, waitsForLocks ? range.from : NONE, range.to));
     }
 
-    /** Makes the shards of a range reach a timestamp that one shard has issued, so that all later writes to it are above that. */
+    /** Makes the shards of a range reach a timestamp of any shard, so that all later writes to the range are above it. */
     static void raiseClocks(final Connection connection, final Range range, final long timestamp)
     {
         if (connection.router.isSharded())
