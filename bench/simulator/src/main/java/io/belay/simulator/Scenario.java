@@ -110,6 +110,8 @@ enum Scenario
     SHARD_OUTDATED_ROUTES(Mix.SHARDS, (script) -> script.shards().useOutdatedRoutes()),
     /** LINEARIZABLE: a get reaches a source whose last frame is the RELEASE, after a write at the destination. */
     SHARD_READ_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().readAtTheSourceAfterTheRelease()),
+    /** SETTLED: a range moves to a shard that has failed over, and a client still uses the replica of the former owner. */
+    SHARD_MOVE_AFTER_A_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToAShardThatHasFailedOver()),
     /** OWNED: a mover dies between the RELEASE and the ACQUIRE. */
     SHARD_MOVER_DIES_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().dieAfterTheRelease()),
     /** OWNED: a mover sends its RELEASE after another mover has cancelled the transfer. */

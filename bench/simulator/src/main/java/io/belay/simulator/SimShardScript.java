@@ -16,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The steps of the {@link Scenario}s about a sharded store. At the start, the first shard at node alpha has the keys below "c",
- * the second shard at node beta has the others, and a market at alpha is spare.
+ * the second shard at another node has the others, and the third market is spare.
  */
 final class SimShardScript
 {
@@ -194,6 +194,23 @@ final class SimShardScript
         run(writer, (client) -> client.watch("d", "", 0)); // Corrects the routes without a frame.
         put(writer, "d0");
         run(reader, (client) -> client.read(Query.get("d0")));
+    }
+
+    void moveToAShardThatHasFailedOver()
+    {
+        final MutableBoolean isServed = new MutableBoolean();
+        world.pass(10 * SimNode.HEARTBEAT_NS);
+        world.kill(alpha);
+        world.pass(6 * SimWorld.FAILOVER_NS);
+        store.move(writer, "d", store.markets().get(0));
+        Property.SETTLED.check(store.shard("").holds("d0"), () -> "the mover beside the new owner does not move the range");
+        run(other, (client) ->
+        {
+            client.read(Query.scan("c", ""));
+            isServed.set(true);
+        });
+        Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
+        alpha.start();
     }
 
     void dieAfterTheRelease()
