@@ -249,8 +249,7 @@ public final class Applier
         if (KvTransactionDecoder.TEMPLATE_ID == template || KvPrepareDecoder.TEMPLATE_ID == template ||
             KvCommitDecoder.TEMPLATE_ID == template)
         {
-            // A client may only be repeating this shard's clock, which other shards can have raised beyond the real time.
-            return commandOps.sent > state.clock ? commandOps.sent : 0;
+            return commandOps.sent;
         }
 
         if (KvAdvanceDecoder.TEMPLATE_ID == template)
