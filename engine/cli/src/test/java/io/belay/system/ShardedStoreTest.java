@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -129,13 +130,19 @@ class ShardedStoreTest
         final BelayStore bank = kv.connect(STORE);
         final BelayStore auditor = kv.connect(STORE);
         final Random random = new Random(1);
+        final Batch increment = new Batch().add(bytes("zz"), 1);
         final List<CompletableFuture<Void>> clients = Stream.<Runnable>of(
-            () -> KvSite.submit(counter, () -> counter.submit(new Batch().add(bytes("zz"), 1))),
-            () -> bank.transaction((transaction) -> List.of(-1, 1).forEach((amount) ->
+            () ->
             {
-                final String account = accounts.get(random.nextInt(accounts.size()));
-                transaction.put(account, Long.toString(Long.parseLong(transaction.get(account).text()) + amount));
-            })),
+                // The transfers set the pace, because a counter at full speed would leave this small store no history.
+                IntStream.range(0, 16).forEach((i) -> KvSite.submit(counter, () -> counter.submit(increment)));
+                counter.await(0);
+                bank.transaction((transaction) -> List.of(-1, 1).forEach((amount) ->
+                {
+                    final String account = accounts.get(random.nextInt(accounts.size()));
+                    transaction.put(account, Long.toString(Long.parseLong(transaction.get(account).text()) + amount));
+                }));
+            },
             () -> assertEquals(400,
                 auditor.scan(Range.of("", "z")).stream().mapToLong((item) -> Long.parseLong(item.text())).sum()))
             .map((step) -> CompletableFuture.runAsync(() -> repeat(step, isDone), (task) -> new Thread(task).start())).toList();

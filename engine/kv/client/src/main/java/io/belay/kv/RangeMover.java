@@ -153,9 +153,11 @@ public final class RangeMover
         {
             onMoved();
         }
-        else if (null != failure)
+        else if (null != failure && (Result.COMPACTED != failure.result() || attempts >= ATTEMPTS_MAX))
         {
-            cancel(failure.result(), failure.getMessage());
+            cancel(failure.result(), Result.COMPACTED != failure.result() ? failure.getMessage() : "shard '" + move.source() +
+                "' has shortened its history faster than its changes could be copied. Raise belay.kv." + connection.store() +
+                ".size, or move the range while there are fewer writes");
         }
     }
 
