@@ -104,6 +104,7 @@
       <validValue name="MAP">4</validValue>
       <validValue name="LOCKS">5</validValue>
       <validValue name="DECISIONS">6</validValue>
+      <validValue name="HEAT">7</validValue>
     </enum>
   </types>
   <!-- 0xA090 -->

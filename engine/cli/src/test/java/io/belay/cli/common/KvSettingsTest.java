@@ -52,6 +52,9 @@ class KvSettingsTest
         "kv.a.markets=limits kv.a.history=999ms                         | belay.kv.a.history",
         "kv.a.markets=limits kv.a.history=30                            | belay.kv.a.history",
         "kv.a.markets=limits kv.a.snapshot.interval=0s                  | belay.kv.a.snapshot.interval",
+        "kv.a.markets=limits kv.a.heat=false kv.a.split.load=1000       | needs the load sampler",
+        "kv.a.markets=limits kv.a.split.load.minutes=1                  | belay.kv.a.split.load.minutes",
+        "kv.a.markets=limits kv.a.split.full.percent=100                | belay.kv.a.split.full.percent",
         "node.alpha.kv=20130                                            | is not host:port",
         "node.alpha.kv=127.0.0.1:20130 node.beta.kv=127.0.0.1:20130     | already used by another setting",
         "node.alpha.kv=127.0.0.1:20130 node.alpha.clients=127.0.0.1:20130 | already used by another setting"})

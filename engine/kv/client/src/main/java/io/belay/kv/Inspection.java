@@ -40,6 +40,13 @@ final class Inspection
         request();
     }
 
+    /** Reads the list from one replica instead of the selected one. Must be called before the next duty cycle. */
+    Inspection at(final StoreReplicaConnection replica)
+    {
+        reader.replica = replica;
+        return this;
+    }
+
     private void request()
     {
         reader.begin(ReadKind.SCAN, countMax, false, 0);

@@ -36,6 +36,8 @@ final class PageReader
     /** These two fields belong to {@link ReadRequests}. */
     boolean isQueued;
     long retryNs;
+    /** The replica to ask, or null for the selected one. */
+    StoreReplicaConnection replica;
 
     private final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
 

@@ -131,7 +131,9 @@ final class ReadRequests
     {
         reader.retryNs = nowNs + reader.waitNs() + RETRY_INTERVAL_NS;
 
-        return !byTicket.containsKey(reader.ticket()) || reader.offerRequest(replica.requests);
+        // A request for a particular replica must not hold up the others. If it cannot be sent, it is repeated like a lost one.
+        return !byTicket.containsKey(reader.ticket()) ||
+            reader.offerRequest((null == reader.replica ? replica : reader.replica).requests) || null != reader.replica;
     }
 
     /** @param lock null unless the code is LOCKED. */

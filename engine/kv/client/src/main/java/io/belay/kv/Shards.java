@@ -149,6 +149,22 @@ public final class Shards
     }
 
     /**
+     * Collects the load that the replicas of all shards have sampled. A shard that does not respond within a few seconds is
+     * reported as unknown, unless it is the first shard, which has the map.
+     *
+     * @param minutes the number of minutes, from 1 to 60. The last one is the current minute, by this machine's clock.
+     * @return the load by key range and minute.
+     * @throws IllegalArgumentException if the number is out of range.
+     */
+    public KeyHeat heat(final int minutes)
+    {
+        KeyHeat.checkMinutes(minutes);
+
+        return connection.withLock(() -> new HeatSurvey(connection, minutes, System.currentTimeMillis()).run(
+            isUpgraded() ? ShardQueries.map(connection, ReadMode.APPLIED) : ShardMap.original(connection.first.market())));
+    }
+
+    /**
      * Finishes the transaction of a lock now, as the lock resolver does after a second: aborts it unless it has committed, and
      * releases its locks in the lock's shard. This is always safe.
      *

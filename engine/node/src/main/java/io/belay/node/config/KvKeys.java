@@ -1,5 +1,6 @@
 package io.belay.node.config;
 
+import io.belay.kv.wire.HeatConfig;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
@@ -22,6 +23,11 @@ public final class KvKeys
     private static final String PREFIX = "belay.kv.";
     private static final String MARKETS = ".markets";
     private static final String LEASE_READS = ".lease.reads";
+    private static final String HEAT = ".heat";
+    private static final String SPLIT_LOAD = ".split.load";
+    private static final String SPLIT_MINUTES = ".split.load.minutes";
+    private static final String SPLIT_FULL = ".split.full.percent";
+    private static final String SPLIT_COOLDOWN = ".split.cooldown";
     public static final String DIRECTORY = PREFIX + "dir";
     private static final String NODES = "belay.node.";
     private static final String ADDRESS = ".kv";
@@ -36,7 +42,8 @@ public final class KvKeys
     private final Map<String, Boolean> leaseReads = new HashMap<>();
 
     /** The settings of one store. */
-    public record Store(String name, List<String> markets, long sizeBytes, long historyNs, long snapshotIntervalNs, int format)
+    public record Store(
+        String name, List<String> markets, long sizeBytes, long historyNs, long snapshotIntervalNs, int format, HeatConfig heat)
     {
     }
 
@@ -45,7 +52,8 @@ public final class KvKeys
     {
         this.settings = settings;
         settings.text(DIRECTORY, "");
-        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval", ".format", LEASE_READS)
+        Stream.of(MARKETS, ".size", ".history", ".snapshot.interval", ".format", LEASE_READS, HEAT, SPLIT_LOAD, SPLIT_MINUTES,
+            SPLIT_FULL, SPLIT_COOLDOWN)
             .flatMap((key) -> settings.between(PREFIX, key).stream()).distinct().sorted().forEach(this::readStore);
         Stream.of(".id", ".clients", ADDRESS).flatMap((key) -> settings.between(NODES, key).stream()).distinct().sorted()
             .forEach(this::readNode);
@@ -88,7 +96,25 @@ public final class KvKeys
             settings.durationNs(PREFIX + name + ".history", "30m", SECOND_NS, YEAR_NS),
             settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS),
             settings.count(
-                PREFIX + name + ".format", Integer.toString(StoreFormat.NEWEST), StoreFormat.OLDEST, StoreFormat.NEWEST)));
+                PREFIX + name + ".format", Integer.toString(StoreFormat.NEWEST), StoreFormat.OLDEST, StoreFormat.NEWEST),
+            readHeat(PREFIX + name)));
+    }
+
+    private HeatConfig readHeat(final String store)
+    {
+        final HeatConfig heat = new HeatConfig(
+            settings.flag(store + HEAT, true),
+            settings.count(store + SPLIT_LOAD, "0", 0, 100_000_000),
+            settings.count(store + SPLIT_MINUTES, "3", 2, 30),
+            settings.count(store + SPLIT_FULL, "0", 0, 95),
+            settings.durationNs(store + SPLIT_COOLDOWN, "10m", SECOND_NS, YEAR_NS));
+        if (heat.splitLoad() > 0 && !heat.isSampled())
+        {
+            throw settings.wrong(store + SPLIT_LOAD, Integer.toString(heat.splitLoad()),
+                "needs the load sampler, which is disabled: remove " + store + HEAT + "=false");
+        }
+
+        return heat;
     }
 
     private void readNode(final String node)

@@ -60,6 +60,14 @@ public final class Keys
         return one.capacity() - other.capacity();
     }
 
+    /** Returns the number of leading bytes that two keys share. */
+    public static int commonPrefixLength(final byte[] one, final byte[] other)
+    {
+        final int index = Arrays.mismatch(one, other);
+
+        return index < 0 ? one.length : index;
+    }
+
     /** Returns whether a key is in a range. An empty end means that the range has none. */
     public static boolean isInRange(final DirectBuffer key, final DirectBuffer from, final DirectBuffer to)
     {

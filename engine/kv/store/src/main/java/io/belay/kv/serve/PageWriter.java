@@ -88,6 +88,25 @@ final class PageWriter
         return encode(target, read.ticket(), KvCode.DONE, at);
     }
 
+    /** Counts the keys of the page that {@link #write} has just encoded. A get also counts if its key has no value. */
+    void countReads(final HeatSampler heat)
+    {
+        if (0 == count && ReadKind.SCAN != read.kind() && ReadKind.REVERSE_SCAN != read.kind() && Keys.isKey(from))
+        {
+            heat.onRead(from, 0, from.capacity(), 1, 0);
+        }
+
+        final int readsPerItem = 0 == read.valueOffset() ? 1 : 0;
+        int offset = 0;
+        for (int row = 0; row < count * ROW_LENGTH; row += ROW_LENGTH)
+        {
+            final int keyLength = (int)rows[row + 4];
+            final int itemLength = keyLength + (int)rows[row + 3];
+            heat.onRead(bytes, offset, keyLength, readsPerItem, itemLength);
+            offset += itemLength;
+        }
+    }
+
     /** Returns the version that a client has last written, which excludes the tombstone of an expiry. */
     private DirectBuffer lastWritten()
     {

@@ -52,6 +52,7 @@ final class ReadService
     private final PageWriter pages;
     private final ShardReadGuard guard;
     private final ShardReports reports;
+    private final HeatSampler heat;
     private final WaitingWatches waitingWatches;
     private final ArrayDeque<PendingRead> pool = new ArrayDeque<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -70,16 +71,18 @@ final class ReadService
         final VersionedStore store,
         final StoreMaintenance storeMaintenance,
         final StoreServer.Replica replica,
+        final HeatSampler heat,
         final Consumer<ClientSession> onWork,
         final long nowNs)
     {
         this.storeMaintenance = storeMaintenance;
         this.replica = replica;
+        this.heat = heat;
         this.onWork = onWork;
         state = store.state();
         pages = new PageWriter(store);
         guard = new ShardReadGuard(store, pages, storeMaintenance.time()::ageMs);
-        reports = new ShardReports(store, pages, storeMaintenance.time()::ageMs);
+        reports = new ShardReports(store, pages, heat, storeMaintenance.time()::ageMs);
         waitingWatches = new WaitingWatches(store, this::enqueue);
         deadlinesCheckedNs = nowNs;
     }
@@ -283,7 +286,18 @@ final class ReadService
         }
 
         return read.chosenTimestamp < state.compacted() ? pages.refuse(out, read.ticket, KvCode.COMPACTED, state.compacted()) :
-            pages.write(out, readRequest, read.chosenTimestamp);
+            writeKeys(read);
+    }
+
+    private int writeKeys(final PendingRead read)
+    {
+        final int length = pages.write(out, readRequest, read.chosenTimestamp);
+        if (ReadSubject.KEYS == read.subject && 0 == read.session.backoffNs) // After back pressure, the page is a repetition.
+        {
+            pages.countReads(heat);
+        }
+
+        return length;
     }
 
     /** Raises the clock to a timestamp of another shard. If that fails, it is tried again when the client repeats the request. */

@@ -56,6 +56,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private final StoreMaintenance storeMaintenance;
     private final StoreServer server;
     private final StoreHealth health;
+    private final HeatSampler heat;
     private final CommandStatistics commandStatistics = new CommandStatistics();
     private final FrameHandler onFrame = this::onFrame;
     private NodeFollower reader;
@@ -149,9 +150,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         this.identity = identity;
         this.store = store;
         this.host = host;
-        applier = new Applier(store, this::onResult);
+        heat = new HeatSampler(config.heat().isSampled());
+        applier = new Applier(store, this::onResult, heat);
         storeMaintenance = new StoreMaintenance(config, store, applier, log, identity.session(), startNs);
-        server = new StoreServer(store, storeMaintenance, host, this, startNs);
+        server = new StoreServer(store, storeMaintenance, heat, host, this, startNs);
         committedTxid = store.state().txid();
         health = new StoreHealth(config, store.state(), storeMaintenance.time(), host::log);
         announcedFormat = store.state().format();
@@ -174,6 +176,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     {
         nowNs = timeNs;
         storeMaintenance.beginCycle(hasCaughtUp, nowNs, nowMs);
+        heat.beginCycle(hasCaughtUp && hasNode(), nowMs);
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
         host.wakeClients();
@@ -346,6 +349,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         host.onResult(result);
         server.onResult(result);
         storeMaintenance.onResult(result);
+        heat.onResult(result);
         if (hasCaughtUp)
         {
             commandStatistics.onResult(result);

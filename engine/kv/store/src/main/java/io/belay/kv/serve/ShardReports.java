@@ -23,12 +23,14 @@ final class ShardReports
 
     private final VersionedStore store;
     private final PageWriter pages;
+    private final HeatSampler heat;
     private final LongUnaryOperator ageMs;
 
-    ShardReports(final VersionedStore store, final PageWriter pages, final LongUnaryOperator ageMs)
+    ShardReports(final VersionedStore store, final PageWriter pages, final HeatSampler heat, final LongUnaryOperator ageMs)
     {
         this.store = store;
         this.pages = pages;
+        this.heat = heat;
         this.ageMs = ageMs;
     }
 
@@ -47,6 +49,7 @@ final class ShardReports
             case RANGES -> addParts(routing.table().version(), routing.table().encode(), read.from);
             case MAP -> addParts(routing.mapVersion(), routing.map(), read.from);
             case LOCKS -> addLocks(read.from);
+            case HEAT -> heat.addSummaries(read.from, pages);
             default -> store.scanDecisions(read.from, (id, decision) -> pages.addEntry(id, 0, decision));
         }
 

@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import io.belay.clock.Hlc;
+import io.belay.kv.wire.HeatConfig;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
 
@@ -17,10 +18,31 @@ import java.util.concurrent.TimeUnit;
  * @param snapshotIntervalNs the interval between snapshots.
  * @param format             the format in which the store is created if its market is empty.
  * @param markets            the markets of all shards of the store, including spare ones. The first one holds the shard map.
+ * @param heat               the settings of the load sampler and of automatic splitting.
  */
 public record StoreConfig(
-    String name, String market, long sizeBytes, long historyNs, long snapshotIntervalNs, int format, List<String> markets)
+    String name,
+    String market,
+    long sizeBytes,
+    long historyNs,
+    long snapshotIntervalNs,
+    int format,
+    List<String> markets,
+    HeatConfig heat)
 {
+    /** Configures a shard that samples its load, and is not split automatically. */
+    public StoreConfig(
+        final String name,
+        final String market,
+        final long sizeBytes,
+        final long historyNs,
+        final long snapshotIntervalNs,
+        final int format,
+        final List<String> markets)
+    {
+        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, markets, HeatConfig.DEFAULT);
+    }
+
     /** Configures a store with one market. */
     public StoreConfig(
         final String name,

@@ -121,13 +121,13 @@ public final class StoreServer implements AutoCloseable
         void describe(KvStatisticsEncoder statistics);
     }
 
-    public StoreServer(final VersionedStore store, final StoreMaintenance storeMaintenance,
+    StoreServer(final VersionedStore store, final StoreMaintenance storeMaintenance, final HeatSampler heat,
         final ResponseStreamFactory responseStreamFactory, final Replica replica, final long nowNs)
     {
         this.store = store;
         this.responseStreamFactory = responseStreamFactory;
         this.replica = replica;
-        reads = new ReadService(store, storeMaintenance, replica, this::list, nowNs);
+        reads = new ReadService(store, storeMaintenance, replica, heat, this::list, nowNs);
         sweptNs = nowNs;
     }
 

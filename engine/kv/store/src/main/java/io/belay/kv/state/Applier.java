@@ -62,12 +62,17 @@ public final class Applier
     /** @param listener receives the result of each command and maintenance frame after it is applied. */
     public Applier(final VersionedStore store, final Consumer<CommandResult> listener)
     {
+        this(store, listener, (key, valueLength) -> { });
+    }
+
+    public Applier(final VersionedStore store, final Consumer<CommandResult> listener, final WriteListener writeListener)
+    {
         this.store = store;
         this.listener = listener;
         state = store.state();
         ttlClock = store.ttlClock();
         transactionValidator = new TransactionValidator(store, result);
-        commandWriter = new CommandWriter(store, commandOps);
+        commandWriter = new CommandWriter(store, commandOps, writeListener);
         deduplication = new CommandDeduplicationTable(store);
         pins = new PinTable(store);
         compactor = new Compactor(store, deduplication, pins);

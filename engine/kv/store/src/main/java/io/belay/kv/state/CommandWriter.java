@@ -10,15 +10,17 @@ final class CommandWriter
     private final VersionedStore store;
     private final TtlClock ttlClock;
     private final CommandOps ops;
+    private final WriteListener listener;
     private final ScratchBuffer foundKey = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
     private final ScratchBuffer sumText = new ScratchBuffer(AddEvaluator.TEXT_LENGTH_MAX);
     private final VersionedStore.Visitor toNextAlive = this::toNextAlive;
     private DirectBuffer found;
     private long timestamp;
 
-    CommandWriter(final VersionedStore store, final CommandOps ops)
+    CommandWriter(final VersionedStore store, final CommandOps ops, final WriteListener listener)
     {
         this.store = store;
+        this.listener = listener;
         this.ops = ops;
         ttlClock = store.ttlClock();
     }
@@ -34,8 +36,8 @@ final class CommandWriter
             {
                 case PUT, PUT_KEEPING_TTL, PUT_UNTIL -> put(ops.value);
                 case ADD -> put(sumText.first(sumText.buffer.putLongAscii(0, result.sum(addIndex++))));
-                case EXPIRE, EXPIRE_AT -> store.expire(ops.key, timestamp, expiry()) ? 1 : 0;
-                case DELETE -> store.delete(ops.key, timestamp) ? 1 : 0;
+                case EXPIRE, EXPIRE_AT -> expire();
+                case DELETE -> delete(ops.key);
                 case DELETE_RANGE -> deleteRange();
                 default -> 0;
             };
@@ -44,8 +46,22 @@ final class CommandWriter
 
     private int put(final DirectBuffer value)
     {
+        listener.onWrite(ops.key, value.capacity());
         store.put(ops.key, value, timestamp, expiry());
+
         return 1;
+    }
+
+    private int expire()
+    {
+        listener.onWrite(ops.key, 0);
+        return store.expire(ops.key, timestamp, expiry()) ? 1 : 0;
+    }
+
+    private int delete(final DirectBuffer key)
+    {
+        listener.onWrite(key, 0);
+        return store.delete(key, timestamp) ? 1 : 0;
     }
 
     /** Returns the expiry of the current write. It must differ from the timestamp, because that would mean a tombstone. */
@@ -74,7 +90,7 @@ final class CommandWriter
         int count = 0;
         for (DirectBuffer key = nextAlive(ops.key); null != key; key = nextAlive(key))
         {
-            store.delete(key, timestamp);
+            delete(key);
             count++;
         }
 

@@ -64,7 +64,8 @@ class StoreServerTest implements StoreServer.Replica
         new StoreMaintenance(new StoreConfig("stock", "stock", 64 << 20, Long.MAX_VALUE, 1), shard.store, shard.applier, log, -1,
         0);
     private final StoreServer server =
-        new StoreServer(shard.store, storeMaintenance, (endpoint, streamId) -> streams.outbound(CHANNEL, streamId), this, 0);
+        new StoreServer(shard.store, storeMaintenance, new HeatSampler(true),
+            (endpoint, streamId) -> streams.outbound(CHANNEL, streamId), this, 0);
     private final List<String> said = new ArrayList<>();
     private boolean isReady = true;
     private boolean isLocal = true;
