@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Owns the threads of {@code belay kv serve}: one per shard, two per store, and a pool for work that blocks on a disk or a node.
+ * Owns the threads of {@code belay kv serve}: one per shard, two or three per store, and a pool for work that blocks on a disk or
+ * a node.
  */
 public final class StoreProcess implements AutoCloseable
 {

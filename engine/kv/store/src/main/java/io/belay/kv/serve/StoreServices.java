@@ -1,5 +1,6 @@
 package io.belay.kv.serve;
 
+import io.belay.kv.AutoSplitter;
 import io.belay.kv.BelayStore;
 import io.belay.kv.LockResolver;
 import io.belay.kv.RangeMover;
@@ -19,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Runs the {@link LockResolver} and the {@link RangeMover} of one store. Each is a client of the store with its own thread, which
- * connects only once a replica of this process has work for it.
+ * Runs the {@link LockResolver} and the {@link RangeMover} of one store, and the {@link AutoSplitter} if it is enabled. Each is
+ * a client of the store with its own thread, which connects only once a replica of this process has work for it.
  */
 final class StoreServices implements AutoCloseable
 {
@@ -41,6 +42,17 @@ final class StoreServices implements AutoCloseable
         this.shards = shards;
         start("lock resolver", ShardDuties::needsResolver, (store) -> new LockResolver(store)::doWork);
         start("range mover", ShardDuties::needsMover, (store) -> new RangeMover(store, shards.get(0)::log)::doWork);
+        if (shards.get(0).config.heat().splitsAutomatically())
+        {
+            start("automatic splitter", (duties) -> shards.get(0).duties.isOwner(), this::newSplitter);
+        }
+    }
+
+    private Consumer<Map<String, ShardDuties>> newSplitter(final BelayStore store)
+    {
+        final AutoSplitter splitter = new AutoSplitter(store, shards.get(0).config.heat(), shards.get(0)::log);
+
+        return (duties) -> splitter.doWork();
     }
 
     private void start(
