@@ -277,7 +277,7 @@ abstract class KvAction implements Callable<Integer>
         return formatKey(item.key()) + (isKeyOnly ? "" : '\t' + valueNotation().escaped().format(item.value()));
     }
 
-    private void addJsonField(final String name, final byte[] bytes, final boolean isAsHex)
+    final void addJsonField(final String name, final byte[] bytes, final boolean isAsHex)
     {
         final String text = isAsHex ? null : EscapedText.textOf(bytes);
         line.text(null == text ? name + "Hex" : name, null == text ? HexFormat.of().formatHex(bytes) : text);

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
         KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvTransaction.class, KvWatch.class, KvReads.History.class,
         KvExport.class, KvImport.class, KvResend.class, KvWrites.Compact.class, KvStatus.class, KvUpgrade.class,
-        KvShards.class, KvSplit.class, KvMerge.class, KvPartition.class, KvLocks.class},
+        KvShards.class, KvSplit.class, KvMerge.class, KvPartition.class, KvLocks.class, KvHeat.class},
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
 {
