@@ -203,16 +203,7 @@ class MetricsTest
     /** As the page is once its script has run, without that script and its data. */
     private String shownBy(final URI page) throws IOException, InterruptedException
     {
-        final List<String> command = new ArrayList<>(List.of("chromium", "--headless", "--disable-gpu", "--disable-quic",
-            "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-            "--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1", "--virtual-time-budget=2500", "--dump-dom",
-            "--user-data-dir=" + Files.createTempDirectory(directory, "browser"), page.toString()));
-        if ("root".equals(System.getProperty("user.name")))
-        {
-            command.add(1, "--no-sandbox");
-        }
-
-        return run("", command.toArray(String[]::new)).replaceAll("(?s)<script.*?</script>", "");
+        return run("", Chromium.command(page, directory)).replaceAll("(?s)<script.*?</script>", "");
     }
 
     @Test

@@ -52,6 +52,11 @@ public final class DashboardCommand implements Callable<Integer>
     @Option(names = "--out", paramLabel = "FILE", description = "Writes the page and its data to a single HTML file, and exits.")
     private Path out;
 
+    @Option(names = "--show-keys", paramLabel = "true|false", arity = "1",
+        description = "Whether the heat map of a store shows keys, which are user data (default: only if --listen is a " +
+            "loopback address).")
+    private Boolean showsKeys;
+
     @Mixin
     private AllowedHosts hosts;
 
@@ -81,8 +86,11 @@ public final class DashboardCommand implements Callable<Integer>
 
         final Settings settings = options.settings();
         try (DashboardData data = new DashboardData(settings, options.nodes(settings),
-            new MonitoredStores(settings, (warning) -> FilesAction.warn(spec.commandLine().getErr(), warning))))
+            new MonitoredStores(settings, (warning) -> FilesAction.warn(spec.commandLine().getErr(), warning)));
+            HeatData heat = new HeatData(settings, options.nodes(settings), null == showsKeys ? server.isLoopback() : showsKeys))
         {
+            server.with("/heat.json",
+                (acceptHeader) -> new WebServer.Response(HttpURLConnection.HTTP_OK, "application/json", heat.json()));
             server.with("/data.json", (acceptHeader) ->
             {
                 final String json = data.json();

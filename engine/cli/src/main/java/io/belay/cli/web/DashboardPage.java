@@ -42,13 +42,14 @@ final class DashboardPage
      */
     static String of(final List<String> samples) throws IOException
     {
-        final String script = resource("dashboard.js");
+        final String script = resource("dashboard.js") + resource("heat.js");
         final String hash = Base64.getEncoder().encodeToString(DigestUtils.sha256(script));
 
         // The data contains user-defined names. It is substituted last, so that it is not searched for placeholders, and '<' is
         // escaped, so that it cannot close the script element.
-        return resource("dashboard.html").replace("@STYLE@", resource("dashboard.css")).replace("@HASH@", hash)
-            .replace("@SCRIPT@", script).replace("@DATA@", ("[" + String.join(",", samples) + "]").replace("<", "\\u003c"));
+        return resource("dashboard.html").replace("@STYLE@", resource("dashboard.css") + resource("heat.css"))
+            .replace("@HASH@", hash).replace("@SCRIPT@", script)
+            .replace("@DATA@", ("[" + String.join(",", samples) + "]").replace("<", "\\u003c"));
     }
 
     private static String resource(final String name) throws IOException

@@ -89,6 +89,11 @@ final class WebServer
         address = new InetSocketAddress(listen.substring(0, colon), Integer.parseInt(listen.substring(colon + 1)));
     }
 
+    boolean isLoopback()
+    {
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+    }
+
     WebServer with(final String path, final Page page)
     {
         pages.put(path, page);
