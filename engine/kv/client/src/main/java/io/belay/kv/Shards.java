@@ -2,13 +2,14 @@ package io.belay.kv;
 
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeTable;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import io.belay.wire.MarketId;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -204,8 +205,7 @@ public final class Shards
         {
             connection.requireUpgraded("changing the shards");
             final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
-            final long releasedClients = survey.statistics().values().stream().filter(Objects::nonNull)
-                .mapToLong((replica) -> replica.get(Statistic.RELEASED_CLIENTS).orElse(0)).max().orElse(0);
+            final long releasedClients = countReleasedClients(survey);
             final Map<String, List<String>> markets = survey.marketsByNode();
             if (markets.values().stream().distinct().count() != 1)
             {
@@ -226,6 +226,32 @@ public final class Shards
             handler.accept(item.key());
             return true;
         });
+    }
+
+    /** Asks until every replica that is ready has reported the number, because unknown must not pass for none. */
+    private long countReleasedClients(final ReplicaSurvey survey)
+    {
+        final long startNs = connection.nanoTime();
+        do
+        {
+            final List<OptionalLong> counts = survey.statistics().values().stream()
+                .filter((replica) -> null != replica && replica.status().isReady() && isCurrentVersion(replica))
+                .map((replica) -> replica.get(Statistic.RELEASED_CLIENTS)).toList();
+            if (!counts.isEmpty() && counts.stream().allMatch(OptionalLong::isPresent))
+            {
+                return counts.stream().mapToLong(OptionalLong::getAsLong).max().orElseThrow();
+            }
+
+            connection.sleep(POLL_NS);
+        }
+        while (connection.nanoTime() - startNs < connection.timeoutNs());
+
+        throw connection.failures.noStore(connection.first);
+    }
+
+    private static boolean isCurrentVersion(final ReplicaStatistics replica)
+    {
+        return replica.get(Statistic.NEWEST_FORMAT).orElse(0) >= StoreFormat.NEWEST;
     }
 
     private static ShardMap requireIdle(final ShardMap map)
