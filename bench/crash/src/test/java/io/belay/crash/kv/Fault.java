@@ -3,10 +3,10 @@ package io.belay.crash.kv;
 import static io.belay.crash.kv.TwoMachines.Part.DRIVER;
 import static io.belay.crash.kv.TwoMachines.Part.NODE;
 import static io.belay.crash.kv.TwoMachines.Part.REPLICA;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +15,8 @@ import io.belay.bench.process.RunException;
 
 /**
  * The faults under which histories are recorded. A short pause is shorter than the failover time, unless the machine is busy. A
- * long pause lasts for at least twice the failover time. A kill or a long pause ends only after it has had its effect.
+ * long pause lasts for at least twice the failover time. A kill, a long pause or a partition ends only after it has had its
+ * effect. The roles are those in the first shard. Once the store is split, its standby owns the second shard.
  */
 enum Fault
 {
@@ -30,9 +31,12 @@ enum Fault
     LONG_PAUSE_OF_OWNER_MACHINE(Action.LONG_PAUSE, Role.OWNER, DRIVER, NODE, REPLICA),
     LONG_PAUSE_OF_OWNER_REPLICA(Action.LONG_PAUSE, Role.OWNER, REPLICA),
     LONG_PAUSE_OF_STANDBY(Action.LONG_PAUSE, Role.STANDBY, NODE),
-    HAND_OVER(Action.HAND_OVER, Role.OWNER);
-
-    private static final int HAND_OVER_ATTEMPTS_MAX = 5;
+    HAND_OVER(Action.HAND_OVER, Role.OWNER),
+    PARTITION(Action.PARTITION, Role.OWNER),
+    /** The owner receives the datagrams of its standby, but its own are lost. */
+    ONE_WAY_PARTITION(Action.ONE_WAY_PARTITION, Role.OWNER),
+    PAUSE_CLIENT(Action.LONG_PAUSE, Role.CLIENT),
+    KILL_CLIENT(Action.KILL, Role.CLIENT);
 
     private final Action action;
     private final Role role;
@@ -41,12 +45,12 @@ enum Fault
 
     private enum Action
     {
-        KILL, KILL_AND_EMPTY, SHORT_PAUSE, LONG_PAUSE, HAND_OVER
+        KILL, KILL_AND_EMPTY, SHORT_PAUSE, LONG_PAUSE, HAND_OVER, PARTITION, ONE_WAY_PARTITION
     }
 
     private enum Role
     {
-        OWNER, STANDBY
+        OWNER, STANDBY, CLIENT
     }
 
     Fault(final Action action, final Role role, final TwoMachines.Part... parts)
@@ -56,23 +60,43 @@ enum Fault
         this.parts = parts;
     }
 
-    /** Returns faults in an order that depends only on the arguments. Each kind occurs once before any occurs again. */
+    /**
+     * Returns faults in an order that depends only on the arguments. Each kind occurs once before any occurs again. The faults of
+     * a client come last, because it holds locks only once the store is split.
+     */
     static List<Fault> schedule(final List<Fault> kinds, final long seed, final int count)
     {
         final Random random = new Random(seed);
         final List<Fault> faults = new ArrayList<>();
         while (faults.size() < count)
         {
-            faults.addAll(kinds);
-            Collections.shuffle(faults.subList(faults.size() - kinds.size(), faults.size()), random);
+            final List<Fault> cycle = new ArrayList<>(kinds);
+            Collections.shuffle(cycle, random);
+            cycle.sort(Comparator.comparing((fault) -> Role.CLIENT == fault.role));
+            faults.addAll(cycle);
         }
 
         return faults.subList(0, count);
     }
 
-    /** Injects this fault once the cluster is healthy, and returns when all processes are running again. */
+    /** Starts what the fault needs beyond the usual clients. */
+    void prepare(final Workload workload) throws RunException, InterruptedException
+    {
+        if (Role.CLIENT == role)
+        {
+            workload.startClientProcess();
+        }
+    }
+
+    /** Injects this fault once the cluster is healthy, and returns when the nodes and replicas are running again. */
     void inject(final TwoMachines machines, final Workload workload) throws RunException, InterruptedException
     {
+        if (Role.CLIENT == role)
+        {
+            workload.interruptClientProcess(Action.KILL == action);
+            return;
+        }
+
         final TwoMachines.Roles roles = machines.awaitHealthy();
         final String node = Role.OWNER == role ? roles.owner() : roles.standby();
         switch (action)
@@ -85,7 +109,7 @@ enum Fault
                 {
                     machines.deleteReplica(node);
                 }
-                machines.startMissing();
+                workload.restartMissing();
             }
             case SHORT_PAUSE, LONG_PAUSE ->
             {
@@ -100,7 +124,13 @@ enum Fault
                 workload.await("the pause has not ended", () -> System.nanoTime() - endNs >= 0);
                 machines.resume();
             }
-            case HAND_OVER -> handOver(machines, roles);
+            case HAND_OVER -> machines.handOver(roles.market());
+            case PARTITION, ONE_WAY_PARTITION ->
+            {
+                machines.silence(Action.PARTITION == action ? new String[]{node, roles.standby()} : new String[]{node});
+                awaitEffect(machines, workload, roles);
+                machines.silence();
+            }
         }
     }
 
@@ -114,23 +144,11 @@ enum Fault
             return;
         }
 
-        if (List.of(parts).contains(NODE))
+        if (!List.of(parts).equals(List.of(REPLICA)))
         {
             machines.awaitTakeover(roles);
         }
         workload.awaitWrites();
         workload.awaitReadAt(roles.owner());
-    }
-
-    private static void handOver(final TwoMachines machines, final TwoMachines.Roles first)
-        throws RunException, InterruptedException
-    {
-        TwoMachines.Roles roles = first;
-        for (int attempt = 1; !machines.handOver(roles); attempt++)
-        {
-            assertTrue(attempt < HAND_OVER_ATTEMPTS_MAX, "every hand-over has failed");
-            roles = machines.awaitHealthy();
-        }
-        machines.awaitTakeover(roles);
     }
 }

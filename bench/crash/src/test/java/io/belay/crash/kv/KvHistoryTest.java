@@ -13,12 +13,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
+import io.belay.kv.ShardMap;
 import io.belay.kv.Statistic;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +31,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records the histories of concurrent clients while real processes are killed and paused, and checks them after each fault.
+ * Records the histories of concurrent clients while real processes are killed, paused and cut off, and checks them after each
+ * fault. The store has one shard for the first third of the faults. Each later fault begins during a split or a merge.
  * <p>
  * By default each {@link Fault} occurs once. {@code -Dbelay.test.rounds=N} sets the number of faults, and
  * {@code -Dbelay.test.faults=KILL_OWNER,HAND_OVER} selects kinds. {@code -Dbelay.test.seed=N} repeats the faults of an earlier
@@ -46,16 +50,20 @@ class KvHistoryTest
     private BelayStore observer;
     private Workload workload;
     private WatchCheck watch;
+    private Moves moves;
+    private boolean isSplit;
     private int roundCount;
     private int newEpochCount;
     private long historyCount;
     private long operationCount;
+    private long crossShardCount;
+    private long snapshotCount;
     private long changeCount;
-    private int staleReadCount;
-    private int repeatedAddCount;
+    /** The number of altered histories that were rejected, by the kind of the alteration. */
+    private final Map<String, Integer> rejectedCounts = new TreeMap<>();
 
     @Test
-    void shouldBeStrictlySerializableUnderKillsPausesAndFailovers() throws Exception
+    void shouldBeStrictlySerializableUnderKillsPausesPartitionsAndMoves() throws Exception
     {
         final String names = System.getProperty("belay.test.faults");
         final List<Fault> kinds =
@@ -65,41 +73,47 @@ class KvHistoryTest
         observer = BelayStore.connect(machines.context());
         watch = new WatchCheck(machines.context());
         workload = new Workload(machines, SEED);
+        moves = new Moves(machines.context(), watch::hasReached);
 
-        for (final Fault fault : Fault.schedule(kinds, SEED, Integer.getInteger("belay.test.rounds", kinds.size())))
+        final List<Fault> faults = Fault.schedule(kinds, SEED, Integer.getInteger("belay.test.rounds", kinds.size()));
+        for (final Fault fault : faults)
         {
+            isSplit = roundCount >= faults.size() / 3;
             runRound(fault);
         }
-        // By chance, no client with a short timeout may have had a write in flight at any of the faults.
-        for (int i = 0; i < EXTRA_ROUNDS_MAX && 0 == workload.total((client) -> client.unknownCount); i++)
+        // By chance, no client with a short timeout may have had a write in flight, or no history may suit an alteration.
+        for (int i = 0; i < EXTRA_ROUNDS_MAX &&
+            (0 == workload.total((client) -> client.unknownCount) || rejectedCounts.containsValue(0)); i++)
         {
             runRound(Fault.LONG_PAUSE_OF_OWNER);
         }
 
         final long unknownCount = workload.total((client) -> client.unknownCount);
         final long abortCount = workload.total((client) -> client.abortCount);
-        System.out.printf(Locale.ROOT, "seed %d: %d faults, %d with a new epoch; %d histories, %d operations, " +
-            "%d unknown outcomes resolved, %d aborted transactions, %d changes watched; %d altered histories rejected%n",
-            SEED, roundCount, newEpochCount, historyCount, operationCount, unknownCount, abortCount, changeCount,
-            staleReadCount + repeatedAddCount);
+        System.out.printf(Locale.ROOT, "seed %d: %d faults, %d with a new epoch; %d moves, %d more cancelled; %d histories, " +
+            "%d operations, %d writes across shards, %d snapshots, %d unknown outcomes resolved (%d as not applied across " +
+            "shards), %d aborted transactions, %d changes watched; altered histories rejected: %s%n",
+            SEED, roundCount, newEpochCount, moves.completedCount(), moves.cancelledCount(), historyCount, operationCount,
+            crossShardCount, snapshotCount, unknownCount, workload.total((client) -> client.unappliedCount), abortCount,
+            changeCount, rejectedCounts);
         assertTrue(unknownCount > 0, "no outcome was unknown");
         assertTrue(abortCount > 0, "no transaction has thrown");
-        assertTrue(staleReadCount > 0 && repeatedAddCount > 0, "no history was suitable for an alteration");
+        assertFalse(rejectedCounts.containsValue(0), "no history was suitable for an alteration: " + rejectedCounts);
     }
 
     private void runRound(final Fault fault) throws Exception
     {
-        final String round = "round " + ++roundCount + " of seed " + SEED + ", " + fault;
+        final String round = "round " + ++roundCount + " of seed " + SEED + ", " + fault + (isSplit ? " during a move" : "");
         final long startNs = System.nanoTime();
         try
         {
             recordHistories(fault);
-            check(workload.histories());
+            check(workload.histories(), startNs);
         }
         catch (final Exception | AssertionError ex)
         {
             final List<String> lines = new ArrayList<>(List.of(round, ex.toString()));
-            workload.histories().forEach((history) -> lines.add(history.toString()));
+            workload.histories().forEach((history) -> lines.add(history.describe()));
             Files.write(directory.resolve("histories.txt"), lines);
             throw new AssertionError(round + ": " + ex.getMessage() + "; the histories and logs are in " + directory, ex);
         }
@@ -111,14 +125,30 @@ class KvHistoryTest
 
     private void recordHistories(final Fault fault) throws Exception
     {
-        final long epoch = machines.awaitHealthy().epoch();
+        machines.awaitHealthy();
         final long leaseHits = leaseHits();
         watch.start();
-        workload.start();
+        workload.start(isSplit);
+        if (isSplit)
+        {
+            machines.separateOwners();
+            while (!moves.hasCreatedAllShards() && moves.cancelledCount() < EXTRA_ROUNDS_MAX)
+            {
+                moves.begin(workload);
+                moves.awaitEnd(workload);
+            }
+        }
         workload.awaitProgressOfAll();
         workload.await("no read is served under a lease", () -> leaseHits() > leaseHits);
+        fault.prepare(workload);
 
+        final long epoch = machines.awaitHealthy().epoch();
+        if (isSplit)
+        {
+            moves.begin(workload);
+        }
         fault.inject(machines, workload);
+        moves.awaitEnd(workload);
 
         workload.awaitProgressOfAll();
         newEpochCount += machines.awaitHealthy().epoch() > epoch ? 1 : 0;
@@ -131,41 +161,69 @@ class KvHistoryTest
             .mapToLong((replica) -> replica.get(Statistic.LEASE_HITS).orElse(0)).sum();
     }
 
-    private void check(final List<History> histories) throws Exception
+    private void check(final List<History> histories, final long startNs) throws Exception
     {
         for (final History history : histories)
         {
             final List<Operation> operations = history.operations();
-            assertTrue(StoreModel.isLinearizable(operations), () -> "the history " + history.prefix() + " is not linearizable");
+            assertTrue(StoreModel.isLinearizable(operations), () -> "the history " + history + " is not linearizable");
+            assertEquals(Optional.empty(), SnapshotCheck.findInvalid(operations), () -> "an invalid snapshot in " + history);
             historyCount++;
             operationCount += operations.size();
+            crossShardCount += history.isDistributed() ? operations.stream().filter(moves::spansShards).count() : 0;
+            snapshotCount += operations.stream().filter(Operation::isSnapshot).count();
         }
 
-        staleReadCount += assertRejected(histories, Anomalies::withStaleRead);
-        repeatedAddCount += assertRejected(histories, Anomalies::withRepeatedAdd);
+        checkAlterations(histories, startNs);
         changeCount += watch.verify(histories);
-        assertReplicasAreEqual();
+
+        final ShardMap map = observer.shards().map();
+        assertFalse(map.isChanging(), "a move is pending");
+        for (final String shard : map.shards())
+        {
+            assertReplicasAreEqual(shard);
+        }
     }
 
-    /** Alters the first suitable histories, and returns their number. */
-    private static int assertRejected(
-        final List<History> histories, final Function<List<Operation>, Optional<List<Operation>>> alteration)
+    private void checkAlterations(final List<History> histories, final long startNs)
+    {
+        final Predicate<List<Operation>> checker = StoreModel::isLinearizable;
+        assertRejected("stale read", histories, Anomalies::withStaleRead, checker);
+        assertRejected("repeated add", histories, Anomalies::withRepeatedAdd, checker);
+
+        final List<History> distributed = histories.stream().filter(History::isDistributed).toList();
+        assertRejected("half a transaction", distributed, (each) -> Anomalies.withHalfTransaction(each, moves), checker);
+        assertRejected("write lost in a move", distributed, (each) -> Anomalies.withWriteLostInMove(each, moves), checker);
+        assertRejected("add repeated in a move", distributed, (each) -> Anomalies.withAddRepeatedInMove(each, moves), checker);
+        assertRejected(
+            "stale read after a move", distributed, (each) -> Anomalies.withStaleReadAfterMove(each, moves, startNs), checker);
+        assertRejected("half a transaction in a snapshot", distributed,
+            (each) -> Anomalies.withHalfTransactionInSnapshot(each, moves), (each) -> SnapshotCheck.findInvalid(each).isEmpty());
+    }
+
+    /** Alters the first suitable histories, and counts them. */
+    private void assertRejected(
+        final String kind,
+        final List<History> histories,
+        final Function<List<Operation>, Optional<List<Operation>>> alteration,
+        final Predicate<List<Operation>> checker)
     {
         final List<List<Operation>> altered =
             histories.stream().map(History::operations).map(alteration).flatMap(Optional::stream).limit(3).toList();
         for (final List<Operation> operations : altered)
         {
-            assertFalse(StoreModel.isLinearizable(operations), () -> "the checker accepts an altered history: " + operations);
+            assertFalse(checker.test(operations), () -> "the checker accepts the alteration " + kind + ": " + operations);
         }
-
-        return altered.size();
+        rejectedCounts.merge(kind, altered.size(), Integer::sum);
     }
 
-    private void assertReplicasAreEqual() throws Exception
+    private void assertReplicasAreEqual(final String shard) throws Exception
     {
-        machines.await("the replicas are not at the same txid", () ->
+        machines.await("the replicas of " + shard + " are not at the same txid", () ->
         {
-            final Map<String, CopyStatus> replicas = observer.status();
+            final Map<String, CopyStatus> replicas = new TreeMap<>();
+            observer.shards().statistics(shard)
+                .forEach((node, replica) -> replicas.put(node, null == replica ? null : replica.status()));
             final CopyStatus first = replicas.get(NODES.get(0));
             final CopyStatus second = replicas.get(NODES.get(1));
             if (null == first || null == second || !first.isReady() || !second.isReady() || first.txid() != second.txid())
@@ -181,6 +239,6 @@ class KvHistoryTest
     @AfterEach
     void close()
     {
-        CloseHelper.closeAll(workload, watch, observer, machines);
+        CloseHelper.closeAll(workload, moves, watch, observer, machines);
     }
 }

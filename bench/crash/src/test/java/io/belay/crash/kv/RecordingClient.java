@@ -8,38 +8,45 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Item;
-import io.belay.kv.Range;
 import io.belay.kv.Reads;
 import io.belay.kv.Result;
 import io.belay.kv.StoreException;
 import io.belay.kv.Transaction;
+import io.belay.kv.View;
 
 /** A client that makes random calls, and records them in a history. One thread calls it, and any may read its counters. */
 final class RecordingClient implements AutoCloseable
 {
     private static final List<String> KEYS = List.of("a", "b", "c");
     private static final String COUNTER = "n";
+    private static final List<String> ALL_KEYS_DESCENDING = List.of(ClientProcess.MARKER, COUNTER, "c", "b", "a");
     private static final int PIPELINE_LENGTH = 3;
     /** The failures that promise that nothing was written. Apart from UNKNOWN, any other failure ends the test. */
     private static final Set<Result> WITHOUT_EFFECT = Set.of(Result.NO_OWNER, Result.NO_STORE, Result.CONFLICT);
+    /** The further such failures across shards. COMPACTED is the result of a read in a range that has left and returned. */
+    private static final Set<Result> WITHOUT_EFFECT_ACROSS_SHARDS = Set.of(Result.LOCKED, Result.ABORTED, Result.COMPACTED);
 
-    /** The number of successful gets and scans outside of transactions. */
+    /** The number of successful gets, scans and views outside of transactions. */
     final AtomicLong readCount = new AtomicLong();
     final AtomicLong writeCount = new AtomicLong();
     /** The number of calls that have failed without effect. */
     final AtomicLong failureCount = new AtomicLong();
     final AtomicLong unknownCount = new AtomicLong();
+    /** The number of unknown outcomes across shards that a resend has resolved as ABORTED, LOCKED or CONFLICT. */
+    final AtomicLong unappliedCount = new AtomicLong();
     /** The number of transactions that have ended with the exception of their body. */
     final AtomicLong abortCount = new AtomicLong();
 
@@ -92,7 +99,7 @@ final class RecordingClient implements AutoCloseable
 
     void callAtRandom(final History history)
     {
-        switch (random.nextInt(12))
+        switch (random.nextInt(history.isDistributed() ? 16 : 12))
         {
             case 0, 1 -> read(history, anyKey());
             case 2, 3 -> commit(history, put(history));
@@ -100,29 +107,47 @@ final class RecordingClient implements AutoCloseable
             case 5 -> commit(history, add(history));
             case 6 -> compareAndSet(history);
             case 7, 8 -> pipeline(history);
+            case 12, 13 -> commit(history, batch(history));
+            case 14, 15 -> read(history, () -> readView(history));
             default -> transaction(history);
         }
     }
 
-    /** Makes a linearizable read that includes the key. */
+    /** Makes a read that includes the key, and every write that was acknowledged before. */
     void read(final History history, final String key)
+    {
+        read(history, () -> 0 != random.nextInt(3) ? get(store, history, key) :
+            history.isDistributed() ? Step.snapshot(history.select(store.scan(history.range()))) : scan(store, history));
+    }
+
+    private void read(final History history, final Supplier<Step> read)
     {
         final long startNs = System.nanoTime();
         try
         {
-            record(history, startNs, 0, List.of(0 == random.nextInt(3) ? scan(store, history) : get(store, history, key)));
+            record(history, startNs, 0, List.of(read.get()));
             readCount.incrementAndGet();
         }
         catch (final StoreException ex)
         {
-            onFailure(ex.result(), ex);
+            onFailure(history, ex.result(), ex);
         }
+    }
+
+    /** Reads all keys through one view, with a reverse scan or with a get for each. */
+    private Step readView(final History history)
+    {
+        final View view = store.current();
+        final List<Item> items = new ArrayList<>(random.nextBoolean() ? view.reverseScan(history.range()) :
+            ALL_KEYS_DESCENDING.stream().map((key) -> view.get(history.key(key))).filter(Objects::nonNull).toList());
+        Collections.reverse(items);
+
+        return Step.snapshot(history.select(items));
     }
 
     static Step scan(final Reads reads, final History history)
     {
-        return Step.scan(reads.scan(Range.prefix(history.prefix())).stream()
-            .map((item) -> item.keyText().substring(history.prefix().length()) + "=" + item.text()).toList());
+        return Step.scan(history.select(reads.scan(history.range())));
     }
 
     private static Step get(final Reads reads, final History history, final String key)
@@ -134,7 +159,7 @@ final class RecordingClient implements AutoCloseable
     {
         final Step put = Step.put(anyKey(), nextValue());
 
-        return new Request(put.key(), new Batch().put(history.prefix() + put.key(), put.argument()), (answer) -> List.of(put));
+        return new Request(put.key(), new Batch().put(history.key(put.key()), put.argument()), (answer) -> List.of(put));
     }
 
     private Request delete(final History history)
@@ -147,10 +172,26 @@ final class RecordingClient implements AutoCloseable
 
     private Request add(final History history)
     {
-        final long addend = (1 + random.nextInt(3)) * (random.nextBoolean() ? 1L : -1L);
+        final long addend = anyAddend();
 
         return new Request(COUNTER, new Batch().add(bytes(history, COUNTER), addend, 0, Step.SUM_MAX),
             (answer) -> List.of(Step.add(COUNTER, addend, answer.isDone(), answer.sum())));
+    }
+
+    /** Returns a batch that adds to the counter, and unless that is refused, writes the three other keys. */
+    private Request batch(final History history)
+    {
+        final long addend = anyAddend();
+        final List<String> keys = new ArrayList<>(KEYS);
+        Collections.shuffle(keys, random);
+        final String value = nextValue();
+        final Batch batch = new Batch().add(bytes(history, COUNTER), addend, 0, Step.SUM_MAX)
+            .put(history.key(keys.get(0)), value).put(history.key(keys.get(1)), value).delete(bytes(history, keys.get(2)));
+
+        return new Request(COUNTER, batch, (answer) -> !answer.isDone() ?
+            List.of(Step.add(COUNTER, addend, false, answer.sum())) :
+            List.of(Step.add(COUNTER, addend, true, answer.sum()), Step.put(keys.get(0), value), Step.put(keys.get(1), value),
+                Step.delete(keys.get(2), 4 == answer.count())));
     }
 
     private void compareAndSet(final History history)
@@ -164,16 +205,17 @@ final class RecordingClient implements AutoCloseable
         }
         catch (final StoreException ex)
         {
-            onFailure(ex.result(), ex);
+            onFailure(history, ex.result(), ex);
             return;
         }
         record(history, startNs, 0, List.of(Step.get(key, valueOf(item))));
 
         final String value = nextValue();
+        final String target = history.isDistributed() ? anyKey() : key;
         final Batch batch = new Batch().expect(bytes(history, key), null == item ? 0 : item.timestamp())
-            .put(history.prefix() + key, value);
+            .put(history.key(target), value);
         commit(history, new Request(key, batch, (answer) -> answer.isDone() ?
-            List.of(Step.expect(key, valueOf(item), true), Step.put(key, value)) :
+            List.of(Step.expect(key, valueOf(item), true), Step.put(target, value)) :
             List.of(Step.expect(key, valueOf(item), false))));
     }
 
@@ -187,7 +229,7 @@ final class RecordingClient implements AutoCloseable
         }
         catch (final StoreException ex)
         {
-            answer = resolve(ex);
+            answer = resolve(history, ex);
         }
 
         if (null != answer)
@@ -204,7 +246,8 @@ final class RecordingClient implements AutoCloseable
             store.await(TimeUnit.SECONDS.toNanos(1));
         }
 
-        long lastWrite = 0;
+        // Commands for different shards may overtake each other, so only those for one key of a distributed history are ordered.
+        final Map<String, Long> lastWrites = new HashMap<>();
         for (final Submission submission : submissions)
         {
             final Request request = submission.request();
@@ -212,21 +255,26 @@ final class RecordingClient implements AutoCloseable
             final Answer answer = response.answer();
             if (Result.UNKNOWN == answer.result())
             {
-                final Answer resolved = resend(answer.command());
-                record(history, submission.startNs(), resolved.timestamp(), request.steps().apply(resolved));
+                final Answer resolved = resolve(history, answer.command());
+                if (null != resolved)
+                {
+                    record(history, submission.startNs(), resolved.timestamp(), request.steps().apply(resolved));
+                }
             }
             else if (answer.isDone() || Result.OUT_OF_BOUNDS == answer.result())
             {
                 // The intervals of a pipeline overlap, so the model cannot check its order.
+                final String scope = history.isDistributed() ? request.key() : "";
+                final long lastWrite = lastWrites.getOrDefault(scope, 0L);
                 assertTrue(answer.timestamp() >= lastWrite, () -> name + " has submitted " + request.steps().apply(answer) +
-                    " in " + history.prefix() + ", which has overtaken an earlier write");
-                lastWrite = null == request.batch() ? lastWrite : answer.timestamp();
+                    " in " + history + ", which has overtaken an earlier write");
+                lastWrites.put(scope, null == request.batch() ? lastWrite : answer.timestamp());
                 record(history, new Operation(
                     name, submission.startNs(), response.endNs(), answer.timestamp(), request.steps().apply(answer)));
             }
             else
             {
-                onFailure(answer.result(), null);
+                onFailure(history, answer.result(), null);
             }
         }
     }
@@ -252,7 +300,7 @@ final class RecordingClient implements AutoCloseable
         }
         catch (final StoreException ex)
         {
-            onFailure(ex.result(), ex);
+            onFailure(history, ex.result(), ex);
         }
 
         return submissions;
@@ -276,7 +324,7 @@ final class RecordingClient implements AutoCloseable
         }
         catch (final StoreException ex)
         {
-            final Answer answer = resolve(ex);
+            final Answer answer = resolve(history, ex);
             if (null != answer && answer.isDone())
             {
                 record(history, startNs, answer.timestamp(), steps);
@@ -299,7 +347,7 @@ final class RecordingClient implements AutoCloseable
         }
 
         final Step put = Step.put(keys.get(1 + choices.nextInt(2)), nextValue());
-        transaction.put(history.prefix() + put.key(), put.argument());
+        transaction.put(history.key(put.key()), put.argument());
         if (choices.nextBoolean() && 0 == first.result().hashCode() % 2)
         {
             throw new Abort();
@@ -314,19 +362,35 @@ final class RecordingClient implements AutoCloseable
     }
 
     /** Returns the outcome of a command that has thrown, or null if it had no effect. */
-    private Answer resolve(final StoreException failure)
+    private Answer resolve(final History history, final StoreException failure)
     {
         if (Result.UNKNOWN == failure.result())
         {
-            return resend(failure.command());
+            return resolve(history, failure.command());
         }
 
-        onFailure(failure.result(), failure);
+        onFailure(history, failure.result(), failure);
 
         return null;
     }
 
-    private Answer resend(final byte[] command)
+    /** Across shards, a CONFLICT may mean that the keys have moved, and so says nothing about their values. */
+    private Answer resolve(final History history, final byte[] command)
+    {
+        final Answer answer = resend(history, command);
+        if (answer.isDone() || Result.OUT_OF_BOUNDS == answer.result() ||
+            (Result.CONFLICT == answer.result() && !history.isDistributed()))
+        {
+            return answer;
+        }
+
+        assertTrue(history.isDistributed(), () -> "a resend of " + name + " has ended with " + answer);
+        unappliedCount.incrementAndGet();
+
+        return null;
+    }
+
+    private Answer resend(final History history, final byte[] command)
     {
         unknownCount.incrementAndGet();
         try
@@ -337,16 +401,16 @@ final class RecordingClient implements AutoCloseable
         {
             if (Result.UNKNOWN != ex.result())
             {
-                onFailure(ex.result(), ex);
+                onFailure(history, ex.result(), ex);
             }
 
             return resender.resend(command);
         }
     }
 
-    private void onFailure(final Result result, final StoreException cause)
+    private void onFailure(final History history, final Result result, final StoreException cause)
     {
-        if (!WITHOUT_EFFECT.contains(result))
+        if (!WITHOUT_EFFECT.contains(result) && !(history.isDistributed() && WITHOUT_EFFECT_ACROSS_SHARDS.contains(result)))
         {
             throw new AssertionError("a call of " + name + " has failed with " + result, cause);
         }
@@ -374,6 +438,11 @@ final class RecordingClient implements AutoCloseable
         return KEYS.get(random.nextInt(KEYS.size()));
     }
 
+    private long anyAddend()
+    {
+        return (1 + random.nextInt(3)) * (random.nextBoolean() ? 1L : -1L);
+    }
+
     private String nextValue()
     {
         return name + "." + valueCount++;
@@ -386,7 +455,7 @@ final class RecordingClient implements AutoCloseable
 
     private static byte[] bytes(final History history, final String key)
     {
-        return (history.prefix() + key).getBytes(UTF_8);
+        return history.key(key).getBytes(UTF_8);
     }
 
     @Override

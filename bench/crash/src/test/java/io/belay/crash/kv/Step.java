@@ -1,9 +1,14 @@
 package io.belay.crash.kv;
 
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /**
  * One read or write within an {@link Operation}, with the result that the client has observed.
  *
- * @param key      the key without the prefix of its history; empty for a scan.
+ * @param key      the name of the key within its history; empty for a scan or a snapshot.
  * @param argument the value to put or to expect, the number to add, or an empty string.
  * @param result   the result, in the form that the factory method of the kind gives it.
  */
@@ -18,7 +23,7 @@ record Step(Kind kind, String key, String argument, String result)
 
     enum Kind
     {
-        GET, SCAN, EXPECT, PUT, DELETE, ADD
+        GET, SCAN, SNAPSHOT, EXPECT, PUT, DELETE, ADD
     }
 
     static Step get(final String key, final String value)
@@ -30,6 +35,18 @@ record Step(Kind kind, String key, String argument, String result)
     static Step scan(final Iterable<String> items)
     {
         return new Step(Kind.SCAN, "", "", String.join(" ", items));
+    }
+
+    /** Like a scan, for a read that is promised only a consistent snapshot. */
+    static Step snapshot(final Iterable<String> items)
+    {
+        return new Step(Kind.SNAPSHOT, "", "", String.join(" ", items));
+    }
+
+    /** Returns values in the form of the items of a scan. */
+    static List<String> itemsOf(final SortedMap<String, String> values)
+    {
+        return values.entrySet().stream().map((item) -> item.getKey() + "=" + item.getValue()).toList();
     }
 
     /** The condition of a compare-and-set. No value is put twice, so a value identifies a version as its timestamp does. */
@@ -59,11 +76,21 @@ record Step(Kind kind, String key, String argument, String result)
     {
         return switch (kind)
         {
-            case GET, SCAN, EXPECT -> null;
+            case GET, SCAN, SNAPSHOT, EXPECT -> null;
             case PUT -> argument;
             case DELETE -> Boolean.parseBoolean(result) ? ABSENT : null;
             case ADD -> result.startsWith(REFUSED) ? null : result;
         };
+    }
+
+    /** Returns the values that a scan or a snapshot has found. */
+    SortedMap<String, String> values()
+    {
+        final SortedMap<String, String> values = new TreeMap<>();
+        Stream.of(result.split(" ", -1)).filter((item) -> !item.isEmpty())
+            .map((item) -> item.split("=", 2)).forEach((item) -> values.put(item[0], item[1]));
+
+        return values;
     }
 
     @Override

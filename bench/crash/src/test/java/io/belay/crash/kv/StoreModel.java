@@ -34,15 +34,16 @@ final class StoreModel implements LinearizabilityChecker.SequentialSpec
     }
 
     /**
-     * Returns whether some order of the operations explains all results and agrees with real time.
+     * Returns whether some order of the operations, apart from the snapshots, explains all results and agrees with real time.
      *
      * @throws IllegalStateException if the search, which is exponential at worst, takes too long.
      */
     static boolean isLinearizable(final List<Operation> operations)
     {
         final long startNs = System.nanoTime();
+        final List<Operation> ordered = operations.stream().filter((operation) -> !operation.isSnapshot()).toList();
 
-        return new LinearizabilityChecker().isLinearizable(new StoreModel(), toEvents(operations), (input) -> null, () ->
+        return new LinearizabilityChecker().isLinearizable(new StoreModel(), toEvents(ordered), (input) -> null, () ->
         {
             if (System.nanoTime() - startNs > SEARCH_TIMEOUT_NS)
             {
@@ -104,7 +105,7 @@ final class StoreModel implements LinearizabilityChecker.SequentialSpec
     }
 
     /** Executes a step, and returns it with the result that it must have. */
-    private static Step execute(final Step step, final Map<String, String> values)
+    private static Step execute(final Step step, final SortedMap<String, String> values)
     {
         final String key = step.key();
         final String value = values.getOrDefault(key, Step.ABSENT);
@@ -112,7 +113,8 @@ final class StoreModel implements LinearizabilityChecker.SequentialSpec
         return switch (step.kind())
         {
             case GET -> Step.get(key, value);
-            case SCAN -> Step.scan(values.entrySet().stream().map((item) -> item.getKey() + "=" + item.getValue()).toList());
+            case SCAN -> Step.scan(Step.itemsOf(values));
+            case SNAPSHOT -> throw new IllegalArgumentException("a snapshot has no place in the order: " + step);
             case EXPECT -> Step.expect(key, step.argument(), value.equals(step.argument()));
             case PUT ->
             {

@@ -6,11 +6,13 @@ import static io.belay.crash.kv.Step.delete;
 import static io.belay.crash.kv.Step.expect;
 import static io.belay.crash.kv.Step.get;
 import static io.belay.crash.kv.Step.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +102,44 @@ class StoreModelTest
             during(10, 11, delete("a", false)), during(10, 11, delete("a", true)));
     }
 
+    @Test
+    void shouldRejectASnapshotWithHalfOfATransaction()
+    {
+        final List<Operation> write = List.of(committed(0, 9, 100, put("a", "1"), put("b", "1")));
+
+        assertOnlyFirstSnapshotIsValid(write, during(1, 2, snapshot("a=1", "b=1")), during(1, 2, snapshot("a=1")));
+        assertOnlyFirstSnapshotIsValid(write, during(1, 2, snapshot()), during(1, 2, snapshot("b=1")));
+    }
+
+    @Test
+    void shouldRejectASnapshotThatLacksAnAcknowledgedWriteOrHasALaterOne()
+    {
+        final List<Operation> writes = List.of(committed(2, 3, 100, put("a", "1")), committed(6, 7, 101, delete("a", true)));
+
+        assertOnlyFirstSnapshotIsValid(writes, during(3, 4, snapshot()), during(4, 5, snapshot()));
+        assertOnlyFirstSnapshotIsValid(writes, during(7, 9, snapshot("a=1")), during(8, 9, snapshot("a=1")));
+        assertOnlyFirstSnapshotIsValid(writes, during(0, 2, snapshot("a=1")), during(0, 1, snapshot("a=1")));
+    }
+
+    /** The later write has the lower timestamp, because the clock of its shard is behind. */
+    @Test
+    void shouldAcceptASnapshotButNoTransactionThatHasOnlyTheLaterOfTwoWrites()
+    {
+        final List<Operation> writes = List.of(committed(1, 2, 200, put("a", "1")), committed(3, 4, 100, put("b", "2")));
+
+        assertOnlyFirstSnapshotIsValid(writes, during(0, 9, snapshot("b=2")), during(3, 9, snapshot("b=2")));
+        assertOnlyFirstIsValid(writes, during(0, 9, snapshot("b=2")), during(0, 9, scan("b=2")));
+    }
+
+    private static void assertOnlyFirstSnapshotIsValid(
+        final List<Operation> writes, final Operation valid, final Operation invalid)
+    {
+        final List<Operation> operations = new ArrayList<>(writes);
+        operations.addAll(List.of(valid, invalid));
+
+        assertEquals(Optional.of(invalid), SnapshotCheck.findInvalid(operations));
+    }
+
     private static void assertOnlyFirstIsValid(final List<Operation> common, final Operation valid, final Operation invalid)
     {
         final List<Operation> operations = new ArrayList<>(common);
@@ -112,7 +152,17 @@ class StoreModelTest
 
     private static Operation during(final long startNs, final long endNs, final Step... steps)
     {
-        return new Operation("client", startNs, endNs, 0, List.of(steps));
+        return committed(startNs, endNs, 0, steps);
+    }
+
+    private static Operation committed(final long startNs, final long endNs, final long timestamp, final Step... steps)
+    {
+        return new Operation("client", startNs, endNs, timestamp, List.of(steps));
+    }
+
+    private static Step snapshot(final String... items)
+    {
+        return Step.snapshot(List.of(items));
     }
 
     private static Step scan(final String... items)

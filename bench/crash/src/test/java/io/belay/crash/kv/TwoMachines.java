@@ -1,13 +1,18 @@
 package io.belay.crash.kv;
 
 import static io.belay.bench.process.LocalCluster.NODES;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.bench.process.LocalCluster;
@@ -20,24 +25,35 @@ import io.belay.driver.DriverConfig;
 import io.belay.kv.BelayStore;
 import io.belay.node.NodeStatus;
 import io.belay.node.config.ClusterConfig;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 /**
  * A store with automatic failover on two machines, each of which is three processes: a media driver, a node and a replica. The
- * clients share a third media driver in this process, and so reach both machines through the network.
+ * clients share a third media driver in this process, and so reach both machines through the network. The store has three
+ * markets, and the nodes reach each other through a link that can be cut.
  */
 final class TwoMachines implements AutoCloseable
 {
+    /** The market of the first shard. */
+    static final String FIRST = "limits";
+    static final String SECOND = "second";
+    static final String THIRD = "third";
     static final long FAILOVER_MS = 500;
     /** Limits every wait. Even a busy machine does not reach it. */
     static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
 
-    private static final String STORE = "limits";
+    private static final String STORE = FIRST;
+    private static final List<String> MARKETS = List.of(FIRST, SECOND, THIRD);
     private static final long POLL_INTERVAL_MS = 20;
+    private static final int HAND_OVER_ATTEMPTS_MAX = 5;
 
     private final LocalCluster cluster;
     private final Pauser pauser = new Pauser();
+    private final Map<String, Integer> ports =
+        NODES.stream().collect(Collectors.toMap((node) -> node, (node) -> UdpPorts.free()));
+    private NodeLink link;
     private BelayDriver clientDriver;
 
     enum Part
@@ -45,8 +61,8 @@ final class TwoMachines implements AutoCloseable
         DRIVER, NODE, REPLICA
     }
 
-    /** The nodes of the store's market in one epoch. */
-    record Roles(String owner, String standby, long epoch)
+    /** The nodes of a market in one epoch. */
+    record Roles(String market, String owner, String standby, long epoch)
     {
     }
 
@@ -56,10 +72,12 @@ final class TwoMachines implements AutoCloseable
         cluster = new LocalCluster(directory, true);
     }
 
-    void start() throws RunException, InterruptedException
+    void start() throws RunException, InterruptedException, IOException
     {
+        link = new NodeLink(ports);
         // With frequent snapshots, a replica whose directory was emptied restores one instead of replaying the whole log.
-        cluster.config().with("belay.market.failover.after", FAILOVER_MS + "ms").with("belay.kv." + STORE + ".markets", STORE)
+        cluster.config().with("belay.market.failover.after", FAILOVER_MS + "ms")
+            .with("belay.kv." + STORE + ".markets", String.join(",", MARKETS))
             .with("belay.kv." + STORE + ".size", "64m").with("belay.kv." + STORE + ".snapshot.interval", "5s");
         for (final String node : NODES)
         {
@@ -67,14 +85,15 @@ final class TwoMachines implements AutoCloseable
                 .with("belay.node." + node + ".kv", ClusterConfig.freeEndpoint());
         }
 
-        cluster.prepare("frugal", List.of(STORE), List.of());
-        startMissing();
+        cluster.prepare("frugal", MARKETS, List.of());
+        launchMissing();
+        await("a process is not ready", this::areAllReady);
         clientDriver = BelayDriver.launch(
             DriverConfig.embedded().withDirectory(cluster.directories().aeron("clients").toString()));
     }
 
-    /** Starts the processes that are not running, and waits until they are ready. */
-    void startMissing() throws RunException, InterruptedException
+    /** Launches the processes that are not running. */
+    void launchMissing() throws RunException, InterruptedException
     {
         for (final String node : NODES)
         {
@@ -85,6 +104,8 @@ final class TwoMachines implements AutoCloseable
             }
             if (null == cluster.process(node))
             {
+                NODES.forEach((other) -> cluster.config().with("belay.node." + other + ".endpoint",
+                    other.equals(node) ? "127.0.0.1:" + ports.get(node) : link.endpointOf(other)));
                 cluster.launchNode(node);
             }
             if (null == cluster.process(nameOf(Part.REPLICA, node)))
@@ -92,17 +113,32 @@ final class TwoMachines implements AutoCloseable
                 cluster.launchStore(node, "-Dbelay.kv.dir=" + replicaDirectory(node));
             }
         }
+        }
 
-        await("a process is not ready", () -> NODES.stream().flatMap((node) -> namesOf(node, Part.values()))
-            .allMatch((name) -> cluster.process(name).isReady()));
+    boolean areAllReady()
+    {
+        return NODES.stream().flatMap((node) -> namesOf(node, Part.values())).allMatch((name) -> cluster.process(name).isReady());
     }
 
     /** Returns the settings of a remote client with a long timeout. */
     BelayStore.Context context()
     {
-        final BelayStore.Context context = new BelayStore.Context(STORE).aeronDirectoryName(clientDriver.aeronDirectoryName())
-            .timeoutNs(TIMEOUT_NS).connectTimeoutNs(TIMEOUT_NS);
-        NODES.forEach((node) -> context.remote(cluster.config().properties().getProperty("belay.node." + node + ".kv")));
+        return context(clientArguments());
+    }
+
+    /** Returns the directory of the clients' media driver, followed by the addresses of the replicas. */
+    List<String> clientArguments()
+    {
+        return Stream.concat(Stream.of(clientDriver.aeronDirectoryName()),
+            NODES.stream().map((node) -> cluster.config().properties().getProperty("belay.node." + node + ".kv"))).toList();
+    }
+
+    /** Like {@link #context()}, for a process that has only the {@link #clientArguments}. */
+    static BelayStore.Context context(final List<String> arguments)
+    {
+        final BelayStore.Context context =
+            new BelayStore.Context(STORE).aeronDirectoryName(arguments.get(0)).timeoutNs(TIMEOUT_NS).connectTimeoutNs(TIMEOUT_NS);
+        arguments.stream().skip(1).forEach(context::remote);
 
         return context;
     }
@@ -117,9 +153,20 @@ final class TwoMachines implements AutoCloseable
         pauser.pauseOnly(namesOf(node, parts).map((name) -> cluster.process(name).pid()).toList());
     }
 
+    void pause(final ClientProcess client)
+    {
+        pauser.pauseOnly(List.of(client.pid()));
+    }
+
     void resume()
     {
         pauser.pauseOnly(List.of());
+    }
+
+    /** Drops what these nodes send to their peers from now on, and nothing else. Clients still reach both machines. */
+    void silence(final String... nodes)
+    {
+        link.silence(Set.of(nodes));
     }
 
     void deleteReplica(final String node)
@@ -127,32 +174,60 @@ final class TwoMachines implements AutoCloseable
         IoUtil.delete(replicaDirectory(node).toFile(), false);
     }
 
-    /** Runs {@code belay handover}, and returns whether it succeeded. It can fail if a node is briefly starved of CPU time. */
-    boolean handOver(final Roles roles)
+    /** Gives the second shard another owner than the first, so that each node owns a shard. */
+    void separateOwners() throws RunException, InterruptedException
+    {
+        if (awaitHealthy(SECOND).owner().equals(awaitHealthy().owner()))
+        {
+            handOver(SECOND);
+        }
+    }
+
+    /** Hands a market over to its standby. An attempt can fail if a node is briefly starved of CPU time. */
+    void handOver(final String market) throws RunException, InterruptedException
+    {
+        Roles roles = awaitHealthy(market);
+        for (int attempt = 1; !tryHandOver(roles); attempt++)
+        {
+            assertTrue(attempt < HAND_OVER_ATTEMPTS_MAX, "every hand-over has failed");
+            roles = awaitHealthy(market);
+        }
+        awaitTakeover(roles);
+    }
+
+    private boolean tryHandOver(final Roles roles)
     {
         final StringWriter output = new StringWriter();
         final PrintWriter writer = new PrintWriter(output, true);
         final int status = Belay.commandLineFor("handover").setOut(writer).setErr(writer).execute(
             "handover", "--aeron-dir", cluster.directories().aeron(roles.owner()).toString(), "--node", roles.owner(),
-            "--market", STORE, "--to", roles.standby());
+            "--market", roles.market(), "--to", roles.standby());
         System.out.print(output);
 
         return 0 == status;
     }
 
-    /** Waits until the market is live at W=2, and its standby would take over. */
+    /** Waits until all markets are live at W=2 and their standbys would take over. Returns the roles in the first shard. */
     Roles awaitHealthy() throws RunException, InterruptedException
     {
+        awaitHealthy(SECOND);
+        awaitHealthy(THIRD);
+
+        return awaitHealthy(FIRST);
+    }
+
+    private Roles awaitHealthy(final String name) throws RunException, InterruptedException
+    {
         final List<Roles> found = new ArrayList<>();
-        await("the market is not live at W=2", () ->
+        await("market " + name + " is not live at W=2", () ->
         {
-            for (final NodeStatus.Market market : NODES.stream().flatMap(this::markets).toList())
+            for (final NodeStatus.Market market : NODES.stream().flatMap((node) -> statusAt(node, name)).toList())
             {
                 if (market.isOwner() && market.isWell() && 2 == market.w() && !market.heir().isEmpty() &&
-                    markets(market.heir()).anyMatch((other) -> !other.isOwner() && other.isWell() &&
+                    statusAt(market.heir(), name).anyMatch((other) -> !other.isOwner() && other.isWell() &&
                     other.epoch() == market.epoch()))
                 {
-                    found.add(new Roles(market.owner(), market.heir(), market.epoch()));
+                    found.add(new Roles(name, market.owner(), market.heir(), market.epoch()));
                 }
             }
 
@@ -165,7 +240,7 @@ final class TwoMachines implements AutoCloseable
     /** Waits until the standby of an epoch is the owner of a later one. */
     void awaitTakeover(final Roles before) throws RunException, InterruptedException
     {
-        await(before.standby() + " has not taken over", () -> markets(before.standby())
+        await(before.standby() + " has not taken over", () -> statusAt(before.standby(), before.market())
             .anyMatch((market) -> market.isOwner() && market.isWell() && market.epoch() > before.epoch()));
     }
 
@@ -175,9 +250,9 @@ final class TwoMachines implements AutoCloseable
         cluster.await(failure, POLL_INTERVAL_MS, TIMEOUT_NS, condition);
     }
 
-    private Stream<NodeStatus.Market> markets(final String node)
+    private Stream<NodeStatus.Market> statusAt(final String node, final String name)
     {
-        return cluster.markets(node).stream();
+        return cluster.markets(node).stream().filter((market) -> name.equals(market.name()));
     }
 
     private Path replicaDirectory(final String node)
@@ -203,6 +278,6 @@ final class TwoMachines implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(pauser, clientDriver, cluster);
+        CloseHelper.closeAll(pauser, clientDriver, cluster, link);
     }
 }

@@ -1,15 +1,19 @@
 package io.belay.crash.kv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Change;
 import io.belay.kv.Range;
@@ -18,8 +22,8 @@ import io.belay.kv.Watch;
 /** Follows the whole store with one watch, and compares its changes with the writes that were acknowledged. */
 final class WatchCheck implements AutoCloseable
 {
-    /** A key that no history uses. Its change follows those of the histories. */
-    private static final String END = "end";
+    /** A key after those of all histories. Its change is the last of a round. */
+    private static final String END = "t";
 
     private final BelayStore store;
     private final Watch watch;
@@ -60,7 +64,21 @@ final class WatchCheck implements AutoCloseable
         return writes;
     }
 
-    /** Requires exactly the writes of these finished histories, in the order of their timestamps. Returns their number. */
+    boolean hasReached(final long timestamp)
+    {
+        if (received.isDone())
+        {
+            received.join();
+        }
+
+        return watch.timestamp() >= timestamp;
+    }
+
+    /**
+     * Requires exactly the writes of these finished histories, in the order of their timestamps, and returns their number. It
+     * also deletes the keys of the distributed histories, which later scans would otherwise read. That command includes every
+     * shard, so its timestamp is above those of all earlier writes.
+     */
     int verify(final List<History> histories) throws InterruptedException, ExecutionException, TimeoutException
     {
         final List<Write> expected = new ArrayList<>();
@@ -69,15 +87,23 @@ final class WatchCheck implements AutoCloseable
             for (final Operation operation : history.operations())
             {
                 operation.steps().stream().filter((step) -> null != step.written()).forEach(
-                    (step) -> expected.add(new Write(operation.timestamp(), history.prefix() + step.key(), step.written())));
+                    (step) -> expected.add(new Write(operation.timestamp(), history.key(step.key()), step.written())));
             }
         }
-        expected.add(new Write(store.put(END, ""), END, ""));
         expected.sort(Comparator.comparingLong(Write::timestamp).thenComparing(Write::key));
+        final int count = expected.size();
+
+        final SortedMap<String, String> values = new TreeMap<>();
+        expected.forEach((write) -> values.put(write.key(), write.value()));
+        final Batch last = new Batch().deletePrefix(History.DISTRIBUTED.getBytes(UTF_8), null).put(END, "");
+        final long end = store.commit(last).timestamp();
+        values.tailMap(History.DISTRIBUTED).entrySet().stream().filter((item) -> !Step.ABSENT.equals(item.getValue()))
+            .forEach((item) -> expected.add(new Write(end, item.getKey(), Step.ABSENT)));
+        expected.add(new Write(end, END, ""));
 
         assertIterableEquals(expected, received.get(TwoMachines.TIMEOUT_NS, TimeUnit.NANOSECONDS), "the changes of the watch");
 
-        return expected.size() - 1;
+        return count;
     }
 
     @Override

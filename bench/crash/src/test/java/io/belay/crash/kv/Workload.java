@@ -1,6 +1,7 @@
 package io.belay.crash.kv;
 
 import static io.belay.bench.process.LocalCluster.NODES;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -19,51 +21,91 @@ import java.util.stream.Stream;
 
 import io.belay.bench.process.RunException;
 import io.belay.kv.BelayStore;
+import io.belay.kv.StoreLock;
 import org.agrona.CloseHelper;
 
 /**
  * The concurrent clients of a test. Writers make random calls, and every second one has a timeout below the failover time. For
  * each node, a reader is pinned to its replica, and reads what a writer has just written. That exposes a stale read, in
  * particular at an owner that does not know yet that it was deposed.
+ * <p>
+ * Once the store is split, two writers stay with local histories, so that writes continue in the first shard while another one
+ * has stopped. The others write distributed histories.
  */
 final class Workload implements AutoCloseable
 {
-    private static final int WRITER_COUNT = 4;
+    private static final int WRITER_COUNT = 5;
+    private static final int LOCAL_WRITER_COUNT = 2;
     private static final long SHORT_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(TwoMachines.FAILOVER_MS * 3 / 5);
     /** Histories are short, because the checker's search is exponential at worst. */
     private static final int CALLS_PER_HISTORY = 40;
     /** The number of successful calls that counts as progress. */
     private static final int PROGRESS = 5;
+    /** The time between two calls of a writer while a JVM starts, which needs the CPU. */
+    private static final long THROTTLED_INTERVAL_MS = 500;
 
     private final TwoMachines machines;
+    /** Resolves the unknown outcomes of the local writers, and makes the final reads. */
     private final BelayStore resender;
+    /** Resolves those of the other writers, and may therefore wait for a shard that has stopped. */
+    private final BelayStore distributedResender;
     private final List<RecordingClient> writers = new ArrayList<>();
     private final Map<String, Reader> readers = new HashMap<>();
     private final List<CompletableFuture<Void>> threads = new ArrayList<>();
     private final List<History> histories = new ArrayList<>();
+    private final HistorySequence localHistories = new HistorySequence(false);
+    private final HistorySequence distributedHistories = new HistorySequence(true);
+    private ClientProcess clientProcess;
     private long historyCount;
-    private int callCount;
+    private boolean isDistributed;
+    /** Open unless the writers are throttled. */
+    private volatile CountDownLatch throttle = new CountDownLatch(0);
     private volatile boolean isRunning;
 
     private record Write(History history, String key)
     {
     }
 
+    /** The histories of one kind, of which the last is being recorded. */
+    private final class HistorySequence
+    {
+        private final boolean hasDistributedKeys;
+        private History last;
+        private int callCount;
+
+        HistorySequence(final boolean hasDistributedKeys)
+        {
+            this.hasDistributedKeys = hasDistributedKeys;
+        }
+
+        History forNextCall()
+        {
+            synchronized (Workload.this)
+            {
+                if (0 == callCount++ % CALLS_PER_HISTORY)
+                {
+                    last = new History(historyCount++, hasDistributedKeys);
+                    histories.add(last);
+                }
+
+                return last;
+            }
+        }
+    }
+
+    private interface Call
+    {
+        void make() throws InterruptedException;
+    }
+
     private record Reader(RecordingClient client, BlockingQueue<Write> writes)
     {
-        void readNextWrite()
+        void readNextWrite() throws InterruptedException
         {
-            try
+            final Write write = writes.poll(50, TimeUnit.MILLISECONDS);
+            if (null != write)
             {
-                final Write write = writes.poll(50, TimeUnit.MILLISECONDS);
-                if (null != write)
-                {
-                    client.read(write.history(), write.key());
-                }
-            }
-            catch (final InterruptedException ex)
-            {
-                throw new CompletionException(ex);
+                client.read(write.history(), write.key());
             }
         }
     }
@@ -72,11 +114,12 @@ final class Workload implements AutoCloseable
     {
         this.machines = machines;
         resender = BelayStore.connect(machines.context());
+        distributedResender = BelayStore.connect(machines.context());
         for (int i = 0; i < WRITER_COUNT; i++)
         {
             final long timeoutNs = 0 == i % 2 ? TwoMachines.TIMEOUT_NS : SHORT_TIMEOUT_NS;
-            writers.add(new RecordingClient(
-                "w" + i, seed + 7919L * i, machines.context().timeoutNs(timeoutNs), resender, this::onWrite));
+            writers.add(new RecordingClient("w" + i, seed + 7919L * i, machines.context().timeoutNs(timeoutNs),
+                i < LOCAL_WRITER_COUNT ? resender : distributedResender, this::onWrite));
         }
         for (final String node : NODES)
         {
@@ -86,36 +129,120 @@ final class Workload implements AutoCloseable
         }
     }
 
-    /** Starts the clients on new histories. */
-    synchronized void start()
+    /** Starts the clients on new histories, some of which are distributed if the store is split or about to be. */
+    synchronized void start(final boolean isSplit)
     {
+        isDistributed = isSplit;
         histories.clear();
-        callCount = 0;
+        localHistories.callCount = 0;
+        distributedHistories.callCount = 0;
         readers.values().forEach((reader) -> reader.writes().clear());
         isRunning = true;
-        writers.forEach((writer) -> repeat(() -> writer.callAtRandom(historyForNextCall())));
-        readers.values().forEach((reader) -> repeat(reader::readNextWrite));
+        for (final RecordingClient writer : writers)
+        {
+            final HistorySequence sequence = localWriters().contains(writer) ? localHistories : distributedHistories;
+            repeat(() -> true, () ->
+            {
+                final boolean unused = throttle.await(THROTTLED_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                writer.callAtRandom(sequence.forNextCall());
+            });
+        }
+        readers.values().forEach((reader) -> repeat(() -> true, reader::readNextWrite));
     }
 
-    private void repeat(final Runnable call)
+    private List<RecordingClient> localWriters()
+    {
+        return isDistributed ? writers.subList(0, LOCAL_WRITER_COUNT) : writers;
+    }
+
+    private void repeat(final BooleanSupplier isAlive, final Call call)
     {
         threads.add(CompletableFuture.runAsync(() ->
         {
-            while (isRunning)
+            try
             {
-                call.run();
+                while (isRunning && isAlive.getAsBoolean())
+                {
+                    call.make();
+                }
+            }
+            catch (final InterruptedException ex)
+            {
+                throw new CompletionException(ex);
             }
         }, (task) -> new Thread(task, "client").start()));
     }
 
-    private synchronized History historyForNextCall()
+    /** Restarts the processes that were killed, and waits until they are ready. */
+    void restartMissing() throws RunException, InterruptedException
     {
-        if (0 == callCount++ % CALLS_PER_HISTORY)
+        throttle = new CountDownLatch(1);
+        machines.launchMissing();
+        await("a process is not ready", machines::areAllReady);
+        throttle.countDown();
+    }
+
+    /** Adds a client in another process until the next {@link #stop}, and waits until it has written. */
+    void startClientProcess() throws RunException, InterruptedException
+    {
+        if (null == clientProcess || clientProcess.isKilled())
         {
-            histories.add(new History("h" + historyCount++ + "/"));
+            throttle = new CountDownLatch(1);
+            clientProcess = new ClientProcess(machines);
+            throttle.countDown();
         }
 
-        return histories.get(histories.size() - 1);
+        final ClientProcess client = clientProcess;
+        repeat(() -> !client.isKilled(),
+            () -> client.call((isDistributed ? distributedHistories : localHistories).forNextCall()));
+        awaitClientProcess();
+    }
+
+    private void awaitClientProcess() throws RunException, InterruptedException
+    {
+        await("the client process does not write", growsBy(1, clientProcess.writeCount::get));
+    }
+
+    /**
+     * Pauses the client process, in a split store at a moment when it holds a lock. It is then killed, or resumed once a lock
+     * resolver has finished its transaction.
+     */
+    void interruptClientProcess(final boolean isKilled) throws RunException, InterruptedException
+    {
+        await("the client process is never paused with a lock", () ->
+        {
+            machines.pause(clientProcess);
+            final boolean isCaught = !isDistributed || hasClientProcessLock();
+            if (!isCaught)
+            {
+                machines.resume();
+            }
+
+            return isCaught;
+        });
+        if (isKilled)
+        {
+            clientProcess.kill();
+        }
+
+        await("the lock of the client process is not resolved", () -> !hasClientProcessLock());
+        awaitWrites();
+        machines.resume();
+        if (!isKilled)
+        {
+            awaitClientProcess();
+        }
+    }
+
+    private boolean hasClientProcessLock()
+    {
+        return locks().stream()
+            .anyMatch((lock) -> new String(lock.key(), UTF_8).startsWith(History.DISTRIBUTED + ClientProcess.MARKER));
+    }
+
+    private List<StoreLock> locks()
+    {
+        return resender.shards().map().shards().stream().flatMap((shard) -> resender.shards().locks(shard).stream()).toList();
     }
 
     private void onWrite(final History history, final String key)
@@ -129,13 +256,21 @@ final class Workload implements AutoCloseable
         }
     }
 
-    /** Stops the clients once every outcome is known, and ends each history with a scan, which reveals a lost write. */
+    /**
+     * Stops the clients once every outcome is known, requires that no lock is left, and ends each history with a scan, which
+     * reveals a lost write. No write overlaps these scans, so they are linearizable across shards too.
+     */
     void stop() throws RunException, InterruptedException
     {
         isRunning = false;
         await("a client has not stopped", () -> threads.stream().allMatch(CompletableFuture::isDone));
         threads.forEach(CompletableFuture::join);
         threads.clear();
+        await("a lock is left", () -> locks().isEmpty());
+        if (null != clientProcess)
+        {
+            clientProcess.resolve(resender);
+        }
         for (final History history : histories())
         {
             final long startNs = System.nanoTime();
@@ -165,17 +300,18 @@ final class Workload implements AutoCloseable
         await("a client makes no progress", () -> conditions.stream().allMatch(BooleanSupplier::getAsBoolean));
     }
 
-    /** Waits for more acknowledged writes than can have been in flight. */
+    /** Waits for more acknowledged writes in the first shard than can have been in flight. */
     void awaitWrites() throws RunException, InterruptedException
     {
-        await("no write is acknowledged", growsBy(PROGRESS * WRITER_COUNT, () -> total((client) -> client.writeCount)));
+        await("no write is acknowledged", growsBy(PROGRESS * localWriters().size(),
+            () -> localWriters().stream().mapToLong((client) -> client.writeCount.get()).sum()));
     }
 
-    /** Waits until a call has timed out. */
+    /** Waits until a call of a local writer has timed out. */
     void awaitTimeout() throws RunException, InterruptedException
     {
-        await("no call times out",
-            growsBy(1, () -> total((client) -> client.failureCount) + total((client) -> client.unknownCount)));
+        await("no call times out", growsBy(1,
+            () -> localWriters().stream().mapToLong((client) -> client.failureCount.get() + client.unknownCount.get()).sum()));
     }
 
     /** Waits until the reader that is pinned to a node has begun and ended another read, successfully or not. */
@@ -212,6 +348,7 @@ final class Workload implements AutoCloseable
     public void close()
     {
         isRunning = false;
-        CloseHelper.closeAll(Stream.concat(Stream.<AutoCloseable>of(resender), clients()).toList());
+        CloseHelper.closeAll(
+            Stream.concat(Stream.<AutoCloseable>of(clientProcess, resender, distributedResender), clients()).toList());
     }
 }
