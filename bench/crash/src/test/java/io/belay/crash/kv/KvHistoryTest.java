@@ -112,7 +112,7 @@ class KvHistoryTest
         }
         catch (final Exception | AssertionError ex)
         {
-            final List<String> lines = new ArrayList<>(List.of(round, ex.toString()));
+            final List<String> lines = new ArrayList<>(List.of(round, ex.toString(), workload.describeClients()));
             workload.histories().forEach((history) -> lines.add(history.describe()));
             Files.write(directory.resolve("histories.txt"), lines);
             throw new AssertionError(round + ": " + ex.getMessage() + "; the histories and logs are in " + directory, ex);

@@ -39,7 +39,7 @@ final class RecordingClient implements AutoCloseable
     /** The further such failures across shards. COMPACTED is the result of a read in a range that has left and returned. */
     private static final Set<Result> WITHOUT_EFFECT_ACROSS_SHARDS = Set.of(Result.LOCKED, Result.ABORTED, Result.COMPACTED);
 
-    /** The number of successful gets, scans and views outside of transactions. */
+    /** The number of successful calls that only read. */
     final AtomicLong readCount = new AtomicLong();
     final AtomicLong writeCount = new AtomicLong();
     /** The number of calls that have failed without effect. */
@@ -57,6 +57,7 @@ final class RecordingClient implements AutoCloseable
     private final BiConsumer<History, String> writeListener;
     private final Map<Long, Response> responses = new HashMap<>();
     private long valueCount;
+    private volatile String lastFailure = "none";
 
     /** A write, or a get if the batch is null, and the steps that an answer to it implies. */
     private record Request(String key, Batch batch, Function<Answer, List<Step>> steps)
@@ -126,7 +127,6 @@ final class RecordingClient implements AutoCloseable
         try
         {
             record(history, startNs, 0, List.of(read.get()));
-            readCount.incrementAndGet();
         }
         catch (final StoreException ex)
         {
@@ -415,6 +415,7 @@ final class RecordingClient implements AutoCloseable
             throw new AssertionError("a call of " + name + " has failed with " + result, cause);
         }
 
+        lastFailure = null == cause ? result.name() : result + ", " + cause.getMessage();
         failureCount.incrementAndGet();
     }
 
@@ -426,6 +427,10 @@ final class RecordingClient implements AutoCloseable
     private void record(final History history, final Operation operation)
     {
         history.add(operation);
+        if (operation.steps().stream().allMatch(Step::isRead))
+        {
+            readCount.incrementAndGet();
+        }
         if (operation.isWrite())
         {
             writeCount.incrementAndGet();
@@ -456,6 +461,13 @@ final class RecordingClient implements AutoCloseable
     private static byte[] bytes(final History history, final String key)
     {
         return history.key(key).getBytes(UTF_8);
+    }
+
+    @Override
+    public String toString()
+    {
+        return name + ": " + readCount + " reads, " + writeCount + " writes, " + unknownCount + " unknown outcomes, " +
+            failureCount + " failures; the last failure: " + lastFailure;
     }
 
     @Override

@@ -71,6 +71,11 @@ record Step(Kind kind, String key, String argument, String result)
         return new Step(Kind.ADD, key, Long.toString(addend), (isDone ? "" : REFUSED) + value);
     }
 
+    boolean isRead()
+    {
+        return Kind.GET == kind || Kind.SCAN == kind || Kind.SNAPSHOT == kind;
+    }
+
     /** Returns the new value of the key, which may be {@link #ABSENT}, or null if this step has changed nothing. */
     String written()
     {

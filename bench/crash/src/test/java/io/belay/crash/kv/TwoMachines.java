@@ -40,7 +40,7 @@ final class TwoMachines implements AutoCloseable
     static final String FIRST = "limits";
     static final String SECOND = "second";
     static final String THIRD = "third";
-    static final long FAILOVER_MS = 500;
+    static final long FAILOVER_MS = 1000;
     /** Limits every wait. Even a busy machine does not reach it. */
     static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
 

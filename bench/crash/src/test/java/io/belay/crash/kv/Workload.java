@@ -11,12 +11,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.bench.process.RunException;
@@ -42,7 +43,9 @@ final class Workload implements AutoCloseable
     /** The number of successful calls that counts as progress. */
     private static final int PROGRESS = 5;
     /** The time between two calls of a writer while a JVM starts, which needs the CPU. */
-    private static final long THROTTLED_INTERVAL_MS = 500;
+    private static final long THROTTLED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The time between two calls of a local writer in a split store, which leaves the CPU to the slower calls across shards. */
+    private static final long LOCAL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(30);
 
     private final TwoMachines machines;
     /** Resolves the unknown outcomes of the local writers, and makes the final reads. */
@@ -58,8 +61,7 @@ final class Workload implements AutoCloseable
     private ClientProcess clientProcess;
     private long historyCount;
     private boolean isDistributed;
-    /** Open unless the writers are throttled. */
-    private volatile CountDownLatch throttle = new CountDownLatch(0);
+    private volatile boolean isThrottled;
     private volatile boolean isRunning;
 
     private record Write(History history, String key)
@@ -140,11 +142,12 @@ final class Workload implements AutoCloseable
         isRunning = true;
         for (final RecordingClient writer : writers)
         {
-            final HistorySequence sequence = localWriters().contains(writer) ? localHistories : distributedHistories;
+            final boolean isLocal = localWriters().contains(writer);
+            final long intervalNs = isLocal && isSplit ? LOCAL_INTERVAL_NS : 0;
             repeat(() -> true, () ->
             {
-                final boolean unused = throttle.await(THROTTLED_INTERVAL_MS, TimeUnit.MILLISECONDS);
-                writer.callAtRandom(sequence.forNextCall());
+                LockSupport.parkNanos(isThrottled ? THROTTLED_INTERVAL_NS : intervalNs);
+                writer.callAtRandom((isLocal ? localHistories : distributedHistories).forNextCall());
             });
         }
         readers.values().forEach((reader) -> repeat(() -> true, reader::readNextWrite));
@@ -176,10 +179,10 @@ final class Workload implements AutoCloseable
     /** Restarts the processes that were killed, and waits until they are ready. */
     void restartMissing() throws RunException, InterruptedException
     {
-        throttle = new CountDownLatch(1);
+        isThrottled = true;
         machines.launchMissing();
         await("a process is not ready", machines::areAllReady);
-        throttle.countDown();
+        isThrottled = false;
     }
 
     /** Adds a client in another process until the next {@link #stop}, and waits until it has written. */
@@ -187,9 +190,9 @@ final class Workload implements AutoCloseable
     {
         if (null == clientProcess || clientProcess.isKilled())
         {
-            throttle = new CountDownLatch(1);
+            isThrottled = true;
             clientProcess = new ClientProcess(machines);
-            throttle.countDown();
+            isThrottled = false;
         }
 
         final ClientProcess client = clientProcess;
@@ -283,6 +286,12 @@ final class Workload implements AutoCloseable
     synchronized List<History> histories()
     {
         return List.copyOf(histories);
+    }
+
+    /** Returns a line for each client, which shows why it makes no progress. */
+    String describeClients()
+    {
+        return clients().map((client) -> client + "\n").collect(Collectors.joining());
     }
 
     /** Returns the sum of a counter over all clients. */
