@@ -95,6 +95,10 @@
       <validValue name="DISCARD">5</validValue>
       <validValue name="PURGE">6</validValue>
       <validValue name="RULES">7</validValue>
+      <validValue name="RECLAIM" description="Repair: holds a released range again">8</validValue>
+      <validValue name="ADOPT" description="Repair: holds a range with the keys imported so far; the timestamp is a floor">9</validValue>
+      <validValue name="ABANDON" description="Repair: deletes a fenced range; the peer is its holder">10</validValue>
+      <validValue name="REDIRECT" description="Repair: makes the peer the successor of a range">11</validValue>
     </enum>
     <enum name="ReadSubject" encodingType="uint8">
       <validValue name="KEYS">0</validValue>
@@ -105,6 +109,7 @@
       <validValue name="LOCKS">5</validValue>
       <validValue name="DECISIONS">6</validValue>
       <validValue name="HEAT">7</validValue>
+      <validValue name="UNROUTABLE">8</validValue>
     </enum>
   </types>
   <!-- 0xA090 -->

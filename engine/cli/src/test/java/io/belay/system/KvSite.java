@@ -9,6 +9,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.cli.common.KvSettings;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Change;
+import io.belay.kv.CopyStatus;
+import io.belay.kv.Result;
+import io.belay.kv.ShardPlan;
+import io.belay.kv.ShardPlanner;
+import io.belay.kv.Statistic;
+import io.belay.kv.StoreException;
+import io.belay.kv.Watch;
+import io.belay.kv.serve.StoreProcess;
+import io.belay.node.Cluster;
+import io.belay.node.Settings;
+import io.belay.transport.Await;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.function.Executable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,23 +41,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-
-import io.belay.cli.common.KvSettings;
-import io.belay.kv.BelayStore;
-import io.belay.kv.Change;
-import io.belay.kv.CopyStatus;
-import io.belay.kv.Result;
-import io.belay.kv.Statistic;
-import io.belay.kv.StoreException;
-import io.belay.kv.Watch;
-import io.belay.kv.serve.StoreProcess;
-import io.belay.node.Cluster;
-import io.belay.node.Settings;
-import io.belay.transport.Await;
-import org.agrona.CloseHelper;
-import org.junit.jupiter.api.function.Executable;
 
 /** A pair of nodes with key-value stores, each on a market of its name, and the processes that serve them. */
 public final class KvSite implements AutoCloseable
@@ -148,6 +151,12 @@ public final class KvSite implements AutoCloseable
     {
         CloseHelper.closeAll(clients);
         clients.clear();
+    }
+
+    /** Plans a change of the shards, and waits until it is complete. */
+    static void change(final BelayStore store, final Function<ShardPlanner, ShardPlan> plan)
+    {
+        store.shards().execute(plan.apply(store.shards().planner()), (map) -> { });
     }
 
     /** Until both copies serve, and are at the same frame. Answers alpha's. */

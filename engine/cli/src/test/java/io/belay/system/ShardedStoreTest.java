@@ -61,7 +61,7 @@ class ShardedStoreTest
 
     private void change(final Function<ShardPlanner, ShardPlan> plan)
     {
-        store.shards().execute(plan.apply(store.shards().planner()), (map) -> { });
+        KvSite.change(store, plan);
     }
 
     private static List<String> text(final List<?> items)

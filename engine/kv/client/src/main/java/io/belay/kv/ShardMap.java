@@ -161,6 +161,12 @@ public final class ShardMap
         return new ShardMap(version + 1, newOperation, shardsByRange, rules, outcomes);
     }
 
+    /** Returns the next version, in which a shard holds a range. */
+    ShardMap with(final Range range, final String shard)
+    {
+        return new ShardMap(version + 1, operation, shardsByRange.update(range.from, range.to, (old) -> shard), rules, outcomes);
+    }
+
     /** Returns the next version, in which the first move is complete. */
     ShardMap afterMove()
     {

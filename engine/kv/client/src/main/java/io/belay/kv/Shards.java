@@ -194,6 +194,34 @@ public final class Shards
     }
 
     /**
+     * Compares the shard map with what every market of the store records, and changes nothing. Run this after markets have lost
+     * frames, through {@code belay rebuild} or {@code --accept-loss}. It cannot detect lost writes as such, nor a transaction
+     * that only some of its shards have lost.
+     *
+     * @return the findings, ordered by their kinds; empty if the shards are consistent. If one of them
+     *         {@linkplain ShardFinding.Kind#preventsCheck prevents the check}, there may be further problems.
+     */
+    public List<ShardFinding> check()
+    {
+        return connection.withLock(this::isUpgraded) ? ShardCheck.run(connection).findings() : List.of();
+    }
+
+    /**
+     * Repairs what {@link #check} finds, so that each range has one holder: the shard with its newest copy. Does nothing while a
+     * finding prevents the check. It is safe to interrupt a repair, and to run it again.
+     *
+     * @param onRepaired   receives each finding once it is repaired. {@link ShardFinding#loss} says which writes may be lost.
+     * @param onDiscarding receives the keys that were written to an outdated copy of a range, before that copy is deleted. It
+     *                     must store them, because they exist nowhere else. If it throws, the copy stays, but accepts no writes.
+     * @return the findings that remain; empty if the shards are consistent.
+     * @throws StoreException if a shard rejects a step or becomes unavailable. The earlier steps stay in effect.
+     */
+    public List<ShardFinding> repair(final Consumer<ShardFinding> onRepaired, final Consumer<List<Item>> onDiscarding)
+    {
+        return connection.withLock(this::isUpgraded) ? new ShardRepair(connection, onRepaired, onDiscarding).run() : List.of();
+    }
+
+    /**
      * Reads what is needed to plan a change: the map, the markets and the connected clients. Needs format 4.
      *
      * @return a planner for the current map.

@@ -12,6 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
 
 /** Lists what a shard holds besides keys, as the items of a page. The start of the request is the key of the first item. */
@@ -50,6 +51,7 @@ final class ShardReports
             case MAP -> addParts(routing.mapVersion(), routing.map(), read.from);
             case LOCKS -> addLocks(read.from);
             case HEAT -> heat.addSummaries(read.from, pages);
+            case UNROUTABLE -> addUnroutable(routing.unroutable().encode(), read.from);
             default -> store.scanDecisions(read.from, (id, decision) -> pages.addEntry(id, 0, decision));
         }
 
@@ -69,6 +71,12 @@ final class ShardReports
             key.putInt(Long.BYTES, offset, BIG_ENDIAN);
             hasSpace = pages.addEntry(key, version, new UnsafeBuffer(bytes, offset, Math.min(PART_BYTES, bytes.length - offset)));
         }
+    }
+
+    /** The unroutable ranges have no version, so their hash serves as one. */
+    private void addUnroutable(final byte[] bytes, final DirectBuffer from)
+    {
+        addParts(Integer.toUnsignedLong(Arrays.hashCode(bytes)), bytes, from);
     }
 
     private void addLocks(final DirectBuffer from)

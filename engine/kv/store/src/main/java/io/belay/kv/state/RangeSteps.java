@@ -74,6 +74,11 @@ final class RangeSteps
     /** Returns the timestamp above which the decoded frame must be applied, or 0. */
     long floor()
     {
+        if (RangeStep.ADOPT == frame.step())
+        {
+            return frame.timestamp() <= state.hlc + TwoPhaseCommit.SKEW_MAX ? frame.timestamp() : 0;
+        }
+
         return RangeStep.ACQUIRE == frame.step() && isAll(Status.INCOMING) ? frame.timestamp() : 0;
     }
 
@@ -89,6 +94,7 @@ final class RangeSteps
             case CANCEL -> cancel();
             case DISCARD -> discard();
             case RULES -> setRules();
+            case RECLAIM, ADOPT, ABANDON, REDIRECT -> new RangeRepair(store, transfer, from, to).apply(frame, peer);
             case PURGE, NULL_VAL -> purgeReleased();
         };
     }

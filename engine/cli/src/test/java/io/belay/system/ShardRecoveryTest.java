@@ -1,0 +1,181 @@
+package io.belay.system;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.node.Cluster.BETA;
+import static io.belay.system.KvSite.STORE;
+import static io.belay.system.KvSite.bytes;
+import static io.belay.system.Site.belay;
+import static io.belay.system.Site.expect;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.cli.kv.ShardCheckReport;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
+import io.belay.kv.ShardFinding.Kind;
+import io.belay.node.JournalContent;
+import io.belay.sbe.kv.KvImportDecoder;
+import io.belay.sbe.kv.KvRangeStepDecoder;
+import io.belay.transport.Await;
+import io.belay.wire.Entry;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** A sharded store whose markets {@code belay rebuild} has ended at different points. */
+@Timeout(value = 240, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+class ShardRecoveryTest
+{
+    private static final List<String> USED = List.of(STORE, "second", "third");
+
+    @TempDir
+    private Path directory;
+    private KvSite kv;
+    private Path cold;
+
+    @BeforeEach
+    void start() throws IOException
+    {
+        cold = Files.createDirectory(directory.resolve("cold"));
+        kv = new KvSite(directory, STORE).withSpareMarkets("second", "third", "spare");
+        kv.cluster.with("belay.files.cold", cold.toString());
+        kv.start();
+    }
+
+    @AfterEach
+    void stop()
+    {
+        kv.close();
+    }
+
+    private List<JournalContent.Item> frames(final String market)
+    {
+        return JournalContent.of(kv.cluster.directoryOf(ALPHA)).frames(market);
+    }
+
+    private long txidOfLast(final String market, final int template)
+    {
+        return frames(market).stream().filter((frame) -> template == Entry.templateId(new UnsafeBuffer(frame.bytes()), 0))
+            .mapToLong(JournalContent.Item::txid).max().orElseThrow();
+    }
+
+    /** Backs up all markets, destroys the site, and rebuilds it with the given markets ending early. */
+    private void rebuild(final Map<String, Long> lastTxids)
+    {
+        kv.closeClients();
+        List.of(ALPHA, BETA).forEach(kv::stopServing);
+        kv.site.runFiles(ALPHA);
+        USED.forEach((market) -> ReleaseServices.awaitUploaded(directory, market, frames(market).size()));
+        final Supplier<CommandRun> check = () -> belay("files", "check", "--from", cold, "--config", kv.cluster.file(ALPHA));
+        Await.until("the backup is complete although a market is unused", () -> 0 == check.get().code(), check::get);
+        kv.site.burn();
+
+        final List<Object> args = new ArrayList<>(List.of("rebuild", kv.cluster.directoryOf(ALPHA), "--from", cold,
+            "--config", kv.cluster.file(ALPHA), "--accept-loss", "--node-id=1"));
+        lastTxids.forEach((market, txid) -> args.addAll(List.of("--to", market + "=txid:" + txid)));
+        expect(0, "", belay(args.toArray()));
+        kv.start();
+    }
+
+    private static String report(final BelayStore store, final boolean repairs, final boolean isJson, final int status)
+    {
+        final StringWriter out = new StringWriter();
+        assertEquals(status, ShardCheckReport.run(store, repairs, isJson, new PrintWriter(out)), out::toString);
+
+        return out.toString();
+    }
+
+    private static List<String> findings(final BelayStore store)
+    {
+        return store.shards().check().stream().map((each) -> each.kind() + " " + each.shard() + " " +
+            new String(each.range().from(), UTF_8) + "-" + new String(each.range().to(), UTF_8)).toList();
+    }
+
+    @Test
+    void shouldRepairTheRangesWithoutDestroyingTheOnlyCopyOfAKey() throws IOException
+    {
+        final BelayStore before = kv.connect(STORE);
+        before.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
+        final long unsplit = frames(STORE).size();
+        KvSite.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        before.commit(new Batch().put("n", "2").put("x", "2"));
+        KvSite.change(before, (planner) -> planner.addRule("orders/", '/'));
+        KvSite.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        before.put("x", "3");
+        assertEquals(List.of(), findings(before));
+        rebuild(Map.of(STORE, unsplit, "third", txidOfLast("third", KvImportDecoder.TEMPLATE_ID)));
+
+        // The first shard has forgotten the split, so it accepts writes that belong to the others.
+        final BelayStore store = kv.connect(STORE);
+        final String longValue = "0123456789".repeat(20_000);
+        store.commit(new Batch().put("o", longValue).put("y", "late"));
+        assertEquals(List.of("OLD_MAP second -", "OLD_MAP third -", "NO_HOLDER second w-", "TWO_HOLDERS limits m-w",
+            "TWO_HOLDERS limits w-", "ORPHANED_IMPORT third w-", "WRONG_MAP second m-", "WRONG_RULES second orders/-orders0"),
+            findings(store));
+        final String problems = report(store, false, false, 1);
+        assertTrue(problems.contains("all writes to the range after"), problems);
+
+        assertThrows(IllegalStateException.class, () -> store.shards().repair((finding) -> { }, (items) ->
+        {
+            throw new IllegalStateException("the disk is full");
+        }));
+        assertEquals(longValue, store.get("o").text());
+        assertEquals(Kind.ORPHANED_FENCE, store.shards().check().get(0).kind());
+
+        final String repair = report(store, true, true, 0);
+        final Path saved = Path.of(repair.replaceAll("(?s).*\"savedFile\":\"([^\"]+).*", "$1"));
+        assertTrue(repair.contains("\"result\":\"CONSISTENT\"") && repair.contains("\"savedKeys\":2"), repair);
+        assertEquals("[a=1, n=2, x=2]", store.scan(Range.all()).toString());
+        assertEquals(List.of(STORE, "second"), store.shards().map().shards());
+        final long version = store.shards().map().version();
+        assertTrue(report(store, true, true, 0).contains("\"repaired\":0"));
+        assertEquals(version, store.shards().map().version());
+
+        expect(0, "", belay("kv", "import", Files.move(saved, directory.resolve("saved.jsonl")), "--config",
+            kv.cluster.file(ALPHA)));
+        KvSite.change(store, (planner) -> planner.split(bytes("w"), "third"));
+        KvSite.change(store, (planner) -> planner.merge(bytes("m")));
+        assertEquals("[a=1, n=2, o=" + longValue + ", x=2, y=late]",
+            kv.connect(STORE).scan(Range.all()).stream().map((item) -> item.keyText() + "=" + item.text()).toList().toString());
+        assertEquals(List.of(), findings(store));
+    }
+
+    @Test
+    void shouldCancelAMoveWhoseDestinationHasLostIt()
+    {
+        final BelayStore before = kv.connect(STORE);
+        before.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
+        KvSite.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        KvSite.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        rebuild(Map.of(STORE, txidOfLast(STORE, KvRangeStepDecoder.TEMPLATE_ID), "second", 1L));
+        final BelayStore store = kv.connect(STORE);
+
+        Await.until("the change is stuck", () -> findings(store).contains("STUCK_CHANGE second -"), () -> findings(store));
+        report(store, true, false, 0);
+
+        assertFalse(store.shards().map().isChanging());
+        store.commit(new Batch().put("o", "2").put("y", "2"));
+        KvSite.change(store, (planner) -> planner.split(bytes("m"), "second"));
+        assertEquals("[a=1, n=1, o=2, x=1, y=2]", store.scan(Range.all()).toString());
+    }
+}

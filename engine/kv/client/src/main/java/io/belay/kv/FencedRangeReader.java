@@ -1,0 +1,101 @@
+package io.belay.kv;
+
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Reads a range from one particular shard, whatever the routes say. The range must be fenced, so that it does not change. */
+final class FencedRangeReader
+{
+    private static final byte[] NONE = {};
+
+    private final Connection connection;
+    private final ShardConnection shard;
+    private final PageReader reader;
+
+    FencedRangeReader(final Connection connection, final ShardConnection shard)
+    {
+        this.connection = connection;
+        this.shard = shard;
+        reader = new PageReader(shard.readRequests, () -> { });
+    }
+
+    /** Passes the items to a handler page by page, without holding the connection's lock. */
+    void read(final Range range, final Consumer<List<Item>> handler)
+    {
+        byte[] resume = range.from;
+        do
+        {
+            final byte[] from = resume;
+            final List<Item> items = new ArrayList<>();
+            resume = connection.withLock(() -> readPage(from, range.to, items));
+            handler.accept(items);
+        }
+        while (resume.length > 0);
+    }
+
+    /** Returns where the next page begins. Only the last value of a page can be incomplete. */
+    private byte[] readPage(final byte[] from, final byte[] to, final List<Item> items)
+    {
+        fetch(ReadKind.SCAN, from, to, 0);
+        int missing = 0;
+        while (reader.next())
+        {
+            items.add(reader.item());
+            missing = reader.valueLength() - reader.partLength();
+        }
+
+        final byte[] resume = reader.resume();
+        while (missing > 0)
+        {
+            final Item last = items.get(items.size() - 1);
+            final int offset = last.value().length - missing;
+            fetch(ReadKind.GET, last.key(), NONE, offset);
+            if (!reader.next() || last.value().length != reader.valueLength())
+            {
+                throw changed();
+            }
+
+            missing -= reader.copyPart(new UnsafeBuffer(last.value()), offset);
+        }
+
+        return resume;
+    }
+
+    private void fetch(final ReadKind kind, final byte[] from, final byte[] to, final int valueOffset)
+    {
+        reader.begin(kind, Integer.MAX_VALUE, false, valueOffset);
+        reader.request(ReadMode.CURRENT, 0, from, to);
+        reader.route(ReadSubject.KEYS, Long.MAX_VALUE, 0, StoreFormat.ANY_VERSION);
+        try
+        {
+            if (!connection.await((nowNs) -> reader.hasArrived() || null != reader.refusal(), shard))
+            {
+                throw connection.failures.readTimeout(shard);
+            }
+
+            if (null != reader.refusal())
+            {
+                throw changed();
+            }
+        }
+        finally
+        {
+            reader.cancel();
+        }
+
+        reader.open(0);
+    }
+
+    private StoreException changed()
+    {
+        return new StoreException(
+            Result.CONFLICT, "a range of shard '" + shard.market() + "' has changed while it was being read: try again");
+    }
+}
