@@ -50,6 +50,8 @@ public final class StoreMaintenance
     private static final int COMPACTIONS_PER_HISTORY = 8;
     /** How long a shard that is short of space keeps a range that has moved away, so that watches can follow the move. */
     private static final long SHORT_RETENTION = Hlc.of(5_000, 0);
+    /** How long a replica keeps the ranges that moved away before it started. After a rebuild they may be the only copies. */
+    private static final long REPAIR_PERIOD_NS = TimeUnit.HOURS.toNanos(1);
     /** Leaves most of the time to clients while a large range is being deleted. */
     private static final long PURGE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -60,6 +62,7 @@ public final class StoreMaintenance
     private final TtlClockEstimate time;
     private final ShardLog log;
     private final long session;
+    private final long startNs;
     private final ShardLog.Listener onOutcome = this::onOutcome;
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -109,6 +112,7 @@ public final class StoreMaintenance
         state = store.state();
         compactor = applier.compactor();
         time = new TtlClockEstimate(store);
+        startNs = nowNs;
         checkedNs = nowNs;
         sentNs = nowNs;
         timeSentNs = nowNs;
@@ -335,7 +339,8 @@ public final class StoreMaintenance
         }
 
         final boolean isShortOfSpace = state.liveBytes() > state.capacity() / 4 * 3;
-        purgeLimit = Math.max(1, isShortOfSpace ? Math.max(cutoff, present - SHORT_RETENTION) : cutoff);
+        final long releasedBefore = nowNs - startNs < Math.min(config.historyNs(), REPAIR_PERIOD_NS) ? 0 : cutoff;
+        purgeLimit = Math.max(1, isShortOfSpace ? Math.max(cutoff, present - SHORT_RETENTION) : releasedBefore);
         purgeLimit = store.routing().isSharded() && isPurgeDue() ? purgeLimit : 0;
     }
 
