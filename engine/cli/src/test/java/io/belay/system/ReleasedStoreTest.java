@@ -17,7 +17,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.kv.Answer;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
+import io.belay.kv.Result;
+import io.belay.kv.ShardPlan;
+import io.belay.kv.Statistic;
+import io.belay.kv.Timestamps;
+import io.belay.kv.Watch;
+import io.belay.node.RunningNode;
+import io.belay.transport.Await;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,23 +48,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-
-import io.belay.kv.Answer;
-import io.belay.kv.Batch;
-import io.belay.kv.BelayStore;
-import io.belay.kv.Range;
-import io.belay.kv.Result;
-import io.belay.kv.Statistic;
-import io.belay.kv.Timestamps;
-import io.belay.kv.Watch;
-import io.belay.transport.Await;
-import org.agrona.IoUtil;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
 
 /** A store of release 4599dc31 can be served by either version until it is upgraded, and only by this one afterwards. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -176,6 +180,42 @@ class ReleasedStoreTest
             assertHistory(history, kv.connect(kv.context(STORE).copy(node)));
             assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")), kv::said);
         }
+    }
+
+    @Test
+    void shouldServeOldClientsUntilTheFirstSplitIsConfirmed() throws IOException, ReflectiveOperationException
+    {
+        List.of(kv.site.alpha, kv.site.beta).forEach(RunningNode::close);
+        kv.cluster.with("belay.markets", kv.cluster.get("belay.markets") + ",second")
+            .with("belay.kv.limits.markets", "second,limits");
+        kv.site.startNodes();
+        assertRefused(UncheckedIOException.class, "the first shard is in market 'limits'", () -> kv.serve(ALPHA));
+        kv.cluster.with("belay.kv.limits.markets", "limits,second");
+        List.of(ALPHA, BETA).forEach(kv::serve);
+        final BelayStore store = connect();
+
+        try (ReleasedStoreClient old = new ReleasedStoreClient(oldClassPath, kv.cluster.aeronDirectory()))
+        {
+            old.await("returned", "put", "x", "1");
+            awaitEqual(store);
+            assertEquals(List.of(), store.shards().check());
+            assertFails(Result.UNSUPPORTED, "run 'belay kv upgrade'", store.shards()::planner);
+            store.upgrade(Set.of());
+            old.await("returned", "put", "y", "2");
+
+            Await.until("the old client is counted", () -> 1 == store.shards().planner().split(KEY, null).releasedClients());
+            final ShardPlan plan = store.shards().planner().split(bytes("m"), null);
+            assertFails(Result.CONFLICT, "of version 0.2", () -> store.shards().execute(plan, (map) -> { }));
+            old.await("returned y=2", "get", "y");
+            store.shards().execute(plan.confirmed(), (map) -> { });
+
+            old.await("upgrade its belay-kv-client jar", "get", "limit/ben");
+            old.await("upgrade its belay-kv-client jar", "put", "x", "3");
+        }
+
+        assertEquals("[limit/ben=103, x=1, y=2]", Stream.of("limit/ben", "x", "y").map(store::get).toList().toString());
+        assertEquals("second", store.ownerOf(bytes("x")).shard());
+        assertFalse(Files.exists(kv.folderOf(ALPHA, STORE + ".aside")), kv::said);
     }
 
     /** The owner's replica starts last, because it compacts the history once the record is a year old. */

@@ -233,30 +233,49 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         try
         {
             reader = null == reader && nowNs - readerNs >= READER_RETRY_NS ? host.openReader(ReadPosition.BEGINNING) : reader;
-            if (null != reader && (reader.poll((frame) -> { }, 1) > 0 || (config.isFirstShard() && reader.isAtOwner())))
+            if (null != reader)
             {
-                return true;
-            }
+                final boolean isAtOwner = reader.isAtOwner();
+                if (reader.poll((frame) -> { }, FRAMES_MAX) > 0)
+                {
+                    isOwner = false;
 
-            isAbsent = null != reader && reader.isAtHead();
-            problem = isAbsent ? "does not store shard '" + config.market() + "'" : null == reader ? problem :
-                "is waiting for its node";
+                    return true;
+                }
+
+                // The entries of other markets keep arriving, so the reader is not at the head after every poll.
+                isAbsent = !reader.nodeName().isEmpty() && (isAbsent || reader.isAtHead());
+                isOwner = isAtOwner && (isOwner || reader.isAtHead());
+                problem = "is waiting for its node";
+            }
         }
         catch (final ReaderException ex)
         {
             closeReader();
-            if (ReaderException.Code.RETIRED == ex.code())
-            {
-                return true;
-            }
-
             isAbsent = false;
             problem = "is waiting for its node: " + ex.getMessage();
         }
 
-        reportProblem(problem, timeNs);
+        if (isOwner && config.isFirstShard())
+        {
+            return true;
+        }
+
+        reportProblem(isAbsent ? "does not store shard '" + config.market() + "'" : problem, timeNs);
 
         return false;
+    }
+
+    /** Returns how long the thread may sleep after {@link #isUsed}, which reads only a part of the node's journal at a time. */
+    long unusedSleepNs()
+    {
+        return Math.min(PERIODIC_TASKS_NS, null == reader ? Long.MAX_VALUE : reader.maxSleepNs());
+    }
+
+    /** Returns whether the replica's node owns the shard, and the replica has read all of its frames. */
+    boolean isOwner()
+    {
+        return isOwner;
     }
 
     /** Returns the work for the lock resolver and the range mover. Allocates only if that has changed. */

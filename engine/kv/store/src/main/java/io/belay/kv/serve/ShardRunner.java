@@ -38,6 +38,7 @@ final class ShardRunner
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long RETRY_NS_MIN = TimeUnit.SECONDS.toNanos(5);
     private static final long RETRY_NS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final long SNAPSHOT_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int STACK_FRAMES_MAX = 5;
 
     final ProcessConfig process;
@@ -58,6 +59,8 @@ final class ShardRunner
     private VersionedStore store;
     private long openedTxid;
     private boolean isRebuilt;
+    private boolean mustCreateStore;
+    private long snapshotCheckedNs = System.nanoTime() - SNAPSHOT_CHECK_NS;
 
     /** Signals that the replica cannot continue from its current state and must be rebuilt. */
     private static final class RebuildRequiredException extends RuntimeException
@@ -115,9 +118,15 @@ final class ShardRunner
         try
         {
             isRebuilt = false;
+            mustCreateStore = false;
             if (config.markets().size() > 1 && !directory.isInUse() && !awaitFirstUse())
             {
                 return;
+            }
+
+            if (mustCreateStore)
+            {
+                MarketListCheck.checkOtherNodes(process, config);
             }
 
             use(directory.open());
@@ -160,8 +169,10 @@ final class ShardRunner
                 onStarted();
                 while (!isStopRequested && replica.isDriverAlive())
                 {
-                    if (replica.awaitFirstUse())
+                    if (replica.awaitFirstUse() || hasSnapshot())
                     {
+                        mustCreateStore = replica.mustCreateStore();
+
                         return true;
                     }
                 }
@@ -183,6 +194,19 @@ final class ShardRunner
         }
 
         return false;
+    }
+
+    /** A shard whose first frames were deleted by retention is recognised by its snapshot. Looks for one once a second. */
+    private boolean hasSnapshot() throws IOException
+    {
+        if (System.nanoTime() - snapshotCheckedNs < SNAPSHOT_CHECK_NS)
+        {
+            return false;
+        }
+
+        snapshotCheckedNs = System.nanoTime();
+
+        return null != directory.newestSnapshot();
     }
 
     private StoreReplica replicaWithoutData()
@@ -404,6 +428,19 @@ final class ShardRunner
         return onProblem("is waiting for a snapshot of market '" + config.market() + "', because retention has deleted the " +
             "frames after txid " + txid + ". The owner's replica stores a snapshot every belay.kv." + config.name() +
             ".snapshot.interval: hand the market over to a node whose replica is up to date");
+    }
+
+    /** Stops a replica whose frames show that its market has the wrong place in the store's list of markets. */
+    void checkPositionInList() throws IOException
+    {
+        final boolean hasMap = store.routing().map().length > 0;
+        if (config.isFirstShard() ? !hasMap && 0 != store.routing().table().version() : hasMap)
+        {
+            directory.discard(); // Its name would contradict the corrected list.
+
+            throw MarketListCheck.wrongOrder(config,
+                "the frames of market '" + config.market() + "' show that it is " + (hasMap ? "" : "not ") + "the first shard");
+        }
     }
 
     /** Logs a problem unless it repeats the previous one, and returns it. */

@@ -49,6 +49,10 @@ public final class StoreProcess implements AutoCloseable
         {
             for (final StoreConfig store : config.stores())
             {
+                if (store.isFirstShard())
+                {
+                    MarketListCheck.checkDirectories(config, store);
+                }
                 final ShardRunner shardRunner = new ShardRunner(config, store, executor, logger);
                 shards.add(shardRunner);
                 Daemons.create("belay-kv " + store.shardName(), shardRunner::run).start();

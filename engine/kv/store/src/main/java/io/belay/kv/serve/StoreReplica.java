@@ -159,6 +159,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             }
 
             checkConfirmation(nowNs);
+            shardRunner.checkPositionInList();
             shardRunner.duties = cycle.duties();
         }
 
@@ -205,9 +206,15 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             return true;
         }
 
-        idle.idle(ReplicaCycle.PERIODIC_TASKS_NS);
+        idle.idle(cycle.unusedSleepNs());
 
         return false;
+    }
+
+    /** Returns whether {@link #awaitFirstUse} has returned true because the store must be created here. */
+    boolean mustCreateStore()
+    {
+        return cycle.isOwner();
     }
 
     /** Tells waiting clients why the replica has failed, and then waits for more requests. */
