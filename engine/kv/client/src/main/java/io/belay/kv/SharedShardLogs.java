@@ -5,11 +5,13 @@ import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.kv.wire.ClientShardLog;
+import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.ShardLog;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -23,6 +25,8 @@ final class SharedShardLogs implements AutoCloseable
     private final Function<ReplicaSelector, BelayClient.Context> contexts;
     private final Long2ObjectHashMap<Log> byMarketId = new Long2ObjectHashMap<>();
     private BelayClient client;
+    /** The nodes whose addresses the client was given. */
+    private List<NodeAddresses> nodes = List.of();
     private int lengthMax;
 
     /** @param contexts supplies the settings for connecting to the node of one of the given replicas. */
@@ -79,8 +83,14 @@ final class SharedShardLogs implements AutoCloseable
             final long startNs = System.nanoTime();
             try
             {
+                if (!nodes.containsAll(replicas.nodes()))
+                {
+                    close(); // The market may be on a node that was added later.
+                }
+
                 if (null == client)
                 {
+                    nodes = replicas.nodes();
                     client = BelayClient.connect(contexts.apply(replicas).outcomeHandler(SharedShardLogs.this::onOutcome));
                 }
 
