@@ -60,14 +60,18 @@ final class RangeTransfer
     long run(final UnroutableRanges unroutable)
     {
         createDestination();
+        awaitDestination();
         final long sourceClock = sourceClock();
+        reportProgress();
         while (require(step(destination, RangeStep.BEGIN, sourceClock, source.name, unroutable), destination).count() > 0)
         {
             reportProgress();
         }
 
+        reportProgress();
         final View snapshot = new View(connection, ReadMode.AT, sourceClock(), View.Purpose.EXPORT);
         pin = snapshot.pin(range, PIN_DURATION);
+        reportProgress();
         isCopyingSnapshot = true;
         snapshot.scan(range, (item) ->
         {
@@ -110,6 +114,18 @@ final class RangeTransfer
                     destination, destination.pendingCommands.addFrame(ControlFrames.create()))), destination);
             });
         }
+    }
+
+    /** A new replica may take seconds to allocate its file. Without progress in the map, another mover would take over. */
+    private void awaitDestination()
+    {
+        final long startNs = connection.nanoTime();
+        do
+        {
+            reportProgress();
+        }
+        while (!connection.withLock(() -> connection.await(destination::connect, RangeMover.TAKEOVER_NS / 10)) &&
+            connection.nanoTime() - startNs < connection.timeoutNs());
     }
 
     private long sourceClock()
