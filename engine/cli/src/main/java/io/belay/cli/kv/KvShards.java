@@ -23,9 +23,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "shards",
     description = "Shows the ranges of keys, the shard that holds each, the owner and the size of each shard, the spare " +
-        "markets, the partition rules, and any move in progress. With KEY, shows only where that key lives.",
-    footer = {"Exit status: 0 the shards are healthy, 1 a shard is unhealthy or unknown,",
-        "2 invalid command line, 4 no replica is reachable,", "6 KEY matches a partition rule, but none of its partitions."},
+        "markets, the partition rules, and any move in progress. With KEY, shows only where that key lives. With --check, " +
+        "compares the shards with each other and with the shard map, which is needed after a rebuild or an accepted loss.",
+    footer = {"Exit status: 0 the shards are healthy, 1 a shard is unhealthy or unknown, or",
+        "--check has found problems, 2 invalid command line, 4 no replica is reachable,",
+        "6 KEY belongs to no partition of its rule, or a move prevents the check."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class KvShards extends KvShardAction
@@ -35,6 +37,13 @@ final class KvShards extends KvShardAction
     @Parameters(paramLabel = "KEY", arity = "0..1", description = "A key, which need not have a value.")
     private String name;
 
+    @Option(names = "--check", description = "Reports ranges with no holder or with two, and locks that no client will release.")
+    private boolean checks;
+
+    @Option(names = "--repair", description = "Implies --check, and repairs what it finds. Keys that only an outdated copy " +
+        "has are saved to a file in the working directory before that copy is deleted.")
+    private boolean repairs;
+
     /** @param hasMovedKeys whether the keys and the fill level may include ranges that the shard does not serve. */
     private record Row(ShardSummary shard, OptionalLong keys, OptionalLong fullPercent, boolean hasMovedKeys)
     {
@@ -43,6 +52,16 @@ final class KvShards extends KvShardAction
     @Override
     Action prepare()
     {
+        if (checks || repairs)
+        {
+            if (null != name)
+            {
+                throw new ParameterException(spec.commandLine(), "--check and --repair cover the whole store, so omit KEY");
+            }
+
+            return (store) -> ShardCheckReport.run(store, repairs, isJson(), spec.commandLine().getOut());
+        }
+
         final byte[] key = null == name ? null : key(name);
 
         return (store) ->
