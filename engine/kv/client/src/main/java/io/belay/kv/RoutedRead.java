@@ -232,10 +232,10 @@ final class RoutedRead
         }
     }
 
-    /** Must be called while the read waits. If its shard does not respond, it follows routes that have changed meanwhile. */
+    /** Must be called while the read waits. If its shard has no owner, it follows routes that have changed meanwhile. */
     void checkRoutes()
     {
-        if (routesVersion != router.routesVersion() && State.IDLE != state && !hasEnded() && null == shard.replicas.selected())
+        if (routesVersion != router.routesVersion() && State.IDLE != state && !hasEnded() && !shard.hasOwner())
         {
             state = State.REDIRECTED;
             onRoutesCorrected();

@@ -114,6 +114,12 @@ final class ShardConnection implements ReplicaSelector.Listener
         return hasLogOpened;
     }
 
+    /** Returns whether the client uses the replica at the shard's owner. */
+    boolean hasOwner()
+    {
+        return null != replicas.selected() && replicas.selected().status().isOwner();
+    }
+
     /** Returns the result for a request that has timed out before it could be served. */
     Result unavailability()
     {

@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 final class ShardRouter
 {
-    /** While a shard that is needed does not respond, the map is fetched at this interval, because its ranges may have moved. */
+    /** While a shard that is needed has no owner, the map is fetched at this interval, because its ranges may have moved. */
     private static final long MAP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     final ShardConnection first;
@@ -182,7 +182,7 @@ final class ShardRouter
         {
             final ShardConnection shard = shards.get(i);
             shard.ranges.receive(nowNs);
-            isShardMissing |= null == shard.replicas.selected() && shard.isBusy(nowNs);
+            isShardMissing |= !shard.hasOwner() && shard.isBusy(nowNs);
         }
 
         if (null != mapRequest && mapRequest.isDone())
