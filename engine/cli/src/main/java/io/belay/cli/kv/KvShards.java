@@ -41,7 +41,7 @@ final class KvShards extends KvShardAction
     private boolean checks;
 
     @Option(names = "--repair", description = "Implies --check, and repairs what it finds. Keys that only an outdated copy " +
-        "has are saved to a file in the working directory before that copy is deleted.")
+        "has are saved before that copy is deleted, to a temporary file whose path is printed.")
     private boolean repairs;
 
     /** @param hasMovedKeys whether the keys and the fill level may include ranges that the shard does not serve. */
