@@ -54,7 +54,7 @@ final class KvDemo extends Demo
         cluster.config().with("belay.kv." + STORE + ".markets", MARKET).with("belay.kv." + STORE + ".size", "64m");
         startNodes(List.of(MARKET), FaultInjector.configuration(Fault.KILL_OWNER));
         launchCoordinator();
-        final List<ChildProcess> stores = List.of(launchStore(OWNER), launchStore(STANDBY));
+        final List<ChildProcess> stores = List.of(cluster.launchOwnStore(OWNER), cluster.launchOwnStore(STANDBY));
         processes.awaitReady(stores.get(0));
         processes.awaitReady(stores.get(1));
         coordinators.start();
@@ -70,15 +70,6 @@ final class KvDemo extends Demo
         {
             throw new RunException(ExitCodes.UNREACHABLE, ex.getMessage() + "; see " + directories.logs(), ex);
         }
-    }
-
-    /**
-     * Passes the directory as an argument, which overrides BELAY_KV_DIR. That variable might name a directory that is in real
-     * use.
-     */
-    private ChildProcess launchStore(final String node) throws RunException
-    {
-        return cluster.launchStore(node, "-Dbelay.kv.dir=" + directories.node(node).resolve("kv"));
     }
 
     private BelayStore.Context context()
@@ -172,7 +163,7 @@ final class KvDemo extends Demo
         awaitIncrements();
         screen.result("store", true, "the clients continue with the store replica of " + OWNER);
 
-        final ChildProcess restarted = launchStore(STANDBY);
+        final ChildProcess restarted = cluster.launchOwnStore(STANDBY);
         awaitClients("the store replica of " + STANDBY + " has not recovered", () -> restarted.isReady() && areReady(store));
         awaitIncrements();
         screen.result("store", true, text("the store replica of %s restarted and caught up, pid %d", STANDBY, restarted.pid()));

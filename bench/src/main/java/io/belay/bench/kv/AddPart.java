@@ -59,7 +59,7 @@ record AddPart(AlternatingRunner turns) implements Part<KvFixture>
             final List<Runnable> adds = new ArrayList<>();
             for (int i = 0; i < KvGoals.ADD_CLIENTS; i++)
             {
-                final BelayStore client = site.connect((answer) -> { });
+                final BelayStore client = site.connect(KvFixture.STORE);
                 final byte[] key = Workload.key(i);
                 clients.add(client);
                 puts.add(() -> client.put(key, VALUE));

@@ -78,7 +78,8 @@ public final class ImportProcess
         });
     }
 
-    private static long liveHeapBytes()
+    /** Runs a full collection, and returns the bytes of the heap that are still in use. */
+    static long liveHeapBytes()
     {
         ManagementFactory.getMemoryMXBean().gc();
 

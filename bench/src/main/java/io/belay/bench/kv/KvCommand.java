@@ -1,18 +1,20 @@
 package io.belay.bench.kv;
 
-import java.io.IOException;
-import java.util.List;
-
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
+import io.belay.bench.result.KvGoals;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.PartsBenchmark;
 import io.belay.bench.run.QuickDefault;
 import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.wire.StoreFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.List;
 
 /**
  * The {@code belay bench kv} command: measures the key-value store.
@@ -41,7 +43,15 @@ import picocli.CommandLine.Option;
         "import: time per row and heap of 'belay kv import', compared with a file that has a tenth of the rows.",
         "steady: 10,000 puts per second over 1,000 keys, in a store with default settings. Reports refusals, the achieved " +
             "rate, the latency and the effective history.",
-        "import and steady run only if --only names them. With --quick, so do add, watch and failover.",
+        "shards: p50 of a put and of a linearizable get in a store of 8 shards, compared with a store of one.",
+        "cross: p50 of a transaction that reads and writes a key in each of two shards, and of a batch that only writes them, " +
+            "compared with one put.",
+        "move: longest put in a range while a split moves it, and puts per second elsewhere, compared with before.",
+        "pairs: journal bytes and CPU time of one node per put, with a store on two pairs of nodes compared with one pair.",
+        "sampler: p50 of a linearizable get, compared with a store that does not sample its keys for the heat map.",
+        "routing: heap of a client and its CPU time per get, compared with a store that has a sixteenth of the shards. " +
+            "Runs with one node.",
+        "The parts from import on run only if --only names them. With --quick, so do add, watch and failover.",
         "etcd must be on the PATH (apt install etcd-server). It runs on the loopback interface, and its client is jetcd over " +
             "gRPC."})
 public final class KvCommand extends PartsBenchmark
@@ -49,7 +59,8 @@ public final class KvCommand extends PartsBenchmark
     private static final int VERSIONS_MIN = 1000;
     private static final int ROWS_MIN = 1000;
     private static final int ROWS_MAX = 1_000_000_000;
-    private static final List<String> LONG_PARTS = List.of(ImportPart.NAME, SteadyPart.NAME);
+    private static final List<String> LONG_PARTS = List.of(ImportPart.NAME, SteadyPart.NAME, ShardsPart.NAME, CrossPart.NAME,
+        MovePart.NAME, PairsPart.NAME, SamplerPart.NAME, RoutingPart.NAME);
     /** Each part starts its own processes, so a quick run has no time for all of them. */
     private static final List<String> OMITTED_WHEN_QUICK = List.of("add", "watch", "failover");
     private static final long COMMIT_WAIT_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
@@ -67,13 +78,14 @@ public final class KvCommand extends PartsBenchmark
 
     @QuickDefault("1s")
     @Option(names = "--turn", paramLabel = "TIME", defaultValue = "11s", converter = Duration.class,
-        description = "rate: measurement time per system and round. Below 11s it may not include a checkpoint of the store. " +
-            "Default: ${DEFAULT-VALUE}.")
+        description = "rate: measurement time per system and round; move: measurement time before the move. Below 11s it " +
+            "may not include a checkpoint of the store. Default: ${DEFAULT-VALUE}.")
     private Duration turn;
 
     @QuickDefault("1000")
     @Option(names = "--keys", paramLabel = "N", defaultValue = "100000",
-        description = "Number of keys in the store. Does not apply to add, size, import and steady. Default: ${DEFAULT-VALUE}.")
+        description = "Number of keys in the store. Does not apply to add, size, import, steady and routing. " +
+            "Default: ${DEFAULT-VALUE}.")
     private int keys;
 
     @QuickDefault("20000")
@@ -94,6 +106,17 @@ public final class KvCommand extends PartsBenchmark
     @Option(names = "--steady-duration", paramLabel = "TIME", defaultValue = "30m", converter = Duration.class,
         description = "steady: duration of the load. Each minute needs 0.5 GB of disk space. Default: ${DEFAULT-VALUE}.")
     private Duration steadyDuration;
+
+    @QuickDefault("20000")
+    @Option(names = "--move-keys", paramLabel = "N", defaultValue = "1000000",
+        description = "move: number of keys that move. Each needs 20 KiB of disk space. Default: ${DEFAULT-VALUE}.")
+    private int movedKeys;
+
+    @QuickDefault("32")
+    @Option(names = "--shards", paramLabel = "N", defaultValue = "256",
+        description = "routing: number of shards in the larger store, a multiple of 16. Each needs 85 MiB of disk space. " +
+            "Default: ${DEFAULT-VALUE}.")
+    private int shards;
 
     @Override
     protected boolean runsByDefault(final String part, final boolean isQuick)
@@ -116,6 +139,17 @@ public final class KvCommand extends PartsBenchmark
                 "--rows must be from " + ROWS_MIN + " to " + ROWS_MAX + ", and --steady-duration greater than 0");
         }
 
+        if (movedKeys < 1 || movedKeys > Integer.MAX_VALUE - keys)
+        {
+            throw new LoadException("--move-keys must be from 1 to " + (Integer.MAX_VALUE - keys));
+        }
+
+        if (shards < 1 || shards > StoreFormat.SHARDS_MAX || 0 != shards % KvGoals.ROUTING_FACTOR)
+        {
+            throw new LoadException("--shards must be a multiple of " + KvGoals.ROUTING_FACTOR + " from " +
+                KvGoals.ROUTING_FACTOR + " to " + StoreFormat.SHARDS_MAX);
+        }
+
         final AlternatingRunner turns = new AlternatingRunner(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
         final List<Part<KvFixture>> parts = List.of(
             new PutPart(turns, keys),
@@ -129,7 +163,13 @@ public final class KvCommand extends PartsBenchmark
             new SizePart(turns, versions),
             new IdlePart(turns, keys),
             new ImportPart(turns, rows, isShuffled),
-            new SteadyPart(warmup.ns(), steadyDuration.ns()));
+            new SteadyPart(warmup.ns(), steadyDuration.ns()),
+            new ShardsPart(turns, keys),
+            new CrossPart(turns, keys),
+            new MovePart(turns, keys, movedKeys, turn.ns()),
+            new PairsPart(turns, keys),
+            new SamplerPart(turns, keys),
+            new RoutingPart(turns, shards));
 
         return measureParts(found, parts, KvFixture::new);
     }

@@ -1,8 +1,5 @@
 package io.belay.bench.kv;
 
-import static io.belay.bench.process.LocalCluster.OWNER;
-import static io.belay.bench.process.LocalCluster.STANDBY;
-
 import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LocalCluster;
@@ -12,7 +9,6 @@ import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.kv.Answer;
 import io.belay.kv.BelayStore;
-import io.belay.support.child.ChildProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,10 +67,7 @@ final class KvFixture
         final BelaySettings own = new BelaySettings(settings.profile(), settings.clientIdle(), settings.markets(),
             List.of(KEYS + ".markets=" + BelaySystem.marketName(1))).with(lines).with(settings.nodeLines());
         final BelaySystem unused = new BelaySystem(cluster, own);
-        for (final ChildProcess replica : List.of(cluster.launchStore(OWNER), cluster.launchStore(STANDBY)))
-        {
-            processes().awaitReady(replica);
-        }
+        cluster.startStores(LocalCluster.NODES);
 
         return own.describe();
     }
@@ -93,10 +86,16 @@ final class KvFixture
         return new KvFixture(other, settings);
     }
 
-    /** Connects a client to the store. */
-    BelayStore connect(final Consumer<Answer> answerHandler)
+    /** Connects a client for blocking calls to the store with the given name. */
+    BelayStore connect(final String store)
     {
-        return BlockingCallTarget.guarded(() -> BelayStore.connect(new BelayStore.Context(STORE)
+        return connect(store, (answer) -> { });
+    }
+
+    /** Connects a client to the store with the given name. */
+    BelayStore connect(final String store, final Consumer<Answer> answerHandler)
+    {
+        return BlockingCallTarget.guarded(() -> BelayStore.connect(new BelayStore.Context(store)
             .aeronDirectoryName(driverDirectory()).connectTimeoutNs(TIMEOUT_NS).answerHandler(answerHandler)));
     }
 
@@ -128,6 +127,11 @@ final class KvFixture
     String driverDirectory()
     {
         return cluster.directories().aeron().toString();
+    }
+
+    BelaySettings settings()
+    {
+        return settings;
     }
 
     LocalCluster cluster()

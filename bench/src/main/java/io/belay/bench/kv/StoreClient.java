@@ -33,32 +33,63 @@ final class StoreClient implements AutoCloseable
         KvTransactionEncoder.bytesHeaderLength() + Workload.KEY_BYTES + Workload.VALUE_BYTES;
 
     private final KvFixture site;
+    private final int firstKey;
     private final Workload workload;
     private final BelayStore store;
     private final Batch batch = new Batch();
     /** The version timestamp of each key, as last written by {@link #warmAndFill}, {@link #put} or a transaction. */
     private final long[] timestamps;
     private Consumer<Answer> answerHandler = (answer) -> { };
+    private long completedCount;
 
     StoreClient(final KvFixture site, final int keys)
     {
+        this(site, KvFixture.STORE, keys);
+    }
+
+    StoreClient(final KvFixture site, final String storeName, final int keys)
+    {
+        this(site, storeName, 0, keys);
+    }
+
+    /** Creates a client whose keys begin with the one that has the given number. */
+    StoreClient(final KvFixture site, final String storeName, final int firstKey, final int keys)
+    {
         this.site = site;
+        this.firstKey = firstKey;
         workload = new Workload(keys);
         timestamps = new long[keys];
-        store = site.connect((answer) -> answerHandler.accept(answer));
+        store = site.connect(storeName, (answer) -> answerHandler.accept(answer));
+    }
+
+    private byte[] key(final int number)
+    {
+        return Workload.key(firstKey + number);
     }
 
     /** Warms up with puts, and then writes each key once. */
     void warmAndFill(final AlternatingRunner turns) throws RunException
     {
         turns.warm(puts());
+        fill();
+    }
+
+    /** Writes each key once. */
+    void fill()
+    {
         for (int from = 0; from < workload.count(); from += Workload.FILL_COUNT)
         {
             final int to = Math.min(workload.count(), from + Workload.FILL_COUNT);
             batch.clear();
-            IntStream.range(from, to).forEach((number) -> batch.put(Workload.key(number), workload.value()));
+            IntStream.range(from, to).forEach((number) -> batch.put(key(number), workload.value()));
             Arrays.fill(timestamps, from, to, BlockingCallTarget.guarded(() -> store.commit(batch)).timestamp());
         }
+    }
+
+    /** Returns the number of pipelined puts that have succeeded. */
+    long completedCount()
+    {
+        return completedCount;
     }
 
     /** Returns whether all known replicas are serving and have applied the same txid. */
@@ -108,13 +139,13 @@ final class StoreClient implements AutoCloseable
     void put()
     {
         final int number = workload.draw();
-        timestamps[number] = BlockingCallTarget.guarded(() -> store.put(Workload.key(number), workload.value()));
+        timestamps[number] = BlockingCallTarget.guarded(() -> store.put(key(number), workload.value()));
     }
 
     /** Writes a key, and checks that a linearizable get returns that write. */
     void putAndGet()
     {
-        final byte[] key = Workload.key(workload.draw());
+        final byte[] key = key(workload.draw());
         final long timestamp = BlockingCallTarget.guarded(() -> store.put(key, workload.value()));
         final Item item = BlockingCallTarget.guarded(() -> store.get(key));
         if (null == item || timestamp != item.timestamp())
@@ -125,12 +156,12 @@ final class StoreClient implements AutoCloseable
 
     void getCurrent()
     {
-        requireFound(store.get(Workload.key(workload.draw())));
+        requireFound(store.get(key(workload.draw())));
     }
 
     void getApplied()
     {
-        requireFound(store.applied().get(Workload.key(workload.draw())));
+        requireFound(store.applied().get(key(workload.draw())));
     }
 
     void transaction()
@@ -139,9 +170,9 @@ final class StoreClient implements AutoCloseable
         final int second = workload.drawOther(first);
         timestamps[first] = store.transaction((transaction) ->
         {
-            requireFound(transaction.get(Workload.key(first)));
-            transaction.put(Workload.key(first), workload.value());
-            transaction.put(Workload.key(second), workload.value());
+            requireFound(transaction.get(key(first)));
+            transaction.put(key(first), workload.value());
+            transaction.put(key(second), workload.value());
         });
         timestamps[second] = timestamps[first];
     }
@@ -150,14 +181,35 @@ final class StoreClient implements AutoCloseable
     {
         final int first = workload.draw();
         final int second = workload.drawOther(first);
-        final Answer answer = store.commit(batch.clear().expect(Workload.key(first), timestamps[first])
-            .put(Workload.key(first), workload.value()).put(Workload.key(second), workload.value()));
+        final Answer answer = store.commit(batch.clear().expect(key(first), timestamps[first])
+            .put(key(first), workload.value()).put(key(second), workload.value()));
         requireDone(answer);
         timestamps[first] = answer.timestamp();
         timestamps[second] = answer.timestamp();
     }
 
-    private static void requireFound(final Object item)
+    /** Reads and then writes one key of the lower half and one of the upper half, as a transfer between two accounts does. */
+    void transferBetweenHalves()
+    {
+        final byte[] lower = key(workload.drawBelowMiddle());
+        final byte[] upper = key(workload.drawFromMiddle());
+        store.transaction((transaction) ->
+        {
+            requireFound(transaction.get(lower));
+            requireFound(transaction.get(upper));
+            transaction.put(lower, workload.value());
+            transaction.put(upper, workload.value());
+        });
+    }
+
+    /** Writes one key of each half without reading. */
+    void putInBothHalves()
+    {
+        requireDone(store.commit(batch.clear().put(key(workload.drawBelowMiddle()), workload.value())
+            .put(key(workload.drawFromMiddle()), workload.value())));
+    }
+
+    static void requireFound(final Object item)
     {
         if (null == item)
         {
@@ -210,7 +262,7 @@ final class StoreClient implements AutoCloseable
         @Override
         public boolean send(final long id)
         {
-            final long ticket = store.submit(batch.clear().put(Workload.key(workload.draw()), workload.value()));
+            final long ticket = store.submit(batch.clear().put(key(workload.draw()), workload.value()));
             firstRequestId = BelayStore.TRY_LATER == ticket ? firstRequestId : ticket - id;
 
             return BelayStore.TRY_LATER != ticket;
@@ -220,6 +272,7 @@ final class StoreClient implements AutoCloseable
         {
             if (answer.isDone())
             {
+                completedCount++;
                 listener.onCompleted(answer.ticket() - firstRequestId);
             }
             else

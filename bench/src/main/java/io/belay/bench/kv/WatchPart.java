@@ -34,7 +34,7 @@ record WatchPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(name(), site.start(keys, 2 * turns.warmupNs() + rounds * turns.sliceNs()), turns.warmUp());
-        try (StoreClient writer = new StoreClient(site, keys); BelayStore watcher = site.connect((answer) -> { }))
+        try (StoreClient writer = new StoreClient(site, keys); BelayStore watcher = site.connect(KvFixture.STORE))
         {
             writer.warmAndFill(turns);
             final AlternatingRunner.Loaded puts = BlockingCallTarget.guarded(

@@ -71,6 +71,18 @@ public final class Workload
         return random.nextInt(count);
     }
 
+    /** Returns a random key number of the lower half. */
+    int drawBelowMiddle()
+    {
+        return random.nextInt(count / 2);
+    }
+
+    /** Returns a random key number of the upper half. */
+    int drawFromMiddle()
+    {
+        return random.nextInt(count / 2, count);
+    }
+
     /** Returns a random key number other than the given one. etcd rejects a transaction that puts a key twice. */
     public int drawOther(final int number)
     {

@@ -49,6 +49,8 @@ public final class LocalCluster implements AutoCloseable
     public static final String STANDBY = ClusterConfig.BETA;
     /** Both nodes, the owner first. */
     public static final List<String> NODES = List.of(OWNER, STANDBY);
+    /** The nodes of {@link #addSecondPair}, the owner first. */
+    public static final List<String> SECOND_PAIR = List.of("gamma", "delta");
     /** The coordinator that runs as a separate process. */
     public static final String COORDINATOR = "c3";
     /** The setting that gives each node an embedded media driver. The owner's driver then uses the shared driver's directory. */
@@ -130,6 +132,20 @@ public final class LocalCluster implements AutoCloseable
         }
     }
 
+    /**
+     * Configures the nodes of {@link #SECOND_PAIR} as the owner and the standby of some markets. Call it before a node starts.
+     */
+    public void addSecondPair(final List<String> markets)
+    {
+        for (int i = 0; i < SECOND_PAIR.size(); i++)
+        {
+            config.withNode(SECOND_PAIR.get(i), NODES.size() + i + 1, ClusterConfig.freeEndpoint());
+        }
+
+        markets.forEach((market) -> config.with("belay.market." + market + ".owner", SECOND_PAIR.get(0))
+            .with("belay.market." + market + ".standby", SECOND_PAIR.get(1)));
+    }
+
     /** Starts a media driver for one machine. A node that has none uses the owner's. */
     public ChildProcess startDriver(final String machine) throws RunException, InterruptedException
     {
@@ -186,7 +202,7 @@ public final class LocalCluster implements AutoCloseable
         final boolean hasOwnDriver = lines.contains(EMBEDDED) || null != driver(node);
         final ClusterConfig own = config.forNode(node, directories.node(node))
             .with("aeron.dir", directories.aeron(hasOwnDriver ? node : OWNER).toString());
-        if (hasCoordinators)
+        if (hasCoordinators && COORDINATORS_BY_NODE.containsKey(node))
         {
             own.with(CoordinatorConfig.MEMBER, COORDINATORS_BY_NODE.get(node));
         }
@@ -209,11 +225,40 @@ public final class LocalCluster implements AutoCloseable
         return launch(COORDINATOR, config.coordinatorCommand(COORDINATOR, directories.node(COORDINATOR)));
     }
 
-    /** Launches {@code belay kv serve} for a node, under the name {@code kv-NODE}. */
+    /** Launches {@code belay kv serve} for a node, under its {@link #storeName}. */
     public ChildProcess launchStore(final String node, final String... options) throws RunException
     {
-        return launch("kv-" + node,
+        return launch(storeName(node),
             Stream.concat(Stream.of("kv", "serve", "--config", file(node).toString()), Stream.of(options)).toList());
+    }
+
+    /**
+     * Like {@link #launchStore}, with the replicas in the node's directory. That is passed as an argument, which overrides
+     * BELAY_KV_DIR, because the variable might name a directory that is in real use.
+     */
+    public ChildProcess launchOwnStore(final String node) throws RunException
+    {
+        return launchStore(node, "-Dbelay.kv.dir=" + directories.node(node).resolve("kv"));
+    }
+
+    /** Starts {@code belay kv serve} for nodes at the same time, and waits until all are ready. */
+    public void startStores(final List<String> names) throws RunException, InterruptedException
+    {
+        for (final String node : names)
+        {
+            launchOwnStore(node);
+        }
+
+        for (final String node : names)
+        {
+            processes.awaitReady(process(storeName(node)));
+        }
+    }
+
+    /** Returns the name of a node's store process. */
+    public static String storeName(final String node)
+    {
+        return "kv-" + node;
     }
 
     /** Launches {@code belay serve} for the initial owner, under the name {@code serve}. */

@@ -18,7 +18,7 @@ public final class KvGoals
     public static final String FLOOR = ".floor";
     /** Suffix for etcd, followed by the number of members. */
     public static final String ETCD = ".etcd-";
-    /** Suffix for the store with ten times as many versions, or the file with ten times as many rows. */
+    /** Suffix for the store with more versions, shards or nodes, or the file with more rows. */
     public static final String LARGE = ".large";
     /** Suffix for the smaller store or file. */
     public static final String SMALL = ".small";
@@ -48,6 +48,26 @@ public final class KvGoals
     public static final int STEADY_RATE = 10_000;
     /** The number of clients that add to one key. */
     public static final int ADD_CLIENTS = 16;
+    /** The number of shards whose latency is compared with that of one. */
+    public static final int SHARD_COUNT = 8;
+    /** The p50 of a put and of a get in that comparison, followed by {@link #LARGE} or {@link #SMALL}. */
+    public static final String SHARDS_PUT = "shards.put";
+    public static final String SHARDS_GET = "shards.get";
+    /** The p50 of a put, measured in the same rounds as the transactions over two shards. */
+    public static final String CROSS_PUT = "cross.put";
+    /** The longest put in a range while it moves. */
+    public static final String MOVE_PAUSE = "move.pause";
+    /** The rate of puts outside that range during the move, and before it. */
+    public static final String MOVE_RATE = "move.rate";
+    public static final String MOVE_RATE_BEFORE = "move.rate.before";
+    /** The journal bytes and the CPU time of one node per put, followed by {@link #LARGE} or {@link #SMALL}. */
+    public static final String PAIRS_BYTES = "pairs.bytes";
+    public static final String PAIRS_CPU = "pairs.cpu";
+    /** The ratio between the numbers of shards whose cost to a client is compared. */
+    public static final int ROUTING_FACTOR = 16;
+    /** The heap of a client and its CPU time per get, followed by {@link #LARGE} or {@link #SMALL}. */
+    public static final String ROUTING_HEAP = "routing.heap";
+    public static final String ROUTING_CPU = "routing.cpu";
 
     private KvGoals()
     {
@@ -143,6 +163,56 @@ public final class KvGoals
     public static List<Goal> idle(final Results results)
     {
         return againstFloor(results, "p50 of plain appends, idle store beside them against none", atMost(1.05, 1), "idle");
+    }
+
+    public static List<Goal> shards(final Results results)
+    {
+        final String against = ", p50, " + SHARD_COUNT + " shards against one";
+
+        return List.of(
+            results.ratio("put" + against, atMost(1.15, 1), SHARDS_PUT + LARGE, SHARDS_PUT + SMALL),
+            results.ratio("linearizable get" + against, atMost(1.15, 1), SHARDS_GET + LARGE, SHARDS_GET + SMALL));
+    }
+
+    public static List<Goal> cross(final Results results)
+    {
+        return List.of(
+            results.ratio("transaction over two shards, p50, against one put", atMost(3, 2.2), "cross" + BELAY, CROSS_PUT));
+    }
+
+    /** Returns the rows for a move of the given number of keys. */
+    public static List<Goal> move(final Results results, final int keys)
+    {
+        final String during = String.format(Locale.ROOT, " while %,d keys move", keys);
+
+        return List.of(
+            results.goal("longest pause of writes to the range" + during, "ms", atMost(200, 20), MOVE_PAUSE),
+            results.ratio("puts/s elsewhere" + during + ", against before", atLeast(0.6, 0.9), MOVE_RATE, MOVE_RATE_BEFORE));
+    }
+
+    public static List<Goal> pairs(final Results results)
+    {
+        final String against = " per put at one node, two pairs against one";
+
+        return List.of(
+            results.ratio("journal bytes" + against, atMost(0.6, 0.5), PAIRS_BYTES + LARGE, PAIRS_BYTES + SMALL),
+            results.ratio("CPU time" + against, atMost(0.6, 0.5), PAIRS_CPU + LARGE, PAIRS_CPU + SMALL));
+    }
+
+    public static List<Goal> sampler(final Results results)
+    {
+        return againstFloor(results, "linearizable get, p50, with the sampler against without", atMost(1.03, 1.01), "sampler");
+    }
+
+    /** Returns the rows for a store with the given number of shards. The target is linear growth, and there is no other aim. */
+    public static List<Goal> routing(final Results results, final int shards)
+    {
+        final String against = ", " + shards + " shards against " + shards / ROUTING_FACTOR;
+        final Bounds linear = atMost(ROUTING_FACTOR, ROUTING_FACTOR);
+
+        return List.of(
+            results.ratio("heap of a client" + against, linear, ROUTING_HEAP + LARGE, ROUTING_HEAP + SMALL),
+            results.ratio("CPU time of a client per get" + against, linear, ROUTING_CPU + LARGE, ROUTING_CPU + SMALL));
     }
 
     /** Returns the display name of an etcd cluster. */

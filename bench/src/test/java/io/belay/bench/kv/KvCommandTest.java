@@ -55,7 +55,7 @@ class KvCommandTest
     void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
     {
         for (final String options : List.of("--only gets", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s",
-            "--turn 0s", "--rows 999", "--steady-duration 0s"))
+            "--turn 0s", "--rows 999", "--steady-duration 0s", "--move-keys 0", "--shards 24", "--shards 272"))
         {
             assertEquals(2, bench(options), said::toString);
         }
@@ -133,6 +133,16 @@ class KvCommandTest
 
         assertMeasured(found, "steady.p50", "steady.history");
         assertTrue(found.goals().get(0).isMet(), said::toString);
+    }
+
+    @Test
+    @WholeBenchmark
+    void shouldMeasureEveryGoalOfSharding() throws IOException
+    {
+        final BenchFile found = measure("shards,cross,move,pairs,sampler,routing");
+
+        assertEquals(10, found.goals().stream().filter((goal) -> goal.value() > 0).count(), said::toString);
+        assertMeasured(found, "cross.batch", "move.time", "move.pause.before");
     }
 
     private void assertMeasured(final BenchFile found, final String... names)
