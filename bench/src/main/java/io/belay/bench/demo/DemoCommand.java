@@ -42,7 +42,8 @@ import picocli.CommandLine.Spec;
     footer = {
         "  0    all checks passed",
         "  1    acknowledged data was lost or duplicated after a kill (--cold: data",
-        "       older than the last few seconds was lost; --pull: a file is missing)",
+        "       older than the last few seconds was lost; --pull: a file is missing;",
+        "       --shards: any check failed)",
         "  2    invalid command line or malformed input file",
         "  3    another check failed",
         "  4    a process could not be reached",
@@ -61,7 +62,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private static final int COUNT_MAX = 26_843_545;
     private static final List<String> WITH_COLD =
         List.of("--orders", "--rate", "--markets", "--seed", "--out", "--keep", "--format");
-    private static final List<String> WITH_PULL_OR_KV = List.of("--seed", "--out", "--keep", "--format");
+    private static final List<String> WITH_PULL = List.of("--seed", "--out", "--keep", "--format");
+    private static final List<String> WITH_KV = List.of("--shards", "--seed", "--out", "--keep", "--format");
 
     @Option(names = "--orders", paramLabel = "FILE", description = "Reads the order events from a LOBSTER message file (CSV; " +
         "spreadsheet exports are accepted). The file is repeated with new order ids as often as needed. Default: synthetic " +
@@ -125,9 +127,13 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private boolean pull;
 
     @Option(names = "--kv", description = "Runs the key-value store demo. Clients increment counters, and reserve, read " +
-        "and watch a limit, while the owner and then a store replica are killed. Can be combined only with --seed, --out, " +
-        "--keep and --format.")
+        "and watch a limit, while the owner and then a store replica are killed. Can be combined only with --shards, " +
+        "--seed, --out, --keep and --format.")
     private boolean kv;
+
+    @Option(names = "--shards", description = "With --kv, runs the sharded store demo instead. Clients transfer amounts " +
+        "between accounts on two pairs of nodes, while a hot shard is split, and owners and clients are killed.")
+    private boolean shards;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
         description = "Output format. With json, only the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
@@ -212,7 +218,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
 
         if (kv)
         {
-            return new KvDemo(config, screen);
+            return shards ? new ShardsDemo(config, screen) : new KvDemo(config, screen);
         }
 
         screen.step("flow", config.flowText());
@@ -249,8 +255,13 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private DemoConfig config() throws RunException
     {
         requireOnly("--cold", WITH_COLD);
-        requireOnly("--pull", WITH_PULL_OR_KV);
-        requireOnly("--kv", WITH_PULL_OR_KV);
+        requireOnly("--pull", WITH_PULL);
+        requireOnly("--kv", WITH_KV);
+        if (shards && !kv)
+        {
+            throw usageError("--shards needs --kv");
+        }
+
         if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
         {
             throw usageError("with --cold, --rate must be from " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);

@@ -43,6 +43,7 @@ class DemoTest
         assertEquals(2, demo("--rate", "100", "--speed", "2x"));
         assertEquals(2, demo("--markets", "65"));
         assertEquals(2, demo("--readers", "65"));
+        assertEquals(2, demo("--shards"));
         assertEquals(2, demo("--kill-owner", "--kill-standby"));
         assertEquals(2, demo("--kill-owner", "--sealed"));
         assertEquals(2, demo("--orders", directory.resolve("none.csv").toString()));
@@ -241,6 +242,30 @@ class DemoTest
         assertTrue(number(summary, "watchedBeforeKill") < number(summary, "watched"), summary);
         assertFalse(Files.exists(results.resolve("c3")));
         assertDefaultLayout();
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepEveryTransferWhenAShardIsSplitAndOwnersAndClientsAreKilled() throws IOException
+    {
+        final Path results = directory.resolve("out");
+
+        final int exitCode = demo("--kv", "--shards", "--out", results.toString());
+
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        final String summary = Files.readString(results.resolve("summary.json"));
+        assertTrue(number(summary, "transfers") > 0 && number(summary, "snapshots") > 1, summary);
+        assertEquals(Transfer.TOTAL, number(summary, "total"));
+        assertEquals(4, number(summary, "shards"));
+        for (final String member : List.of("wrongTotals", "lost", "unexpected", "locksLeft"))
+        {
+            assertEquals(0, number(summary, member), summary);
+        }
+
+        assertTrue(summary.contains("\"balancesEqual\": true"), summary);
+        assertEquals(4, out.toString().lines().filter((line) -> line.contains("kill -9")).count(), out::toString);
+        assertFalse(Files.exists(results.resolve("gamma")));
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
