@@ -35,6 +35,7 @@ final class PendingCommands implements ShardLog.Listener
     private static final long LOCK_BACKOFF_NS_MIN = TimeUnit.MICROSECONDS.toNanos(250);
     private static final int LOCK_DOUBLINGS_MAX = 6;
 
+    /** Created on demand, because a client has a window for each shard and may use it rarely. */
     private final PendingCommand[] slots = new PendingCommand[WINDOW];
     /** Maps the sequence of each append that has no outcome yet to the ticket of its first command. */
     private final Long2LongHashMap ticketsBySequence = new Long2LongHashMap(0);
@@ -67,12 +68,17 @@ final class PendingCommands implements ShardLog.Listener
         this.timeoutNs = timeoutNs;
         this.handler = handler;
         encoder = new FrameEncoder(session);
-        Arrays.setAll(slots, (i) -> new PendingCommand());
     }
 
     private PendingCommand slot(final long ticket)
     {
-        return slots[(int)ticket & (WINDOW - 1)];
+        final int index = (int)ticket & (WINDOW - 1);
+        if (null == slots[index])
+        {
+            slots[index] = new PendingCommand();
+        }
+
+        return slots[index];
     }
 
     /**
