@@ -30,13 +30,13 @@ public final class DriverNodes implements Nodes
 
     private final AeronStreams streams;
     private final boolean ownsStreams;
-    private final Sleeper sleeper;
+    /** Created on first use, because it needs a slot of the wake table only if {@link #idleStrategy} is called. */
+    private Sleeper sleeper;
 
     private DriverNodes(final AeronStreams streams, final boolean ownsStreams)
     {
         this.streams = streams;
         this.ownsStreams = ownsStreams;
-        sleeper = Sleeper.ofCaller(Path.of(directory()));
     }
 
     /**
@@ -160,6 +160,8 @@ public final class DriverNodes implements Nodes
     /** Returns the stream factory for the client's thread. */
     Streams callerStreams()
     {
+        sleeper = null == sleeper ? Sleeper.ofPollingCaller(Path.of(directory())) : sleeper;
+
         return streams.ofCaller(sleeper);
     }
 
@@ -197,11 +199,14 @@ public final class DriverNodes implements Nodes
 
     /**
      * Returns the idle strategy with which a client waits for outcomes. It sleeps if the driver does, and otherwise polls.
+     * Call this before a stream is opened, or the strategy always polls.
      *
      * @param polling the strategy to use when the client does not sleep.
      */
     public IdleStrategy idleStrategy(final IdleStrategy polling)
     {
+        sleeper = null == sleeper ? Sleeper.ofCaller(Path.of(directory())) : sleeper;
+
         return new WakeIdleStrategy(sleeper, polling, true);
     }
 

@@ -205,6 +205,43 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         return create(driverDirectory, true, SLEEP_MS_MIN);
     }
 
+    /**
+     * Like {@link #ofAgent}, for a thread that wakes others but polls itself. It takes none of the wake table's slots.
+     *
+     * @param driverDirectory the directory of the media driver that this thread shares with the others.
+     * @return a sleeper for one thread, which the caller must close.
+     */
+    public static Sleeper ofPollingAgent(final Path driverDirectory)
+    {
+        return withoutSlot(driverDirectory, false);
+    }
+
+    /**
+     * Like {@link #ofCaller}, for a thread that wakes others but polls itself. It takes none of the wake table's slots.
+     *
+     * @param driverDirectory the directory of the media driver that this thread shares with the others.
+     * @return a sleeper for one thread, which the caller must close.
+     */
+    public static Sleeper ofPollingCaller(final Path driverDirectory)
+    {
+        return withoutSlot(driverDirectory, true);
+    }
+
+    private static Sleeper withoutSlot(final Path driverDirectory, final boolean notifiesImmediately)
+    {
+        WakeTable table = null;
+        try
+        {
+            table = WakeTable.open(driverDirectory);
+        }
+        catch (final IOException | RuntimeException ignore)
+        {
+            // The thread is not registered as a writer that sends signals, so its readers keep their sleeps short.
+        }
+
+        return new Sleeper(notifiesImmediately, SLEEP_MS_MIN, table, 0, -1, null, null);
+    }
+
     static Sleeper create(final Path driverDirectory, final boolean notifiesImmediately, final long sleepMsMin)
     {
         final long id = ThreadLocalRandom.current().nextLong() | 1;
