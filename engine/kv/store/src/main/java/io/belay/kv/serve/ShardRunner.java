@@ -43,6 +43,7 @@ final class ShardRunner
 
     final ProcessConfig process;
     final StoreConfig config;
+    final SharedDriver driver;
     final Executor executor;
     final StoreSnapshotter storeSnapshotter;
     /** Completes when the replica is open and, if a media driver is running, listening for clients, or has failed. */
@@ -77,10 +78,16 @@ final class ShardRunner
         }
     }
 
-    ShardRunner(final ProcessConfig process, final StoreConfig config, final Executor executor, final Consumer<String> logger)
+    ShardRunner(
+        final ProcessConfig process,
+        final StoreConfig config,
+        final SharedDriver driver,
+        final Executor executor,
+        final Consumer<String> logger)
     {
         this.process = process;
         this.config = config;
+        this.driver = driver;
         this.executor = executor;
         this.logger = logger;
         directory = new StoreReplicaDirectory(process, config, executor, this::log);

@@ -47,13 +47,15 @@ public final class StoreProcess implements AutoCloseable
 
         try
         {
+            final SharedDriver driver = new SharedDriver(config.driverDirectory());
             for (final StoreConfig store : config.stores())
             {
                 if (store.isFirstShard())
                 {
                     MarketListCheck.checkDirectories(config, store);
                 }
-                final ShardRunner shardRunner = new ShardRunner(config, store, executor, logger);
+
+                final ShardRunner shardRunner = new ShardRunner(config, store, driver, executor, logger);
                 shards.add(shardRunner);
                 Daemons.create("belay-kv " + store.shardName(), shardRunner::run).start();
                 shardRunner.started.join();

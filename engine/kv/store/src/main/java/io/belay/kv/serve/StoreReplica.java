@@ -22,7 +22,6 @@ import io.belay.transport.TransportException;
 import io.belay.wake.Backoffs;
 import io.belay.wake.SharedAccess;
 import io.belay.wake.Sleeper;
-import io.belay.wake.WakeIdleStrategy;
 import io.belay.wake.YieldThrottle;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
@@ -48,7 +47,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private final VersionedStore store;
     private final AeronStreams aeron;
     private final Sleeper sleeper;
-    private final WakeIdleStrategy idle;
+    private final ReplicaIdleStrategy idle;
     private final Streams streams;
     private final ClientShardLog log;
     private final ReplicaCycle cycle;
@@ -72,9 +71,9 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         this.store = store;
         process = shardRunner.process;
         config = shardRunner.config;
-        aeron = AeronStreams.connect(process.driverDirectory(), "belay-kv", CONNECT_NS, (error) -> { });
-        sleeper = Sleeper.ofAgent(Path.of(process.driverDirectory()));
-        idle = new WakeIdleStrategy(sleeper, Backoffs.yieldLong(), true);
+        aeron = shardRunner.driver.acquire();
+        idle = new ReplicaIdleStrategy(shardRunner.driver, Path.of(process.driverDirectory()), null != file);
+        sleeper = idle.sleeper;
         log = new ClientShardLog(this::target, shardRunner.executor);
         streams = aeron.ofThread(sleeper);
         final ReplicaCycle.Identity identity =
@@ -92,7 +91,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     {
         return new ClientShardLog.Target(NodeAddresses.addRemoteNodes(process.nodes(),
             new BelayClient.Context().streams(aeron).aeronDirectoryName(process.driverDirectory()).node(process.node())
-                .clientName(clientName(config))), config.market());
+                .clientName(clientName(config)).idleStrategy(Backoffs.parkAtOnce())), config.market());
     }
 
     @Override
@@ -165,7 +164,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
 
         if (ReplicaCycle.BUSY == sleepNs)
         {
-            idle.idle(1);
+            idle.onWork();
         }
         else
         {
@@ -227,7 +226,14 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public int pollRequests(final StoreServer server, final long nowNs)
     {
-        return server.poll(localRequests, true, nowNs) + (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
+        final int count =
+            server.poll(localRequests, true, nowNs) + (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
+        if (count > 0 && null == file)
+        {
+            idle.onWork(); // Without a file there is no doWork, which would report the work.
+        }
+
+        return count;
     }
 
     @Override
@@ -309,6 +315,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(cycle, log, aeron, sleeper, registrationLock);
+        CloseHelper.quietCloseAll(
+            cycle, log, localRequests, remoteRequests, () -> shardRunner.driver.release(aeron), idle, registrationLock);
     }
 }
