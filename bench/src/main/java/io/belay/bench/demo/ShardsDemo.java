@@ -7,8 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
+import io.belay.cli.kv.HeatText;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Result;
 import io.belay.kv.ShardMap;
 import io.belay.kv.StoreException;
 import io.belay.node.cli.ExitCodes;
@@ -38,6 +40,7 @@ final class ShardsDemo extends Demo
     private static final int SPLIT_ACCOUNT = (Transfer.FIRST_HOT_ACCOUNT + Transfer.ACCOUNT_COUNT) / 2;
     /** The number of transfers to wait for after each step. */
     private static final int TRANSFERS_PER_STEP = 100;
+    private static final int HEAT_MINUTES = 3;
 
     private final CoordinatorReadiness coordinators;
     private final TransferClients clients;
@@ -118,10 +121,30 @@ final class ShardsDemo extends Demo
         coordinators.await();
     }
 
-    private static void split(final BelayStore store, final int account, final String market)
+    /** A split is cancelled if a shard is unavailable for some seconds, as on an overloaded machine. It is then tried again. */
+    private void split(final BelayStore store, final int account, final String market) throws RunException, InterruptedException
     {
-        store.shards().execute(store.shards().planner().split(Transfer.accountKey(account).getBytes(UTF_8), market), (map) ->
-            { });
+        final byte[] key = Transfer.accountKey(account).getBytes(UTF_8);
+        await("the split to " + market + " has not succeeded", () ->
+        {
+            try
+            {
+                store.shards().execute(store.shards().planner().split(key, market), (map) -> { });
+
+                return true;
+            }
+            catch (final StoreException ex)
+            {
+                if (Result.NO_STORE != ex.result() && Result.NO_OWNER != ex.result())
+                {
+                    throw ex;
+                }
+
+                screen.step("split", ex.getMessage() + ". Trying again");
+
+                return false;
+            }
+        });
     }
 
     private void showShards(final BelayStore store)
@@ -168,7 +191,8 @@ final class ShardsDemo extends Demo
     /** Prints the heat map of the store's keys. */
     private void showHeat(final BelayStore store, final String when)
     {
-        screen.step("heat", when + ", with " + store.shards().map().shards().size() + " shards");
+        screen.step("heat", when + ", as 'belay kv heat' shows it:");
+        HeatText.lines(store.shards().heat(HEAT_MINUTES)).forEach((line) -> screen.step("", line));
     }
 
     private void awaitClients(final String failure, final Until.Condition<RunException> condition)
