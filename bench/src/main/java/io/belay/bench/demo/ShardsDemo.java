@@ -165,9 +165,8 @@ final class ShardsDemo extends Demo
         final ChildProcess second = clients.launch(TIMEOUT_MS);
         clients.launch(CounterClients.SHORT_TIMEOUT_MS);
         auditor.start(context());
-        screen.step("clients", text("3 processes transfer amounts, mostly from %s to %s, and one of them times out after %d " +
-            "ms; " +
-            "an auditor adds up all accounts", Transfer.accountKey(Transfer.FIRST_HOT_ACCOUNT),
+        screen.step("clients", text("3 processes transfer amounts, mostly from %s to %s, and one of them times out after " +
+            "%d ms; an auditor adds up all accounts", Transfer.accountKey(Transfer.FIRST_HOT_ACCOUNT),
             Transfer.accountKey(Transfer.ACCOUNT_COUNT - 1), CounterClients.SHORT_TIMEOUT_MS));
         awaitTransfers(3 * TRANSFERS_PER_STEP);
         showHeat(store, "before the split");

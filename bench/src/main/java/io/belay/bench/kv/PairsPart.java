@@ -59,8 +59,8 @@ record PairsPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
     public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final long versions = (keys + ShardedStores.versionsIn(turns.warmupNs() + (rounds +
-            1L) * TURNS * turns.durationNs())) / 2;
+        final long loadNs = turns.warmupNs() + (rounds + 1L) * TURNS * turns.durationNs();
+        final long versions = (keys + ShardedStores.versionsIn(loadNs)) / 2;
         final Layout onOne = new Layout("one", 2, versions, Placement.ONE_PAIR);
         final Layout onTwo = new Layout("two", 2, versions, Placement.TWO_PAIRS);
         notes.found().describe(NAME, ShardedStores.start(site, List.of(onOne, onTwo)), turns.warmUp());

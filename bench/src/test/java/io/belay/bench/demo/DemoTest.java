@@ -264,6 +264,7 @@ class DemoTest
         }
 
         assertTrue(summary.contains("\"balancesEqual\": true"), summary);
+        assertEquals(2, out.toString().lines().filter((line) -> line.contains("by key range and minute")).count(), out::toString);
         assertEquals(4, out.toString().lines().filter((line) -> line.contains("kill -9")).count(), out::toString);
         assertFalse(Files.exists(results.resolve("gamma")));
         assertNoTraceIn(Path.of("/dev/shm"));
