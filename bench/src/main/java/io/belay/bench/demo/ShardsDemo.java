@@ -226,15 +226,18 @@ final class ShardsDemo extends Demo
         clients.kill(client);
         screen.step("kill", text("kill -9 %d: %s, in the middle of a transfer", client.pid(), client.name()));
 
-        awaitClients(standby + " has not taken over", () -> isLive(List.of(standby), 1));
+        // A node of the other pair becomes the new standby, so the time at W=1 may be too short to observe.
+        awaitClients(standby + " has not taken over",
+            () -> cluster.liveCount(standby, 1) + cluster.liveCount(standby, 2) >= MARKETS_PER_PAIR);
         final ChildProcess replacement = clients.launch(TIMEOUT_MS);
         awaitTransfers(TRANSFERS_PER_STEP);
         screen.result("node", true,
-            text("%s took over automatically, %s has started, and the transfers continue  W=1", standby, replacement.name()));
+            text("%s took over automatically, %s has started, and the transfers continue", standby, replacement.name()));
 
         final ChildProcess restarted = cluster.launchNode(owner);
-        awaitClients(owner + " has not rejoined", () -> restarted.isReady() && isLive(pair, 2));
-        screen.result("node", true, text("%s rejoined, pid %d  W=2", owner, restarted.pid()));
+        awaitClients(owner + " has not restarted", () -> restarted.isReady() && isLive(pair, 2));
+        screen.result("node", true, text("%s restarted, pid %d, and the shards have two replicas again  W=2", owner,
+            restarted.pid()));
     }
 
     private static int lockCount(final BelayStore store)
