@@ -51,7 +51,7 @@
             <configuration>
               <!-- Only the classes that the simulator needs; the tests themselves are not shared. -->
               <includes>
-                <include>io/belay/kv/SimulatedStoreClient*</include>
+                <include>io/belay/kv/Simulated*</include>
               </includes>
             </configuration>
           </execution>

@@ -17,6 +17,8 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Prints the ranges and shards of a store, or where one key lives. */

@@ -10,7 +10,7 @@ import io.belay.kv.serve.TestClient.Routing;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShardFrames;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.state.TestShardFrames.Row;
 import io.belay.kv.state.Version;
 import io.belay.kv.wire.StoreFormat;
@@ -178,7 +178,7 @@ class ShardReadTest
     void shouldIncludeAPreparedTransactionInALinearizableReadEvenIfItCommitsAboveTheClock()
     {
         replica.follower.hasLease = true;
-        final Id id = replica.lock(putting("m", "1"));
+        final CommandId id = replica.lock(putting("m", "1"));
         requireWaiting(get("m", ReadMode.CURRENT, 0), Routing.KEYS);
         requireWaiting(TestPage.read(ReadKind.SCAN, "", "").mode(ReadMode.CURRENT), Routing.of(ReadSubject.CLOCK));
 
@@ -191,13 +191,13 @@ class ShardReadTest
     @Test
     void shouldNotStarveAReadOfAKeyThatIsAlwaysLocked()
     {
-        Id id = replica.lock(putting("m", "0"));
+        CommandId id = replica.lock(putting("m", "0"));
         requireWaiting(get("m", ReadMode.CURRENT, 0), Routing.KEYS);
         for (int i = 1; i <= 2; i++)
         {
             final long clock = replica.state.clock();
             replica.append(TestShardFrames.resolve(id, clock + 1));
-            id = new Id(clock, 1_000 + i);
+            id = new CommandId(clock, 1_000 + i);
             replica.append(TestShardFrames.prepare(id, putting("m", "" + i), clock));
             replica.put("a", "1");
         }
@@ -208,7 +208,7 @@ class ShardReadTest
     @Test
     void shouldChooseANewerTimestampIfCompactionPassesAWaitingRead()
     {
-        final Id id = replica.lock(putting("m", "1"));
+        final CommandId id = replica.lock(putting("m", "1"));
         final long committed = replica.put("a", "1");
         requireWaiting(get("m", ReadMode.APPLIED, 0), Routing.KEYS);
 

@@ -15,7 +15,7 @@ import io.belay.kv.serve.TestClient.Routing;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShardFrames;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.LockSummary;
 import io.belay.kv.wire.RangeTable;
@@ -85,7 +85,7 @@ class ShardStatusTest
         final String key = "k".repeat(400);
         final List<String> ids = IntStream.range(0, 200)
             .mapToObj((i) -> new String(replica.lock(putting(key + i, "").expect("a", 0)).bytes(), ISO_8859_1)).toList();
-        final Id decided = new Id(replica.state.clock(), 1);
+        final CommandId decided = new CommandId(replica.state.clock(), 1);
         replica.apply(TestShardFrames.commit(decided, putting("b", "1"), decided.start()));
         replica.run(250);
 
@@ -151,9 +151,9 @@ class ShardStatusTest
         assertEquals(new ShardDuties(true, false, false, false), replica.cycle.duties());
         replica.release(1, "m", "t");
         replica.apply(TestShardFrames.step(RangeStep.RULES, 2, "", "", 0, TestShardFrames.unroutable("x", "y")));
-        final Id id = replica.lock(putting("a", "1"));
-        final byte[] commit = TestShardFrames.commit(new Id(id.start(), 1_000), putting("b", "1"), id.start());
-        List.of(commit, commit, TestShardFrames.abort(new Id(id.start(), 1_001)), TestShardFrames.map(1, true, ""))
+        final CommandId id = replica.lock(putting("a", "1"));
+        final byte[] commit = TestShardFrames.commit(new CommandId(id.start(), 1_000), putting("b", "1"), id.start());
+        List.of(commit, commit, TestShardFrames.abort(new CommandId(id.start(), 1_001)), TestShardFrames.map(1, true, ""))
             .forEach(replica::append);
         List.of("a", "m", "x").forEach((key) -> replica.put(key, "2"));
 

@@ -7,7 +7,7 @@ import io.belay.clock.Hlc;
 import io.belay.kv.serve.TestClient.Routing;
 import io.belay.kv.state.TestCommand;
 import io.belay.kv.state.TestShardFrames;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.RangeStep;
@@ -37,7 +37,7 @@ class ShardWatchTest
     @Test
     void shouldNotPassAWriteLockInItsRange()
     {
-        final Id id = replica.lock(putting("b", "1"));
+        final CommandId id = replica.lock(putting("b", "1"));
         final long prepared = replica.state.clock();
         replica.passMs(10);
         replica.put("a", "1");
@@ -59,7 +59,7 @@ class ShardWatchTest
         {
             watch("b", "c", replica.state.clock(), "");
             replica.settle();
-            final Id id = replica.lock(part);
+            final CommandId id = replica.lock(part);
             final long committed = replica.put("z", "1");
             replica.put("z", "2");
 
@@ -73,7 +73,7 @@ class ShardWatchTest
     void shouldContinueAfterAnAbortAndIgnoreOtherLocks()
     {
         replica.lock(putting("z", "1").expect("c", 0));
-        final Id id = replica.lock(putting("b", "1"));
+        final CommandId id = replica.lock(putting("b", "1"));
         replica.put("a", "1");
         watch("", "z", start, "");
         assertEquals(List.of(), client.takePages());
@@ -87,7 +87,7 @@ class ShardWatchTest
     @Test
     void shouldKeepAPositionWithinATimestampWhileItIsBehindALock()
     {
-        final Id id = replica.lock(putting("a", "1").put("b", "1"));
+        final CommandId id = replica.lock(putting("a", "1").put("b", "1"));
         final long committed = replica.state.clock() + 1;
         replica.passMs(10);
         replica.put("z", "1");

@@ -180,9 +180,9 @@ final class TestReplica implements ReplicaCycle.Host
     }
 
     /** Prepares a secondary's part of a new transaction. */
-    TestShardFrames.Id lock(final TestCommand part)
+    TestShardFrames.CommandId lock(final TestCommand part)
     {
-        final TestShardFrames.Id id = new TestShardFrames.Id(state.clock(), ++sequence);
+        final TestShardFrames.CommandId id = new TestShardFrames.CommandId(state.clock(), ++sequence);
         apply(TestShardFrames.prepare(id, part, id.start()));
         assertEquals(ResultCode.DONE, code);
 

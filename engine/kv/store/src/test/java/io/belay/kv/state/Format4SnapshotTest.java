@@ -40,8 +40,8 @@ class Format4SnapshotTest
         shard.passMs(10);
         add = shard.frameOf(new TestCommand().increment("a", 2).delete("b"));
         shard.apply(add);
-        shard.apply(TestShardFrames.prepare(new TestShardFrames.Id(first, 1), TestCommand.putting("e", "1"), first));
-        shard.apply(TestShardFrames.commit(new TestShardFrames.Id(first, 2), new TestCommand(), shard.state.clock + 9));
+        shard.apply(TestShardFrames.prepare(new TestShardFrames.CommandId(first, 1), TestCommand.putting("e", "1"), first));
+        shard.apply(TestShardFrames.commit(new TestShardFrames.CommandId(first, 2), new TestCommand(), shard.state.clock + 9));
         shard.apply(TestShardFrames.map(1, true, ""));
         shard.apply(TestShardFrames.step(RangeStep.FENCE, 1, "m", "", 0));
         shard.apply(TestShardFrames.step(RangeStep.RELEASE, 1, "m", "", 0));

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.state.TestShard.Response;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.wire.Keys;
 import io.belay.sbe.kv.OpKind;
 import org.junit.jupiter.api.Test;
@@ -67,7 +67,7 @@ class LockTest
     void shouldRefuseExactlyTheAccessesThatOverlapALockUnlessBothOnlyRead()
     {
         fixture.withoutRestores();
-        final Map<Id, List<Access>> held = new LinkedHashMap<>();
+        final Map<CommandId, List<Access>> held = new LinkedHashMap<>();
         final Random random = new Random(1);
         int refusedCount = 0;
         for (int i = 0; i < 3_000; i++)
@@ -77,7 +77,7 @@ class LockTest
             accesses.forEach((access) -> access.addTo(command));
             final boolean conflicts = held.values().stream().flatMap(List::stream)
                 .anyMatch((lock) -> accesses.stream().anyMatch(lock::conflictsWith));
-            final Id id = fixture.newId();
+            final CommandId id = fixture.newId();
             final boolean isPrepare = random.nextBoolean();
             final byte[] frame = isPrepare ? TestShardFrames.prepare(id, command, id.start()) :
                 random.nextBoolean() ? TestShardFrames.commit(id, command, id.start()) : shard.frameOf(command);
@@ -90,7 +90,7 @@ class LockTest
             }
             else if (!held.isEmpty() && 0 == random.nextInt(3))
             {
-                final Id ended = List.copyOf(held.keySet()).get(random.nextInt(held.size()));
+                final CommandId ended = List.copyOf(held.keySet()).get(random.nextInt(held.size()));
                 held.remove(ended);
                 fixture.require(TestShardFrames.resolve(ended, random.nextBoolean() ? 0 : fixture.state.clock));
             }
@@ -103,7 +103,7 @@ class LockTest
     void shouldNameTheFirstLockedKeyOfACommandAndItsOldestLock()
     {
         fixture.lock(putting("a", "1"));
-        final Id oldest = fixture.lock(new TestCommand().add(OpKind.READ_RANGE, "b", "d", 0));
+        final CommandId oldest = fixture.lock(new TestCommand().add(OpKind.READ_RANGE, "b", "d", 0));
         fixture.lock(new TestCommand().expect("c", 0));
         final List<Lock> met = new ArrayList<>();
         shard.tell((result) -> met.add(result.lock()));
@@ -119,7 +119,7 @@ class LockTest
     @Test
     void shouldLetALockedCommandKeepItsIdAndItsPlaceInItsClientsOrder()
     {
-        final Id id = fixture.lock(putting("a", "1"));
+        final CommandId id = fixture.lock(putting("a", "1"));
         final long start = fixture.state.clock;
         final byte[] first = new TestCommand().increment("a", 1).transaction(1, start, start);
         final byte[] second = putting("b", "1").after(1, start).transaction(2, start, start);
@@ -134,7 +134,7 @@ class LockTest
     @Test
     void shouldNeverApplyAPrepareOrCommitThatHasMetALock()
     {
-        final Id id = fixture.lock(putting("a", "1"));
+        final CommandId id = fixture.lock(putting("a", "1"));
         final List<byte[]> frames = List.of(TestShardFrames.prepare(fixture.newId(), putting("a", "2"), fixture.state.clock),
             TestShardFrames.commit(fixture.newId(), putting("a", "3"), fixture.state.clock));
         frames.forEach((frame) -> assertEquals(LOCKED, fixture.code(frame)));
@@ -147,7 +147,7 @@ class LockTest
     @Test
     void shouldReportALockToAReleasedClientAsAFinalConflict()
     {
-        final Id id = fixture.lock(putting("a", "1"));
+        final CommandId id = fixture.lock(putting("a", "1"));
         final byte[] command = putting("a", "2").frame(1, fixture.state.clock);
         assertEquals(CONFLICT, fixture.code(command));
 
@@ -176,7 +176,7 @@ class LockTest
     private static void requireLimit(final int count, final IntFunction<TestCommand> parts)
     {
         final ShardFixture large = new ShardFixture(1 << 30).withoutRestores();
-        final List<Id> ids = IntStream.range(0, count).mapToObj((i) -> large.lock(parts.apply(i))).toList();
+        final List<CommandId> ids = IntStream.range(0, count).mapToObj((i) -> large.lock(parts.apply(i))).toList();
         assertEquals(LOCKED, large.prepare(large.newId(), putting("a", "1")).code());
         assertEquals(DONE, large.code(putting("a", "1")));
 

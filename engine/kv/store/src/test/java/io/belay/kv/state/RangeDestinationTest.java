@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.state.TestShardFrames.Row;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Holding.Status;
@@ -160,7 +160,7 @@ class RangeDestinationTest
         final ShardFixture small = new ShardFixture(100_000);
         final String value = "v".repeat(35_000);
         small.receive(1, "a", "b");
-        final Id id = small.lock(putting("a", value));
+        final CommandId id = small.lock(putting("a", value));
         small.begin(2, "m", "t");
         small.require(TestShardFrames.imports(2, 1, row("m", value)));
 

@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.state.TestShard.Response;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Holding.Status;
 import io.belay.kv.wire.Keys;
@@ -111,8 +111,8 @@ class RangeSourceTest
     @Test
     void shouldNotReleaseARangeBeforeItsLocksAreResolved()
     {
-        final Id writer = fixture.lock(putting("m", "1"));
-        final Id reader = fixture.lock(new TestCommand().add(OpKind.READ_RANGE, "s", "", 0));
+        final CommandId writer = fixture.lock(putting("m", "1"));
+        final CommandId reader = fixture.lock(new TestCommand().add(OpKind.READ_RANGE, "s", "", 0));
         fixture.lock(putting("a", "1"));
         assertEquals(List.of(LOCKED, ABORTED), List.of(step(FENCE, 1), step(RELEASE, 1)));
 

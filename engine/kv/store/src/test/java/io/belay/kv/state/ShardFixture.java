@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.state.TestShard.Response;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.state.TestShardFrames.Row;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Holding.Status;
@@ -94,32 +94,32 @@ final class ShardFixture
         require(TestCommand.upkeep(UpkeepKind.TICK, wallClock(0)));
     }
 
-    Id newId()
+    CommandId newId()
     {
-        return new Id(state.clock, ++sequence);
+        return new CommandId(state.clock, ++sequence);
     }
 
-    Response prepare(final Id id, final TestCommand part)
+    Response prepare(final CommandId id, final TestCommand part)
     {
         return apply(TestShardFrames.prepare(id, part, state.clock));
     }
 
     /** Prepares a new transaction, which must succeed. */
-    Id lock(final TestCommand part)
+    CommandId lock(final TestCommand part)
     {
-        final Id id = newId();
+        final CommandId id = newId();
         assertEquals(DONE, prepare(id, part).code());
 
         return id;
     }
 
     /** Resolves a transaction as having committed just now. */
-    Response resolveCommitted(final Id id)
+    Response resolveCommitted(final CommandId id)
     {
         return require(TestShardFrames.resolve(id, state.clock + 1));
     }
 
-    void resolveAborted(final Id id)
+    void resolveAborted(final CommandId id)
     {
         require(TestShardFrames.resolve(id, 0));
     }

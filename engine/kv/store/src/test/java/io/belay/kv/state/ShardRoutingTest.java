@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.state.TestShard.Response;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.UnroutableRanges;
 import io.belay.sbe.kv.OpKind;
@@ -101,7 +101,7 @@ class ShardRoutingTest
     @Test
     void shouldLetRulesWaitOnlyForWritesToKeysThatBecomeUnroutable()
     {
-        final Id hidden = fixture.lock(putting("p/b/1", "1"));
+        final CommandId hidden = fixture.lock(putting("p/b/1", "1"));
         fixture.lock(putting("p/a/1", "1").add(OpKind.READ_RANGE, "p/c", "", 0));
         assertEquals(LOCKED, setRules(1, ONE_PARTITION).code());
 

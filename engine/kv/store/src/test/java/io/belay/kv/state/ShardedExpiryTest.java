@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.state.TestShardFrames.Row;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.Operation;
@@ -31,8 +31,8 @@ class ShardedExpiryTest
     {
         final long written =
             shard.apply(new TestCommand().put("a", "1", 10).put("b", "1", 10).put("c", "1", 10).put("d", "1", 20)).timestamp();
-        final Id writer = fixture.lock(new TestCommand().increment("a", 1));
-        final Id reader = fixture.lock(new TestCommand().expect("b", written).add(OpKind.READ_RANGE, "c", "d", 0));
+        final CommandId writer = fixture.lock(new TestCommand().increment("a", 1));
+        final CommandId reader = fixture.lock(new TestCommand().expect("b", written).add(OpKind.READ_RANGE, "c", "d", 0));
         fixture.tickAfter(15);
         fixture.tickAfter(15);
         assertEquals(List.of("d EXPIRE"), shard.changesAfter(written));
@@ -47,7 +47,7 @@ class ShardedExpiryTest
     @Test
     void shouldStartTheTtlOfAPreparedPutWhenItIsWritten()
     {
-        final Id id = fixture.lock(new TestCommand().put("a", "1", 100));
+        final CommandId id = fixture.lock(new TestCommand().put("a", "1", 100));
         final long timestamp = state.clock + 1;
         fixture.tickAfter(500);
         fixture.require(TestShardFrames.resolve(id, timestamp));
@@ -61,7 +61,7 @@ class ShardedExpiryTest
     @Test
     void shouldWriteAPreparedPutWhoseAbsoluteExpiryAClockHasJumpedOver()
     {
-        final Id id = fixture.lock(new TestCommand().add(Operation.PUT_UNTIL, "a", "1", fixture.wallClock(10_000)));
+        final CommandId id = fixture.lock(new TestCommand().add(Operation.PUT_UNTIL, "a", "1", fixture.wallClock(10_000)));
         final long timestamp = state.clock + 1;
         shard.passMs(HOUR_MS);
         fixture.require(TestCommand.time(timestamp, state.clock, fixture.wallClock(0)));
@@ -108,7 +108,7 @@ class ShardedExpiryTest
     @Test
     void shouldExpireNothingAtAJumpOfTheWallClockBeforeAFrameWithoutASendTime()
     {
-        final Id id = fixture.newId();
+        final CommandId id = fixture.newId();
         shard.apply(new TestCommand().put("a", "1", 10_000));
         shard.passMs(HOUR_MS);
         for (final byte[] frame : List.of(TestShardFrames.resolve(id, 0), TestShardFrames.abort(id),

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.state.TestShard.Response;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.state.TestShardFrames.Row;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Keys;
@@ -64,17 +64,17 @@ class ShardingFuzzTest
             return command;
         }
 
-        Id id()
+        CommandId id()
         {
             final List<DirectBuffer> prepared = List.copyOf(shard.store.locks().intents().keySet());
             if (prepared.isEmpty() || 0 == random.nextInt(5))
             {
-                return new Id(shard.state.clock - random.nextInt(2), random.nextInt(3));
+                return new CommandId(shard.state.clock - random.nextInt(2), random.nextInt(3));
             }
 
             final ByteBuffer id = ByteBuffer.wrap(Keys.copy(prepared.get(random.nextInt(prepared.size()))));
 
-            return new Id(id.getLong(0), id.getLong(2 * Long.BYTES));
+            return new CommandId(id.getLong(0), id.getLong(2 * Long.BYTES));
         }
 
         byte[] step()
@@ -106,7 +106,7 @@ class ShardingFuzzTest
                 case 0, 1, 2 -> step();
                 case 3, 4, 5, 6 -> TestShardFrames.imports(shard.store.routing().table().lastTransfer(),
                     shard.state.importCount + 1, new Row(key(), "x", timestamp(), random.nextInt(3), random.nextInt(5) / 4));
-                case 7, 8 -> TestShardFrames.prepare(new Id(clock, shard.state.txid), command(), clock);
+                case 7, 8 -> TestShardFrames.prepare(new CommandId(clock, shard.state.txid), command(), clock);
                 case 9, 10 -> TestShardFrames.resolve(id(), timestamp());
                 case 11 -> TestShardFrames.commit(id(), command(), timestamp());
                 case 12 -> random.nextBoolean() ? TestShardFrames.abort(id()) : TestShardFrames.forget(id().bytes());

@@ -31,7 +31,7 @@ public final class TestShardFrames
     public static final String PEER = "stock-2";
 
     /** Identifies a transaction, together with {@link TestCommand#SESSION}. */
-    public record Id(long start, long sequence)
+    public record CommandId(long start, long sequence)
     {
         public byte[] bytes()
         {
@@ -66,14 +66,14 @@ public final class TestShardFrames
         return text.getBytes(ISO_8859_1);
     }
 
-    public static byte[] prepare(final Id id, final String primary, final byte[] command)
+    public static byte[] prepare(final CommandId id, final String primary, final byte[] command)
     {
         return encode((buffer, header) -> new KvPrepareEncoder().wrapAndApplyHeader(buffer, 0, header).primaryStart(id.start)
             .primarySequence(id.sequence).primary(primary).putCommand(command, 0, command.length).limit());
     }
 
     /** @param start the start of the part, which is also the time at which it is sent. */
-    public static byte[] prepare(final Id id, final TestCommand part, final long start)
+    public static byte[] prepare(final CommandId id, final TestCommand part, final long start)
     {
         return prepare(id, PEER, part.transaction(id.sequence, start, start));
     }
@@ -84,19 +84,19 @@ public final class TestShardFrames
             .secondaries(secondaries).putCommand(command, 0, command.length).limit());
     }
 
-    public static byte[] commit(final Id id, final TestCommand part, final long floor)
+    public static byte[] commit(final CommandId id, final TestCommand part, final long floor)
     {
         return commit(floor, PEER + "\n", part.transaction(id.sequence, id.start, id.start));
     }
 
-    public static byte[] abort(final Id id)
+    public static byte[] abort(final CommandId id)
     {
         return encode((buffer, header) -> new KvAbortEncoder().wrapAndApplyHeader(buffer, 0, header)
             .session(TestCommand.SESSION).start(id.start).client(TestCommand.SESSION).sequence(id.sequence).limit());
     }
 
     /** @param timestamp the commit timestamp, or 0 to discard the part. */
-    public static byte[] resolve(final Id id, final long timestamp)
+    public static byte[] resolve(final CommandId id, final long timestamp)
     {
         return encode((buffer, header) -> new KvResolveEncoder().wrapAndApplyHeader(buffer, 0, header)
             .session(TestCommand.SESSION).start(id.start).client(TestCommand.SESSION).sequence(id.sequence).timestamp(timestamp)

@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.state.TestShard.Response;
-import io.belay.kv.state.TestShardFrames.Id;
+import io.belay.kv.state.TestShardFrames.CommandId;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.Operation;
@@ -38,7 +38,7 @@ class TwoPhaseCommitTest
     private final TestShard shard = fixture.shard;
     private final ShardState state = fixture.state;
 
-    private Response commit(final Id id, final TestCommand part)
+    private Response commit(final CommandId id, final TestCommand part)
     {
         return fixture.apply(TestShardFrames.commit(id, part, state.clock));
     }
@@ -55,11 +55,11 @@ class TwoPhaseCommitTest
     @Test
     void shouldSkipInvalidFrames()
     {
-        final Id id = fixture.newId();
+        final CommandId id = fixture.newId();
         final byte[] part = putting("a", "1").transaction(1, state.clock, 0);
         final List<byte[]> frames = List.of(
             TestShardFrames.prepare(id, "not a market", part),
-            TestShardFrames.prepare(new Id(-1, 1), "", part),
+            TestShardFrames.prepare(new CommandId(-1, 1), "", part),
             TestShardFrames.prepare(id, "", new byte[0]),
             TestShardFrames.prepare(id, "", putting("a", "1").frame(1, state.clock)),
             TestShardFrames.prepare(id, "", TestShardFrames.prepare(id, "", part)),
@@ -67,7 +67,7 @@ class TwoPhaseCommitTest
             TestShardFrames.commit(1, "not a market\n", part),
             TestShardFrames.commit(1, "stock-2\n".repeat(4_000), part),
             TestShardFrames.commit(1, "", Arrays.copyOf(part, part.length + 1)),
-            TestShardFrames.abort(new Id(-1, 1)),
+            TestShardFrames.abort(new CommandId(-1, 1)),
             TestShardFrames.resolve(id, -1),
             TestShardFrames.forget(new byte[StoreFormat.ID_LENGTH + 1]),
             TestShardFrames.advance(-1, 0),
@@ -82,7 +82,7 @@ class TwoPhaseCommitTest
     void shouldSkipAllFramesOfShardingInFormat3()
     {
         final TestShard old = new TestShard(new MemoryStore());
-        final Id id = new Id(old.put("a", "1"), 9);
+        final CommandId id = new CommandId(old.put("a", "1"), 9);
         final long digest = old.state.digest;
 
         List.of(TestShardFrames.prepare(id, putting("a", "2"), id.start()), TestShardFrames.commit(id, putting("a", "2"), 1),
@@ -110,7 +110,7 @@ class TwoPhaseCommitTest
     @Test
     void shouldReportARejectedCommitAsAbortedEvenOnceItCouldSucceed()
     {
-        final Id id = fixture.newId();
+        final CommandId id = fixture.newId();
         final TestCommand part = putting("b", "1").expect("a", 0);
         shard.put("a", "1");
         assertEquals(CONFLICT, commit(id, part).code());
@@ -128,7 +128,7 @@ class TwoPhaseCommitTest
         fixture.withoutRestores();
         for (final List<String> order : orders("commit", "abort", "forget", "compact"))
         {
-            final Id id = fixture.newId();
+            final CommandId id = fixture.newId();
             final String key = order.toString();
             ResultCode decision = null;
             long timestamp = 0;
@@ -173,7 +173,7 @@ class TwoPhaseCommitTest
         fixture.withoutRestores();
         for (final List<String> order : orders("prepare", "committed", "aborted", "compact"))
         {
-            final Id id = fixture.newId();
+            final CommandId id = fixture.newId();
             final String key = order.toString();
             final byte[] prepare = TestShardFrames.prepare(id, new TestCommand().increment(key, 1), state.clock);
             Response first = null;
@@ -221,7 +221,7 @@ class TwoPhaseCommitTest
         final ShardFixture primary = new ShardFixture();
         shard.passMs(5_000);
         shard.put("old", "1");
-        final Id id = primary.newId();
+        final CommandId id = primary.newId();
         final Response prepared = fixture.prepare(id, putting("z", "1").increment("n", 5).put("z", "2").delete("old"));
         assertEquals(new Response(DONE, state.clock, 4, "", List.of(5L)), prepared);
         assertNull(shard.get("z"));
@@ -242,7 +242,7 @@ class TwoPhaseCommitTest
     @Test
     void shouldLeaveNothingOfAnAbortedTransaction()
     {
-        final Id id = fixture.lock(putting("a", "1").add(OpKind.DELETE_RANGE, "b", "", 0));
+        final CommandId id = fixture.lock(putting("a", "1").add(OpKind.DELETE_RANGE, "b", "", 0));
         fixture.require(TestShardFrames.resolve(id, 0));
         fixture.apply(TestShardFrames.abort(fixture.newId()));
         shard.compact(Long.MAX_VALUE);
@@ -262,7 +262,7 @@ class TwoPhaseCommitTest
     @Test
     void shouldRefuseAnIdThatIsPreparedAndDiscardOneThatWasResolved()
     {
-        final Id id = fixture.lock(putting("a", "1"));
+        final CommandId id = fixture.lock(putting("a", "1"));
         assertEquals(CONFLICT, fixture.prepare(id, putting("b", "1")).code());
         final long timestamp = fixture.resolveCommitted(id).timestamp();
 
@@ -276,7 +276,7 @@ class TwoPhaseCommitTest
     @Test
     void shouldRespondToACommitThatReusesAnIdWithTheFirstResult()
     {
-        final Id id = fixture.newId();
+        final CommandId id = fixture.newId();
 
         assertEquals(commit(id, putting("a", "1")), commit(id, putting("b", "2")));
         assertEquals(List.of("a=1"), shard.changesAfter(0));
@@ -286,10 +286,10 @@ class TwoPhaseCommitTest
     @Test
     void shouldRefuseTimestampsFarInTheFutureAndKeepItsClock()
     {
-        final Id locked = fixture.lock(putting("a", "1"));
+        final CommandId locked = fixture.lock(putting("a", "1"));
         for (final long timestamp : List.of(fixture.wallClock(2 * StoreFormat.SKEW_MS_MAX + 1), Long.MAX_VALUE))
         {
-            final Id future = new Id(timestamp, 1);
+            final CommandId future = new CommandId(timestamp, 1);
             assertEquals(FUTURE, fixture.prepare(future, putting("b", "1")).code());
             assertEquals(FUTURE, fixture.code(TestShardFrames.prepare(fixture.newId(), putting("b", "1"), timestamp)));
             assertEquals(FUTURE, fixture.code(TestShardFrames.commit(fixture.newId(), putting("b", "1"), timestamp)));
@@ -316,7 +316,7 @@ class TwoPhaseCommitTest
     @Test
     void shouldNotCommitAtATimestampThatItsSecondariesWouldRefuse()
     {
-        final Id id = fixture.newId();
+        final CommandId id = fixture.newId();
         final byte[] commit = TestShardFrames.commit(id, putting("a", "1"), state.clock + 1);
         shard.passMs(HOUR_MS);
 
@@ -330,9 +330,9 @@ class TwoPhaseCommitTest
     @Test
     void shouldKeepAnAbortUntilItsCommitIsRefusedAnyway()
     {
-        final Id id = new Id(fixture.wallClock(30_000), 1);
+        final CommandId id = new CommandId(fixture.wallClock(30_000), 1);
         assertEquals(ABORTED, fixture.code(TestShardFrames.abort(id)));
-        assertEquals(ABORTED, fixture.code(TestShardFrames.abort(new Id(id.start() + 1, 2))));
+        assertEquals(ABORTED, fixture.code(TestShardFrames.abort(new CommandId(id.start() + 1, 2))));
         shard.compact(Long.MAX_VALUE);
         shard.passMs(31_000);
 
@@ -345,9 +345,9 @@ class TwoPhaseCommitTest
     @Test
     void shouldNotLetADelayedResolveReleaseTheLockOfARetry()
     {
-        final Id first = fixture.lock(putting("a", "1"));
+        final CommandId first = fixture.lock(putting("a", "1"));
         fixture.resolveAborted(first);
-        final Id retry = fixture.lock(putting("a", "2"));
+        final CommandId retry = fixture.lock(putting("a", "2"));
         fixture.resolveAborted(first);
         fixture.resolveCommitted(retry);
 
@@ -358,7 +358,7 @@ class TwoPhaseCommitTest
     @Test
     void shouldKeepADecisionAfterItsKeysHaveMovedAwayAndWereCompacted()
     {
-        final Id id = fixture.newId();
+        final CommandId id = fixture.newId();
         final long timestamp = commit(id, putting("a", "1")).timestamp();
         fixture.purge(fixture.release(1, "", ""));
         shard.passMs(HOUR_MS);
@@ -374,7 +374,7 @@ class TwoPhaseCommitTest
     void shouldResolveAfterCompactionHasPassedTheCommitTimestamp()
     {
         shard.apply(putting("a", "1").put("b", "1"));
-        final Id id = fixture.lock(new TestCommand().increment("a", 1).delete("b"));
+        final CommandId id = fixture.lock(new TestCommand().increment("a", 1).delete("b"));
         final long timestamp = state.clock + 1;
         shard.passMs(HOUR_MS);
         shard.compact(Long.MAX_VALUE);
@@ -391,12 +391,12 @@ class TwoPhaseCommitTest
     {
         final ShardFixture small = new ShardFixture(100_000);
         final String value = "v".repeat(60_000);
-        final Id aborted = small.lock(putting("a", value));
+        final CommandId aborted = small.lock(putting("a", value));
         assertEquals(FULL, small.code(putting("b", value)));
         assertEquals(FULL, small.prepare(small.newId(), putting("b", value)).code());
         small.resolveAborted(aborted);
 
-        final Id id = small.lock(putting("b", value));
+        final CommandId id = small.lock(putting("b", value));
         small.shard.upkeep(UpkeepKind.CAPACITY, 10_000);
         small.resolveCommitted(id);
 
@@ -425,7 +425,7 @@ class TwoPhaseCommitTest
         {
             final TestCommand part = randomWrites(random);
             final Response expected = plain.apply(part);
-            final Id id = fixture.newId();
+            final CommandId id = fixture.newId();
             final Response prepared = fixture.prepare(id, part);
             assertEquals(List.of(expected.code(), expected.count(), expected.sums()),
                 List.of(prepared.code(), prepared.count(), prepared.sums()), part.ops::toString);
