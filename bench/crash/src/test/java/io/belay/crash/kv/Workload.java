@@ -62,6 +62,7 @@ final class Workload implements AutoCloseable
     private long historyCount;
     private boolean isDistributed;
     private volatile boolean isThrottled;
+    private volatile boolean isClientProcessWanted;
     private volatile boolean isRunning;
 
     private record Write(History history, String key)
@@ -185,7 +186,7 @@ final class Workload implements AutoCloseable
         isThrottled = false;
     }
 
-    /** Adds a client in another process until the next {@link #stop}, and waits until it has written. */
+    /** Adds a client in another process until it has been interrupted, and waits until it has written. */
     void startClientProcess() throws RunException, InterruptedException
     {
         if (null == clientProcess || clientProcess.isKilled())
@@ -196,7 +197,8 @@ final class Workload implements AutoCloseable
         }
 
         final ClientProcess client = clientProcess;
-        repeat(() -> !client.isKilled(),
+        isClientProcessWanted = true;
+        repeat(() -> isClientProcessWanted && !client.isKilled(),
             () -> client.call((isDistributed ? distributedHistories : localHistories).forNextCall()));
         awaitClientProcess();
     }
@@ -235,6 +237,9 @@ final class Workload implements AutoCloseable
         {
             awaitClientProcess();
         }
+
+        // A scan covers all distributed histories, so a transaction with one could never commit beside these constant writes.
+        isClientProcessWanted = false;
     }
 
     private boolean hasClientProcessLock()

@@ -3,7 +3,6 @@ package io.belay.kv.serve;
 import io.belay.transport.AeronStreams;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +24,7 @@ final class SharedDriver
     final AtomicInteger pollingCount = new AtomicInteger();
 
     private final String directory;
-    private final Map<AeronStreams, Integer> userCounts = new IdentityHashMap<>();
+    private final IdentityHashMap<AeronStreams, Integer> userCounts = new IdentityHashMap<>();
     private AeronStreams current;
 
     SharedDriver(final String directory)
