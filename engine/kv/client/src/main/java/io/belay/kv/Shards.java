@@ -374,7 +374,12 @@ public final class Shards
     {
         try
         {
-            return connection.withLock(() -> ShardQueries.map(connection, ReadMode.APPLIED));
+            return connection.withLock(() ->
+            {
+                // The replica of a former owner would keep responding with the map that it had.
+                connection.first.replicas.probeIfDue(connection.nanoTime());
+                return ShardQueries.map(connection, ReadMode.APPLIED);
+            });
         }
         catch (final StoreException ex)
         {
