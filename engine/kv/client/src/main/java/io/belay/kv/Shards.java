@@ -331,13 +331,13 @@ public final class Shards
             throw connection.toException(answer);
         }
 
-        return awaitOutcome(requestId, progress);
+        return awaitOutcome(requestId, request.version(), progress);
     }
 
     /** A CONFLICT may be the response to a repeated append, so only the map shows whether the request was accepted. */
-    private ShardMap awaitOutcome(final long requestId, final Consumer<ShardMap> progress)
+    private ShardMap awaitOutcome(final long requestId, final long requestVersion, final Consumer<ShardMap> progress)
     {
-        long version = 0;
+        long version = requestVersion - 1;
         long changedNs = connection.nanoTime();
         while (true)
         {
@@ -349,13 +349,15 @@ public final class Shards
                 return map;
             }
 
-            if (null != outcome || !map.isChanging() || requestId != map.operation.requestId())
+            // After a failover, the map may come from a replica that has not applied the request yet.
+            if (map.version() >= requestVersion &&
+                (null != outcome || !map.isChanging() || requestId != map.operation.requestId()))
             {
                 throw null != outcome ? new StoreException(outcome.result(), outcome.message()) : new StoreException(
                     Result.CONFLICT, "nothing was changed, because another change of the shards was requested at the same time");
             }
 
-            if (version != map.version())
+            if (map.version() > version)
             {
                 version = map.version();
                 changedNs = connection.nanoTime();
