@@ -213,7 +213,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     /** Returns whether {@link #awaitFirstUse} has returned true because the store must be created here. */
     boolean mustCreateStore()
     {
-        return cycle.isOwner();
+        return config.isFirstShard() && cycle.isOwner();
     }
 
     /** Tells waiting clients why the replica has failed, and then waits for more requests. */
