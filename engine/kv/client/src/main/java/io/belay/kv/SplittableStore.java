@@ -1,11 +1,8 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.HeatPoint;
-import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeMap;
-import io.belay.kv.wire.RangeTable;
 import io.belay.sbe.kv.ReadMode;
-import io.belay.sbe.kv.ReadSubject;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -55,12 +52,7 @@ final class SplittableStore implements SplitPolicy.Store
     @Override
     public boolean retainsMovedKeys(final String shard)
     {
-        final RangeTable table = connection.withLock(() -> RangeTable.decode(ShardQueries.inspect(
-            connection, connection.router.shard(connection.router.nameOf(shard)), ReadSubject.RANGES,
-                ReadMode.APPLIED).record()));
-
-        return null == table || table.holdings().values().stream()
-            .anyMatch((holding) -> !holding.isHeld() && Holding.Status.ELSEWHERE != holding.status());
+        return shards.storesMovedKeys(shard);
     }
 
     @Override
