@@ -17,6 +17,16 @@ public interface NodeFollower extends AutoCloseable
     int poll(FrameHandler handler, int limit);
 
     /**
+     * Ends the current poll before a frame, which a later poll delivers again. Only the handler may call this.
+     *
+     * @param frame the frame that the handler has received and does not handle now.
+     */
+    default void defer(final CommittedFrame frame)
+    {
+        frame.refuse();
+    }
+
+    /**
      * Returns the maximum time in nanoseconds that the thread may sleep after a poll that delivered nothing.
      */
     long maxSleepNs();

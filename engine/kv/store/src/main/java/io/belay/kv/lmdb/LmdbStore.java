@@ -45,7 +45,8 @@ import java.util.concurrent.TimeUnit;
  * Commits are infrequent, and the changes since the last one are recovered from the log. Committing each frame would copy the
  * path from the root of each table to a leaf every time, while the checkpoint prevents the old pages from being reused.
  * <p>
- * Only the thread that opened the store may use it.
+ * Only one thread may use the store. Another one may continue after {@link #handOver}, {@link #commit} or {@link #abort}, and
+ * may wait for a checkpoint while the store is not in use.
  */
 public final class LmdbStore implements OrderedStore, AutoCloseable
 {
@@ -362,10 +363,32 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     @Override
     public void commit()
     {
-        awaitCheckpoint();
-        frozen.join();
+        awaitMayCommit();
         transaction();
         measure();
+        commitTransaction();
+        putFlags = NO_FLAGS;
+        nextPin = env.txnRead();
+        try
+        {
+            final byte[] taken = Checkpoint.take(data, nextPin.getId(), pageBytes);
+            checkpoint = CompletableFuture.runAsync(() -> fsyncAndStoreCheckpoint(taken), fsyncExecutor);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Waits until {@link #commit} can proceed without blocking. */
+    public void awaitMayCommit()
+    {
+        awaitCheckpoint();
+        frozen.join();
+    }
+
+    private void commitTransaction()
+    {
         closeCursors();
         try
         {
@@ -378,17 +401,31 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
 
         transaction.close();
         transaction = null;
-        putFlags = NO_FLAGS;
-        nextPin = env.txnRead();
-        try
+    }
+
+    /**
+     * Ends a transaction that has only read, because LMDB's write lock belongs to the thread that has begun it. It is committed
+     * without a checkpoint, since it may have created the tables.
+     */
+    public void handOver()
+    {
+        if (0 != writtenBytes)
         {
-            final byte[] taken = Checkpoint.take(data, nextPin.getId(), pageBytes);
-            checkpoint = CompletableFuture.runAsync(() -> fsyncAndStoreCheckpoint(taken), fsyncExecutor);
+            throw new IllegalStateException("the open transaction has writes");
         }
-        catch (final IOException ex)
+
+        if (null != transaction)
         {
-            throw new UncheckedIOException(ex);
+            commitTransaction();
         }
+    }
+
+    /** Discards the uncommitted writes. Afterwards the store may only be frozen or closed. */
+    public void abort()
+    {
+        closeCursors();
+        CloseHelper.quietClose(transaction);
+        transaction = null;
     }
 
     private void measure()
@@ -471,7 +508,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     {
         checkpoint.exceptionally((failure) -> null).join();
         frozen.join();
-        closeCursors();
-        CloseHelper.quietCloseAll(transaction, nextPin, storedPin, env, data);
+        abort();
+        CloseHelper.quietCloseAll(nextPin, storedPin, env, data);
     }
 }

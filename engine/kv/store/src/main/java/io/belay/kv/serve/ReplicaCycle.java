@@ -41,7 +41,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     static final long PERIODIC_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int FRAMES_MAX = 256;
+    /** A duty cycle applies no further frames after this many bytes, because other replicas may be waiting for the thread. */
+    private static final int BYTES_PER_CYCLE = 64 << 10;
+    /** The buffered puts are written after this many bytes of frames, before they overflow and are written without a yield. */
+    private static final int BYTES_PER_FLUSH = 8 << 10;
     private static final int PUTS_PER_YIELD = 4;
+    private static final long CHECKPOINT_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** A standby node does not wake its replica, so the replica sleeps only this long while frames arrive or a client waits. */
     private static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -67,6 +72,9 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private ShardDuties duties = ShardDuties.NONE;
     private boolean hasCaughtUp;
     private boolean isOwner;
+    private boolean isWaitingForCheckpoint;
+    private int appliedBytes;
+    private int flushedBytes;
     private int announcedFormat;
     private int committedFormat;
     private long committedTxid;
@@ -179,12 +187,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         heat.beginCycle(hasCaughtUp && hasNode(), nowMs);
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
-        host.wakeClients();
-        while (store.flushSome(PUTS_PER_YIELD))
-        {
-            host.letOthersRun();
-        }
-
+        flush();
         if (announcedFormat != store.state().format() || isShardingAnnounced != store.routing().isSharded())
         {
             isShardingAnnounced = store.routing().isSharded();
@@ -201,9 +204,15 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         }
 
         framesNs = frameCount > 0 ? nowNs : framesNs;
-        if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount || server.isBusy())
+        if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount || appliedBytes >= BYTES_PER_CYCLE ||
+            server.isBusy())
         {
             return BUSY;
+        }
+
+        if (isWaitingForCheckpoint)
+        {
+            return CHECKPOINT_POLL_NS;
         }
 
         final boolean useShortSleep = !isOwner && (hasWaitingClients || nowNs - framesNs < SHORT_SLEEP_PERIOD_NS);
@@ -293,8 +302,22 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         return duties;
     }
 
+    /** Lets the clients have their responses first, and then writes the buffered puts. */
+    private void flush()
+    {
+        flushedBytes = appliedBytes;
+        host.wakeClients();
+        while (store.flushSome(PUTS_PER_YIELD))
+        {
+            host.letOthersRun();
+        }
+    }
+
     private int follow() throws IOException
     {
+        appliedBytes = 0;
+        flushedBytes = 0;
+        isWaitingForCheckpoint = false;
         if (null == reader && nowNs - readerNs < READER_RETRY_NS)
         {
             return 0;
@@ -355,12 +378,26 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
 
     private void onFrame(final CommittedFrame frame)
     {
-        if (!host.hasTransactionSpace())
+        final boolean mustCommit = appliedBytes < BYTES_PER_CYCLE && !host.hasTransactionSpace();
+        isWaitingForCheckpoint = mustCommit && !host.mayCommit();
+        if (isWaitingForCheckpoint || appliedBytes >= BYTES_PER_CYCLE)
         {
-            commit(); // This may block on the disk, because a frame must never be skipped.
+            reader.defer(frame);
+            return;
+        }
+
+        if (mustCommit)
+        {
+            commit();
+        }
+
+        if (appliedBytes - flushedBytes >= BYTES_PER_FLUSH)
+        {
+            flush();
         }
 
         applier.apply(frame);
+        appliedBytes += frame.length();
     }
 
     private void onResult(final CommandResult result)

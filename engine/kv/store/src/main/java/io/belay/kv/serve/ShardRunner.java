@@ -27,9 +27,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The thread that runs the replica of one shard. It waits for the media driver and the node, and rebuilds the replica if that is
- * corrupt, has diverged from the log, or has fallen behind retention. After any other failure it reopens the replica at growing
- * intervals, while the other shards of the process keep running.
+ * Opens the replica of one shard and lets a {@link ReplicaThread} run it. Everything that blocks for long happens on the runner's
+ * own thread: it waits for the media driver and the node, and rebuilds the replica if that is corrupt, has diverged from the log,
+ * or has fallen behind retention. After any other failure it reopens the replica at growing intervals, while the other shards of
+ * the process keep running.
  */
 final class ShardRunner
 {
@@ -51,11 +52,13 @@ final class ShardRunner
     final CompletableFuture<Void> stopped = new CompletableFuture<>();
     /** What the replica leaves to the {@link StoreServices}, which read it on their own threads. */
     volatile ShardDuties duties = ShardDuties.NONE;
+    private final ReplicaThreads threads;
     private final StoreReplicaDirectory directory;
     private final Consumer<String> logger;
     private volatile boolean isStopRequested;
     private volatile Throwable failure;
     private String lastProblem = "";
+    private ReplicaThread thread;
     private LmdbStore file;
     private VersionedStore store;
     private long openedTxid;
@@ -82,12 +85,14 @@ final class ShardRunner
         final ProcessConfig process,
         final StoreConfig config,
         final SharedDriver driver,
+        final ReplicaThreads threads,
         final Executor executor,
         final Consumer<String> logger)
     {
         this.process = process;
         this.config = config;
         this.driver = driver;
+        this.threads = threads;
         this.executor = executor;
         this.logger = logger;
         directory = new StoreReplicaDirectory(process, config, executor, this::log);
@@ -136,6 +141,7 @@ final class ShardRunner
                 MarketListCheck.checkOtherNodes(process, config);
             }
 
+            thread = threads.acquire();
             use(directory.open());
             while (!isStopRequested)
             {
@@ -144,7 +150,8 @@ final class ShardRunner
 
             if (store.state().txid() > 0)
             {
-                store.commit();
+                file.awaitMayCommit();
+                thread.run(store::commit);
                 file.awaitCheckpoint();
             }
         }
@@ -155,9 +162,27 @@ final class ShardRunner
         }
         finally
         {
-            CloseHelper.quietClose(file);
-            file = null;
+            if (null != file)
+            {
+                CloseHelper.quietClose(takeFile());
+            }
+
+            if (null != thread)
+            {
+                threads.release(thread);
+                thread = null;
+            }
         }
+    }
+
+    /** Takes the file away from the replica's thread, without its uncommitted writes. */
+    private LmdbStore takeFile()
+    {
+        final LmdbStore taken = file;
+        file = null;
+        thread.run(taken::abort);
+
+        return taken;
     }
 
     /**
@@ -218,7 +243,7 @@ final class ShardRunner
 
     private StoreReplica replicaWithoutData()
     {
-        return new StoreReplica(this, null, new VersionedStore(new EmptyTables(), MarketId.of(config.market())));
+        return new StoreReplica(this, null, null, new VersionedStore(new EmptyTables(), MarketId.of(config.market())));
     }
 
     /** Logs the failure, and reports it to clients until the replica is due to be reopened. */
@@ -281,8 +306,18 @@ final class ShardRunner
 
     private void use(final LmdbStore opened)
     {
+        try
+        {
+            store = new VersionedStore(opened, MarketId.of(config.market()));
+            opened.handOver();
+        }
+        catch (final RuntimeException ex)
+        {
+            opened.close();
+            throw ex;
+        }
+
         file = opened;
-        store = new VersionedStore(opened, MarketId.of(config.market()));
         openedTxid = store.state().txid();
     }
 
@@ -316,24 +351,17 @@ final class ShardRunner
         StoreReplica replica = null;
         try
         {
-            replica = new StoreReplica(this, file, store);
+            replica = new StoreReplica(this, thread, file, store);
             replica.listen();
             onStarted();
             onHealthy();
-            while (!isStopRequested && !store.state().isUpgraded())
-            {
-                replica.doWork();
-            }
-
+            replica.serveUntil(() -> isStopRequested || store.state().isUpgraded());
             if (store.state().isUpgraded())
             {
                 directory.lockOutOldRelease();
             }
 
-            while (!isStopRequested)
-            {
-                replica.doWork();
-            }
+            replica.serveUntil(() -> isStopRequested);
         }
         catch (final StoreFullException | RebuildRequiredException | CorruptStoreException | UncheckedIOException ex)
         {
@@ -373,17 +401,14 @@ final class ShardRunner
         }
 
         log("no free pages in the data file; defragmenting it");
-        final LmdbStore full = file;
-        file = null;
-        use(directory.repack(full, store.state().used()));
+        use(directory.repack(takeFile(), store.state().used()));
         isRebuilt = true;
     }
 
     private void rebuild(final boolean mustPreserve, final String reason) throws IOException
     {
         final boolean isUntouched = isRebuilt && openedTxid == store.state().txid();
-        file.close();
-        file = null;
+        takeFile().close();
         if (mustPreserve && !isUntouched)
         {
             directory.setAside(reason);

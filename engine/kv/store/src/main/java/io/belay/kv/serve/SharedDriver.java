@@ -5,7 +5,6 @@ import io.belay.transport.AeronStreams;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What the replicas of a process share of their media driver: one Aeron client, and a limited number of the slots through which
@@ -18,10 +17,8 @@ final class SharedDriver
 
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** One permit for each slot that a replica may still take. */
+    /** One permit for each slot that a thread may still take. */
     final Semaphore wakeSlots = new Semaphore(WAKE_SLOTS_MAX);
-    /** The number of open replicas that have no slot. */
-    final AtomicInteger pollingCount = new AtomicInteger();
 
     private final String directory;
     private final IdentityHashMap<AeronStreams, Integer> userCounts = new IdentityHashMap<>();

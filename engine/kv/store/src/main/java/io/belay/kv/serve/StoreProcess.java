@@ -6,7 +6,9 @@ import io.belay.support.thread.Daemons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,14 +19,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Owns the threads of {@code belay kv serve}: one per shard, two or three per store, and a pool for work that blocks on a disk or
- * a node.
+ * Owns the threads of {@code belay kv serve}: a {@link ShardRunner} for each shard, the {@link ReplicaThreads} and the
+ * {@link StoreServices} of each store, and a pool for work that blocks on a disk or a node.
  */
 public final class StoreProcess implements AutoCloseable
 {
     private static final long STOP_TIMEOUT_S = 15;
 
     private final List<ShardRunner> shards = new ArrayList<>();
+    private final Map<String, ReplicaThreads> threadsByStore = new HashMap<>();
     private final List<StoreServices> services = new ArrayList<>();
     private final LivenessLocks.LockedFile lock;
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-kv helper"));
@@ -55,9 +58,11 @@ public final class StoreProcess implements AutoCloseable
                     MarketListCheck.checkDirectories(config, store);
                 }
 
-                final ShardRunner shardRunner = new ShardRunner(config, store, driver, executor, logger);
+                final ReplicaThreads threads = threadsByStore.computeIfAbsent(store.name(),
+                    (name) -> new ReplicaThreads(name, Runtime.getRuntime().availableProcessors(), driver.wakeSlots));
+                final ShardRunner shardRunner = new ShardRunner(config, store, driver, threads, executor, logger);
                 shards.add(shardRunner);
-                Daemons.create("belay-kv " + store.shardName(), shardRunner::run).start();
+                Daemons.create("belay-kv runner " + store.shardName(), shardRunner::run).start();
                 shardRunner.started.join();
             }
 
@@ -111,6 +116,7 @@ public final class StoreProcess implements AutoCloseable
             .completeOnTimeout(false, STOP_TIMEOUT_S, TimeUnit.SECONDS).join();
         if (haveStopped) // Otherwise a thread still has its file open, so the lock is kept until the process exits.
         {
+            threadsByStore.values().forEach(ReplicaThreads::close);
             executor.shutdown();
             lock.close();
         }

@@ -32,6 +32,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Runs a {@link ReplicaCycle} on Aeron, LMDB and the system clocks, until its file is replaced or the media driver is lost. */
 final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
@@ -39,15 +42,19 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private static final LivenessLocks SHARED_LOCKS = new LivenessLocks(SharedAccess::grant);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long UNCONFIRMED_NS_MAX = TimeUnit.SECONDS.toNanos(2);
+    /** A replica without a file polls. Its pauses last at most this fraction of the time since the last request. */
+    private static final int IDLE_TIME_DIVISOR = 8;
+    private static final long PAUSE_NS_MIN = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final ProcessConfig process;
     private final StoreConfig config;
     private final ShardRunner shardRunner;
+    private final ReplicaThread thread;
     private final LmdbStore file;
     private final VersionedStore store;
     private final AeronStreams aeron;
+    private final ReplicaThread.SharedSleeper threadSleeper;
     private final Sleeper sleeper;
-    private final ReplicaIdleStrategy idle;
     private final Streams streams;
     private final ClientShardLog log;
     private final ReplicaCycle cycle;
@@ -58,27 +65,31 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private NodeFollower reader;
     private long periodicTasksNs = System.nanoTime();
     private long confirmedNs = periodicTasksNs;
+    private long requestNs = periodicTasksNs;
     private boolean isUnconfirmedLogged;
 
     /**
-     * @param file null for a replica that only calls {@link #reportProblem} or {@link #awaitFirstUse}.
+     * @param thread null, like the file, for a replica that only calls {@link #reportProblem} or {@link #awaitFirstUse}.
      * @throws TransportException if no media driver is running.
      */
-    StoreReplica(final ShardRunner shardRunner, final LmdbStore file, final VersionedStore store)
+    StoreReplica(final ShardRunner shardRunner, final ReplicaThread thread, final LmdbStore file, final VersionedStore store)
     {
         this.shardRunner = shardRunner;
+        this.thread = thread;
         this.file = file;
         this.store = store;
         process = shardRunner.process;
         config = shardRunner.config;
         aeron = shardRunner.driver.acquire();
-        idle = new ReplicaIdleStrategy(shardRunner.driver, Path.of(process.driverDirectory()), null != file);
-        sleeper = idle.sleeper;
+        final Path driverDirectory = Path.of(process.driverDirectory());
+        threadSleeper = null == thread ? null : thread.acquireSleeper(aeron, driverDirectory);
+        sleeper = null == thread ? Sleeper.ofPollingAgent(driverDirectory) : threadSleeper.newReplicaSleeper();
         log = new ClientShardLog(this::target, shardRunner.executor);
         streams = aeron.ofThread(sleeper);
         final ReplicaCycle.Identity identity =
             new ReplicaCycle.Identity(process.node(), process.nodes(), -1 - (new SecureRandom().nextLong() >>> 2));
-        cycle = new ReplicaCycle(config, identity, store, log, this, System.nanoTime());
+        final Supplier<ReplicaCycle> newCycle = () -> new ReplicaCycle(config, identity, store, log, this, System.nanoTime());
+        cycle = null == thread ? newCycle.get() : thread.call(newCycle);
     }
 
     /** Returns the name under which the node shows the replica. A market's own name may be too long for it. */
@@ -144,8 +155,13 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         return aeron.isDriverAlive() && !aeron.hasEnded();
     }
 
-    /** Runs one duty cycle, and then waits for more work. */
-    void doWork() throws IOException
+    /** Waits while the replica's thread runs its duty cycles, until a condition is met. That thread tests the condition. */
+    void serveUntil(final BooleanSupplier condition) throws IOException
+    {
+        thread.serve(this::doWork, threadSleeper, condition);
+    }
+
+    private long doWork() throws IOException
     {
         final long nowNs = System.nanoTime();
         final long sleepNs = cycle.doWork(nowNs, System.currentTimeMillis());
@@ -162,14 +178,9 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             shardRunner.duties = cycle.duties();
         }
 
-        if (ReplicaCycle.BUSY == sleepNs)
-        {
-            idle.onWork();
-        }
-        else
-        {
-            idle.idle(sleepNs);
-        }
+        sleeper.ring();
+
+        return sleepNs;
     }
 
     /** Handles a node that does not confirm the replica's last frame for longer than is usual after a restart. */
@@ -205,7 +216,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             return true;
         }
 
-        idle.idle(cycle.unusedSleepNs());
+        pause(cycle.unusedSleepNs());
 
         return false;
     }
@@ -220,7 +231,12 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     void reportProblem(final String problem)
     {
         cycle.reportProblem(problem, System.nanoTime());
-        idle.idle(ReplicaCycle.PERIODIC_TASKS_NS);
+        pause(ReplicaCycle.PERIODIC_TASKS_NS);
+    }
+
+    private void pause(final long sleepNsMax)
+    {
+        LockSupport.parkNanos(Math.min(sleepNsMax, Math.max(PAUSE_NS_MIN, (System.nanoTime() - requestNs) / IDLE_TIME_DIVISOR)));
     }
 
     @Override
@@ -228,10 +244,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     {
         final int count =
             server.poll(localRequests, true, nowNs) + (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
-        if (count > 0 && null == file)
-        {
-            idle.onWork(); // Without a file there is no doWork, which would report the work.
-        }
+        requestNs = count > 0 ? nowNs : requestNs;
 
         return count;
     }
@@ -315,7 +328,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(
-            cycle, log, localRequests, remoteRequests, () -> shardRunner.driver.release(aeron), idle, registrationLock);
+        CloseHelper.quietCloseAll(cycle, log, localRequests, remoteRequests, sleeper, threadSleeper,
+            () -> shardRunner.driver.release(aeron), registrationLock);
     }
 }

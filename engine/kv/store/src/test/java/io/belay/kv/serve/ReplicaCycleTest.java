@@ -65,6 +65,37 @@ class ReplicaCycleTest
     }
 
     @Test
+    void shouldReportLagInsteadOfBlockingWhileACommitWaitsForTheDisk()
+    {
+        replica.put("a", "1");
+        final long txid = replica.state.txid();
+        replica.hasTransactionSpace = false;
+        replica.mayCommit = false;
+        replica.append(TestCommand.putting("a", "2"));
+        replica.run(500);
+
+        assertEquals(txid, replica.state.txid());
+        assertTrue(client.statistic(Statistic.LAG_MS) >= 500);
+
+        replica.mayCommit = true;
+        replica.settle();
+        assertEquals(txid + 1, replica.state.txid());
+        assertEquals(0, client.statistic(Statistic.LAG_MS));
+    }
+
+    @Test
+    void shouldEndADutyCycleAfterALimitedNumberOfBytes()
+    {
+        final long txid = replica.state.txid();
+        IntStream.range(0, 5).forEach((i) -> replica.append(TestCommand.putting("a", "v".repeat(20_000))));
+
+        assertTrue(replica.doWork());
+        assertEquals(txid + 4, replica.state.txid());
+        replica.doWork();
+        assertEquals(txid + 5, replica.state.txid());
+    }
+
+    @Test
     void shouldAnnounceAnUpgradeAndThenServeAWatchThatWasWaitingForIt()
     {
         useFormat3();

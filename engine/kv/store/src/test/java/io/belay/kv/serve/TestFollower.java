@@ -15,6 +15,7 @@ final class TestFollower implements NodeFollower
     boolean hasNode = true;
     boolean hasLease;
     private long txid;
+    private boolean isDeferred;
 
     void append(final byte[] frame, final long hlc)
     {
@@ -27,11 +28,23 @@ final class TestFollower implements NodeFollower
         int count = 0;
         for (; count < limit && !frames.isEmpty(); count++)
         {
+            isDeferred = false;
             handler.onFrame(frames.peek());
+            if (isDeferred)
+            {
+                break;
+            }
+
             frames.remove();
         }
 
         return count;
+    }
+
+    @Override
+    public void defer(final CommittedFrame frame)
+    {
+        isDeferred = true;
     }
 
     @Override

@@ -49,6 +49,8 @@ final class TestReplica implements ReplicaCycle.Host
     ObjLongConsumer<ReplicaCycle> insteadOfWork;
     /** Unless null, opening the log fails with it. */
     ReaderException readerFailure;
+    boolean hasTransactionSpace = true;
+    boolean mayCommit = true;
     private final StoreConfig config;
     final TestFollower follower = new TestFollower();
     private final TestLog log = new TestLog();
@@ -310,13 +312,13 @@ final class TestReplica implements ReplicaCycle.Host
     @Override
     public boolean hasTransactionSpace()
     {
-        return true;
+        return hasTransactionSpace;
     }
 
     @Override
     public boolean mayCommit()
     {
-        return true;
+        return mayCommit;
     }
 
     @Override
