@@ -1,17 +1,13 @@
 package io.belay.cli.kv;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.KvSettings;
 import io.belay.cli.journal.output.GracefulStop;
 import io.belay.kv.serve.ProcessConfig;
 import io.belay.kv.serve.StoreProcess;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.ServiceManager;
 import picocli.CommandLine.Command;
@@ -19,6 +15,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The {@code belay kv} command: the store server and the client subcommands. */
 @Command(
@@ -68,13 +70,17 @@ public final class KvCommand implements Callable<Integer>
         @Override
         public Integer call() throws IOException
         {
-            final KvSettings settings = new KvSettings(options.settings());
-            final ProcessConfig config = settings.process();
+            final Settings all = options.settings();
+            final ProcessConfig config = new KvSettings(all).process();
             final PrintWriter out = spec.commandLine().getOut();
             final PrintWriter err = spec.commandLine().getErr();
             try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process =
                 new StoreProcess(config, (message) -> FilesAction.warn(err, message)))
             {
+                System.gc(); // Collect the start-up garbage now, so that later collections are short.
+                final NodeConfig node = NodeConfig.from(all);
+                node.scheduling().compiler().applySetting(err::println);
+                node.scheduling().standaloneCompiler(node.driverProfile(), node.idle()).applyDefault(err::println);
                 out.println("READY kv stores=" + String.join(",", process.runningStores()) + " dir=" + config.directory() +
                     (config.address().isEmpty() ? "" : " endpoint=" + config.address()));
                 out.flush();
