@@ -73,7 +73,7 @@ record AddPart(AlternatingRunner turns) implements Part<KvFixture>
             rate(threads, puts, turns.warmupNs());
             rate(threads, adds, turns.warmupNs());
             final String label = KvGoals.ADD_CLIENTS + " clients: ";
-            AlternatingRunner.take(notes, rounds, List.of(
+            turns.take(notes, rounds, List.of(
                 new AlternatingRunner.Side(KvGoals.SEPARATE_PUTS, "/s", label + "puts on separate keys",
                     () -> rate(threads, puts, turns.sliceNs())),
                 new AlternatingRunner.Side(name() + KvGoals.BELAY, "/s", label + "adds on one key",

@@ -1,10 +1,6 @@
 package io.belay.bench.kv;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.function.ToLongFunction;
-import java.util.stream.DoubleStream;
-
+import io.belay.bench.compare.WarmUp;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunException;
@@ -12,14 +8,20 @@ import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
 import io.belay.bench.run.PartRecorder;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.DoubleStream;
+
 /**
  * Measures the systems of a comparison alternately in short slices, so that variations in disk and CPU speed affect all equally.
  *
  * @param warmupNs     warm-up time of each system.
+ * @param settleNs     how long unrecorded rounds are repeated at most, until the JIT compilers are idle; 0 for one round.
  * @param durationNs   measurement time of each side in one round.
  * @param commitWaitNs time to wait after loading the store, so that its commit does not run during another side's turn.
  */
-record AlternatingRunner(long warmupNs, long durationNs, long commitWaitNs)
+record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long commitWaitNs)
 {
     static final int SLICES = 10;
     static final int IN_FLIGHT = 64;
@@ -68,7 +70,7 @@ record AlternatingRunner(long warmupNs, long durationNs, long commitWaitNs)
      */
     double seconds(final int systems, final int sides, final int rounds)
     {
-        return (systems * warmupNs + (rounds + 1L) * sides * durationNs) / 1e9;
+        return (systems * warmupNs + (0 == sides ? 0 : settleNs / 3) + (rounds + 1L) * sides * durationNs) / 1e9;
     }
 
     String warmUp()
@@ -104,13 +106,36 @@ record AlternatingRunner(long warmupNs, long durationNs, long commitWaitNs)
         return measurement;
     }
 
-    /** Runs one warm-up round and then the measured rounds. */
-    static void take(final PartRecorder notes, final int rounds, final List<Side> sides)
+    /** Runs warm-up rounds and then the measured rounds. */
+    void take(final PartRecorder notes, final int rounds, final List<Side> sides)
         throws RunException, IOException, InterruptedException
     {
-        for (int round = 0; round <= rounds; round++)
+        settle(notes, sides);
+        for (int round = 1; round <= rounds; round++)
         {
             round(notes, round, SLICES, sides);
+        }
+    }
+
+    void settle(final PartRecorder notes, final List<Side> sides) throws RunException, IOException, InterruptedException
+    {
+        settle(notes, () ->
+        {
+            round(notes, 0, SLICES, sides);
+            return sides.size() * durationNs;
+        });
+    }
+
+    /** Repeats a warm-up round until the JIT compilers are idle. On two cores they delay every request while they work. */
+    void settle(final PartRecorder notes, final WarmUp.Pass round) throws RunException, IOException, InterruptedException
+    {
+        if (0 == settleNs)
+        {
+            round.run();
+        }
+        else
+        {
+            notes.found().screen().line(WarmUp.run(round, settleNs).text("--settle"));
         }
     }
 

@@ -41,7 +41,7 @@ record CrossPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         {
             store.warmAndFill(turns);
             turns.warmCalls(site, store::transferBetweenHalves, store::putInBothHalves);
-            AlternatingRunner.take(notes, rounds, List.of(
+            turns.take(notes, rounds, List.of(
                 turns.latency("cross.batch", "batch over two shards: two puts",
                     BlockingCallTarget.oneByOne(site, store::putInBothHalves)),
                 turns.latency(KvGoals.CROSS_PUT, "put", BlockingCallTarget.oneByOne(site, store::put)),

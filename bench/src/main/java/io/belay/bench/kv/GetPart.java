@@ -44,12 +44,13 @@ record GetPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
                 turns.latency(name() + KvGoals.BELAY, "linearizable get", BlockingCallTarget.oneByOne(site, store::getCurrent))));
             clusters.forEach((members, etcd) -> sides.add(
                 turns.latency(name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": linearizable get", etcd::run)));
-            for (int round = 0; round <= rounds; round++)
+            turns.settle(notes, sides);
+            for (int round = 1; round <= rounds; round++)
             {
                 final LeaseCounts before = store.leaseCounts();
                 AlternatingRunner.round(notes, round, AlternatingRunner.SLICES, sides);
                 final LeaseCounts reads = store.leaseCounts().minus(before);
-                if (round > 0 && reads.total() > 0)
+                if (reads.total() > 0)
                 {
                     notes.figure("get.leased", round, reads.hitPercent(), "%", "linearizable gets served under a read lease");
                 }

@@ -46,7 +46,7 @@ record IdlePart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         {
             turns.warm(alone.appends());
             turns.warm(beside.appends());
-            AlternatingRunner.take(notes, rounds, List.of(
+            turns.take(notes, rounds, List.of(
                 turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL + ", no store",
                 BlockingCallTarget.oneByOne(site, alone::append)),
                 turns.latency(name() + KvGoals.BELAY, PlainAppends.LABEL + ", idle store",

@@ -70,6 +70,12 @@ public final class KvCommand extends PartsBenchmark
         description = "Duration of each system's JIT warm-up, with 64 requests in flight. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
+    @QuickDefault("0s")
+    @Option(names = "--settle", paramLabel = "TIME", defaultValue = "2m", converter = Duration.class,
+        description = "After the warm-up, unrecorded rounds are repeated until the JIT compilers are idle, at most for this " +
+            "time. Does not apply to rate, failover, size, import, steady, move and routing. Default: ${DEFAULT-VALUE}.")
+    private Duration settle;
+
     @QuickDefault("300ms")
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "1s", converter = Duration.class,
         description = "Measurement time per system and round, split into 10 slices; for failover, duration of the load " +
@@ -150,7 +156,8 @@ public final class KvCommand extends PartsBenchmark
                 KvGoals.ROUTING_FACTOR + " to " + StoreFormat.SHARDS_MAX);
         }
 
-        final AlternatingRunner turns = new AlternatingRunner(warmup.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
+        final AlternatingRunner turns =
+            new AlternatingRunner(warmup.ns(), settle.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
         final List<Part<KvFixture>> parts = List.of(
             new PutPart(turns, keys),
             new GetPart(turns, keys),

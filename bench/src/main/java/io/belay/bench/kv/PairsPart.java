@@ -59,7 +59,7 @@ record PairsPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
     public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
-        final long loadNs = turns.warmupNs() + (rounds + 1L) * TURNS * turns.durationNs();
+        final long loadNs = turns.warmupNs() + turns.settleNs() / 2 + (rounds + 1L) * TURNS * turns.durationNs();
         final long versions = (keys + ShardedStores.versionsIn(loadNs)) / 2;
         final Layout onOne = new Layout("one", 2, versions, Placement.ONE_PAIR);
         final Layout onTwo = new Layout("two", 2, versions, Placement.TWO_PAIRS);
@@ -71,24 +71,35 @@ record PairsPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         {
             one.warmAndFill(turns);
             two.warmAndFill(turns);
-            for (int round = 0; round <= rounds; round++)
+            turns.settle(notes, () ->
             {
-                final Usage[] totals = {Usage.NONE, Usage.NONE};
-                for (int turn = 0; turn < 2 * TURNS; turn++)
-                {
-                    final int side = (round + (turn + 1) / 2) % 2; // The order is A, B, B, A.
-                    totals[side] = totals[side].plus(load(site, 0 == side ? one : two));
-                }
+                runRound(site, 0, one, two);
+                return 2 * TURNS * turns.durationNs();
+            });
 
-                if (round > 0)
-                {
-                    note(notes, round, totals[0], KvGoals.SMALL, "one pair: ");
-                    note(notes, round, totals[1], KvGoals.LARGE, "two pairs: ");
-                }
+            for (int round = 1; round <= rounds; round++)
+            {
+                final Usage[] totals = runRound(site, round, one, two);
+                note(notes, round, totals[0], KvGoals.SMALL, "one pair: ");
+                note(notes, round, totals[1], KvGoals.LARGE, "two pairs: ");
             }
 
             site.requireServing();
         }
+    }
+
+    /** Returns the usage of each client's store. */
+    private Usage[] runRound(final KvFixture site, final int round, final StoreClient... clients)
+        throws RunException, InterruptedException
+    {
+        final Usage[] totals = {Usage.NONE, Usage.NONE};
+        for (int turn = 0; turn < 2 * TURNS; turn++)
+        {
+            final int side = (round + (turn + 1) / 2) % 2; // The order is A, B, B, A.
+            totals[side] = totals[side].plus(load(site, clients[side]));
+        }
+
+        return totals;
     }
 
     private Usage load(final KvFixture site, final StoreClient client) throws RunException, InterruptedException

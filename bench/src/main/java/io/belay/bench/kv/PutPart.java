@@ -33,7 +33,7 @@ record PutPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
         {
             store.warmAndFill(turns);
-            AlternatingRunner.take(notes, rounds, List.of(
+            turns.take(notes, rounds, List.of(
                 turns.latency("put.applied", "applied get", BlockingCallTarget.oneByOne(site, store::getApplied)),
                 turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, BlockingCallTarget.oneByOne(site, plain::append)),
                 turns.latency(name() + KvGoals.BELAY, "put", BlockingCallTarget.oneByOne(site, store::put)),

@@ -43,7 +43,7 @@ record SamplerPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
             with.fill();
             without.fill();
             turns.warmCalls(site, with::getCurrent, without::getCurrent);
-            AlternatingRunner.take(notes, rounds, List.of(
+            turns.take(notes, rounds, List.of(
                 turns.latency(NAME + KvGoals.FLOOR, "linearizable get without the sampler",
                     BlockingCallTarget.oneByOne(site, without::getCurrent)),
                 turns.latency(NAME + KvGoals.BELAY, "linearizable get with the sampler",

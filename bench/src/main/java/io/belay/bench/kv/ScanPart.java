@@ -30,7 +30,7 @@ record ScanPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         throws RunException, IOException, InterruptedException
     {
         final StandaloneReplicaProcess replica = StandaloneReplicaProcess.start(site, "copy", keys, keys);
-        AlternatingRunner.take(notes, rounds, List.of(
+        turns.take(notes, rounds, List.of(
             new AlternatingRunner.Side(name() + KvGoals.FLOOR, "keys/s", "raw cursor",
             () -> replica.request(StandaloneReplicaProcess.Request.WALK, turns.sliceNs())),
             new AlternatingRunner.Side(name() + KvGoals.BELAY, "keys/s", "scan",

@@ -45,7 +45,7 @@ record ShardsPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
             many.warmAndFill(turns);
             turns.warmCalls(site, one::getCurrent, many::getCurrent);
             final String label = ", " + KvGoals.SHARD_COUNT + " shards";
-            AlternatingRunner.take(notes, rounds, List.of(
+            turns.take(notes, rounds, List.of(
                 turns.latency(KvGoals.SHARDS_PUT + KvGoals.SMALL, "put, one shard", BlockingCallTarget.oneByOne(site, one::put)),
                 turns.latency(KvGoals.SHARDS_PUT + KvGoals.LARGE, "put" + label, BlockingCallTarget.oneByOne(site, many::put)),
                 turns.latency(KvGoals.SHARDS_GET + KvGoals.SMALL, "linearizable get, one shard",

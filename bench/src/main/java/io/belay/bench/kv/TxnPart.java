@@ -51,7 +51,7 @@ record TxnPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
                     BlockingCallTarget.oneByOne(site, store::transaction))));
             clusters.forEach((members, etcd) -> sides.add(turns.latency(
                 name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": one comparison, two puts", etcd::run)));
-            AlternatingRunner.take(notes, rounds, sides);
+            turns.take(notes, rounds, sides);
             site.requireServing();
             Etcd.end(clusters, notes, turns);
         }

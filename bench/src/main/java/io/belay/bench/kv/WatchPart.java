@@ -46,7 +46,7 @@ record WatchPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
                 new ArrayList<>(List.of(side(name() + KvGoals.BELAY, "put to watch event", puts)));
             clusters.forEach((members, etcd) ->
                 sides.add(side(name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": put to watch event", etcd::run)));
-            AlternatingRunner.take(notes, rounds, sides);
+            turns.take(notes, rounds, sides);
             site.requireServing();
             Etcd.end(clusters, notes, turns);
         }

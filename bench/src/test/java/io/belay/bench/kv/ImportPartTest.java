@@ -31,7 +31,7 @@ class ImportPartTest
 
     private List<String> rows(final boolean isShuffled) throws IOException
     {
-        final ImportPart part = new ImportPart(new AlternatingRunner(1, 1, 0), 1000, isShuffled);
+        final ImportPart part = new ImportPart(new AlternatingRunner(1, 0, 1, 0), 1000, isShuffled);
         final List<String> lines = Files.readAllLines(part.write(directory.resolve("rows.csv"), 7, 1000));
         assertEquals("key,value", lines.get(0));
 
