@@ -89,6 +89,17 @@ public final class AgentReader implements NodeFollower
         return frames.hasConsumed(position);
     }
 
+    /**
+     * Checks, much more cheaply than a poll, that nothing has happened for which the node would wake this thread. The reader
+     * must have exactly one market.
+     *
+     * @return false if the node owns the market and has committed entries that were not read, or if there is no node.
+     */
+    public boolean hasConsumedOwnerCommits()
+    {
+        return frames.hasConsumedOwnerCommits();
+    }
+
     @Override
     public String nodeName()
     {

@@ -308,6 +308,13 @@ final class LocalFrames implements FrameSource
         return ReadLease.NONE == position ? NodeFollower.NO_LEASE : position;
     }
 
+    boolean hasConsumedOwnerCommits()
+    {
+        frames.requireOneMarket();
+
+        return null != log && frames.hasConsumed(committedPosition.getAsLong());
+    }
+
     boolean hasConsumed(final long position)
     {
         return frames.hasConsumed(position);

@@ -72,6 +72,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private ShardDuties duties = ShardDuties.NONE;
     private boolean hasCaughtUp;
     private boolean isOwner;
+    private boolean hasWaitingClients;
     private boolean isWaitingForCheckpoint;
     private int appliedBytes;
     private int flushedBytes;
@@ -195,7 +196,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             server.announceStatus();
         }
 
-        final boolean hasWaitingClients = server.respond(nowNs);
+        hasWaitingClients = server.respond(nowNs);
         storeMaintenance.doWork(isOwner);
         if (nowNs - periodicTasksNs >= PERIODIC_TASKS_NS)
         {
@@ -219,6 +220,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
 
         return Math.min(null == reader ? Long.MAX_VALUE : reader.maxSleepNs(),
             useShortSleep ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
+    }
+
+    /** Accepts the requests that have arrived, and returns whether any client needs a duty cycle. */
+    boolean pollClients(final long timeNs)
+    {
+        return host.pollRequests(server, timeNs) > 0 || hasWaitingClients;
     }
 
     /** Runs instead of {@link #doWork} for a replica that has failed, and only tells clients about the problem. */

@@ -42,6 +42,8 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private static final LivenessLocks SHARED_LOCKS = new LivenessLocks(SharedAccess::grant);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long UNCONFIRMED_NS_MAX = TimeUnit.SECONDS.toNanos(2);
+    /** While its thread works for other replicas, one without requests or new commits runs its duty cycle at this interval. */
+    private static final long IDLE_CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(4);
     /** A replica without a file polls. Its pauses last at most this fraction of the time since the last request. */
     private static final int IDLE_TIME_DIVISOR = 8;
     private static final long PAUSE_NS_MIN = TimeUnit.MICROSECONDS.toNanos(50);
@@ -62,10 +64,12 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private LivenessLocks.LockedFile registrationLock;
     private InboundStream localRequests;
     private InboundStream remoteRequests;
-    private NodeFollower reader;
+    private AgentReader reader;
     private long periodicTasksNs = System.nanoTime();
     private long confirmedNs = periodicTasksNs;
     private long requestNs = periodicTasksNs;
+    private long cycleNs;
+    private long sleepNs = ReplicaCycle.BUSY;
     private boolean isUnconfirmedLogged;
 
     /**
@@ -164,7 +168,16 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private long doWork() throws IOException
     {
         final long nowNs = System.nanoTime();
-        final long sleepNs = cycle.doWork(nowNs, System.currentTimeMillis());
+        final boolean maySkip = sleepNs > IDLE_CYCLE_NS && nowNs - cycleNs < IDLE_CYCLE_NS;
+        if (maySkip && !cycle.pollClients(nowNs) && null != reader && reader.hasConsumedOwnerCommits())
+        {
+            return sleepNs - (nowNs - cycleNs);
+        }
+
+        final boolean hasRequests = nowNs == requestNs;
+        cycleNs = nowNs;
+        sleepNs = cycle.doWork(nowNs, System.currentTimeMillis());
+        sleepNs = hasRequests ? ReplicaCycle.BUSY : sleepNs;
         if (nowNs - periodicTasksNs >= 0)
         {
             periodicTasksNs = nowNs + ReplicaCycle.PERIODIC_TASKS_NS;
