@@ -26,7 +26,7 @@ public final class CommittedFrames
     /** The number of entries read per requested frame, since some entries are control entries or belong to other markets. */
     private static final int ENTRIES_PER_FRAME = 4;
     private static final int ENTRIES_MAX = 1 << 16;
-    /** The maximum number of bytes read at once, which bounds the memory for buffered entries. */
+    /** By default, the maximum number of bytes read at once, which bounds the memory for buffered entries. */
     private static final int BYTES_MAX = 8 << 20;
     private static final int HLC_COUNTER_BITS = 16;
 
@@ -38,6 +38,7 @@ public final class CommittedFrames
     private final CommittedFrame frame = new CommittedFrame();
     private final EntryHandler onEntry = new Dispatcher();
     private final boolean isWholeEntries;
+    private int bytesMax = BYTES_MAX;
     private FollowedLog log;
     private boolean hasSampledWatermarks;
     /** Whether committed frames may still be buffered because of the poll's limit or back pressure. */
@@ -123,6 +124,12 @@ public final class CommittedFrames
         return count;
     }
 
+    /** Makes a poll stop reading the log after this many bytes, of any market. */
+    void limitReads(final int bytes)
+    {
+        bytesMax = bytes;
+    }
+
     /** Returns whether the last poll may have left committed frames undelivered because of its limit or back pressure. */
     boolean hasMore()
     {
@@ -170,7 +177,7 @@ public final class CommittedFrames
             int left = limit;
             int count = 1;
             // Without the byte check, the log would fall back to its files.
-            while (count > 0 && left > 0 && readBytes < BYTES_MAX)
+            while (count > 0 && left > 0 && readBytes < bytesMax)
             {
                 count = log.poll(onEntry, left);
                 left -= count;
@@ -192,7 +199,7 @@ public final class CommittedFrames
         @Override
         public boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
         {
-            if (readBytes >= BYTES_MAX)
+            if (readBytes >= bytesMax)
             {
                 return false;
             }
@@ -211,7 +218,7 @@ public final class CommittedFrames
         @Override
         public boolean acceptsBatch()
         {
-            return readBytes < BYTES_MAX;
+            return readBytes < bytesMax;
         }
 
         @Override

@@ -24,6 +24,8 @@ final class LocalFrames implements FrameSource
     private static final long STATUS_INTERVAL_NS = 100_000_000L;
     private static final long HEARTBEAT_TIMEOUT_NS = 2_000_000_000L;
     private static final long BEHIND_PARK_NS = 200_000;
+    /** An agent's thread has other work too, which must not wait long while this reader catches up from the files. */
+    private static final int AGENT_READ_BYTES = 256 << 10;
     private static final String AHEAD = "is ahead of its node, and waits for the node to catch up";
     /** After receiving frames, a reader pauses this long for each other reader, so that frames accumulate into larger polls. */
     private static final long PAUSE_PER_READER_NS = 500_000;
@@ -71,6 +73,10 @@ final class LocalFrames implements FrameSource
         this.context = context;
         this.shared = shared;
         frames = new CommittedFrames(context.isWholeEntries);
+        if (null != context.sleeper)
+        {
+            frames.limitReads(AGENT_READ_BYTES);
+        }
         nodes = new LocalNodes(
             Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, context.markets,
             null == context.journal ? null : ReaderDirectory.journalIn(context.journal));

@@ -60,6 +60,27 @@ class CommittedFramesTest
     }
 
     @Test
+    void shouldStopReadingAtTheByteLimitAndContinueInTheNextPoll()
+    {
+        frames.limitReads(1_000);
+        for (int i = 0; i < 10; i++)
+        {
+            log.add(btc.frame("b".repeat(1_000)));
+        }
+
+        commit(btc);
+        poll(100);
+        assertTrue(log.nextSequence() <= 5, () -> "the next entry is " + log.nextSequence());
+
+        for (int i = 0; i < 10; i++)
+        {
+            poll(100);
+        }
+
+        assertEquals(10, read.size());
+    }
+
+    @Test
     void shouldLetEachMarketHaveItsTurnWhenLittleIsTakenAtOnce()
     {
         for (int i = 0; i < 3; i++)
