@@ -73,7 +73,7 @@ public final class KvCommand extends PartsBenchmark
     @QuickDefault("0s")
     @Option(names = "--settle", paramLabel = "TIME", defaultValue = "2m", converter = Duration.class,
         description = "After the warm-up, unrecorded rounds are repeated until the JIT compilers are idle, at most for this " +
-            "time. Does not apply to rate, failover, size, import, steady, move and routing. Default: ${DEFAULT-VALUE}.")
+            "time. Does not apply to rate, failover, size, import, steady and routing. Default: ${DEFAULT-VALUE}.")
     private Duration settle;
 
     @QuickDefault("300ms")

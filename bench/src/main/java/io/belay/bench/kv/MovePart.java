@@ -46,7 +46,8 @@ record MovePart(AlternatingRunner turns, int keys, int movedKeys, long beforeNs)
     @Override
     public double seconds(final int rounds)
     {
-        return rounds * (START_SECONDS + (turns.warmupNs() + beforeNs) / 1e9 + movedKeys / KEYS_PER_SECOND);
+        return rounds * (START_SECONDS + (turns.warmupNs() + turns.settleNs() / 3 + beforeNs) / 1e9 +
+            movedKeys / KEYS_PER_SECOND);
     }
 
     @Override
@@ -67,7 +68,7 @@ record MovePart(AlternatingRunner turns, int keys, int movedKeys, long beforeNs)
     private void measureMove(final KvFixture site, final PartRecorder notes, final int round)
         throws RunException, IOException, InterruptedException
     {
-        final long loadNs = turns.warmupNs() + beforeNs + (long)(movedKeys / KEYS_PER_SECOND * 1e9);
+        final long loadNs = turns.warmupNs() + turns.settleNs() / 2 + beforeNs + (long)(movedKeys / KEYS_PER_SECOND * 1e9);
         final Layout layout =
             new Layout(KvFixture.STORE, 2, ShardedStores.versionsIn(loadNs) + keys + movedKeys, Placement.ONE_PAIR);
         notes.found().describe(NAME, ShardedStores.start(site, List.of(layout)), turns.warmUp());
@@ -79,8 +80,13 @@ record MovePart(AlternatingRunner turns, int keys, int movedKeys, long beforeNs)
             try (LongestCall writer = new LongestCall(inRange::put))
             {
                 elsewhere.warmAndFill(turns);
-                writer.takeMs();
                 final AlternatingRunner.Loaded puts = elsewhere.puts();
+                turns.settle(notes, () ->
+                {
+                    rateUntil(puts, () -> true);
+                    return turns.durationNs();
+                });
+                writer.takeMs();
                 final long beforeStartNs = System.nanoTime();
                 final double before = rateUntil(puts, () -> System.nanoTime() - beforeStartNs > beforeNs);
                 notes.figure(KvGoals.MOVE_RATE_BEFORE, round, before, "/s", "before: puts elsewhere, 64 in flight");
