@@ -416,6 +416,7 @@
   <sbe:message name="KvShardInfo" id="41150" description="Precedes each KvStatus of a store that is sharded or has several markets">
     <field name="sharded" id="1" type="BooleanType" description="Whether the shard has taken part in a transfer, or has partition rules"/>
     <field name="absent" id="2" type="BooleanType" description="Whether the node is known to have no frame of this shard"/>
+    <field name="changing" id="3" type="BooleanType" description="Whether this shard has the shard map, and a change is pending in it"/>
     <data name="markets" id="30" type="textEncoding" description="The markets of the store in the replica's configuration, separated by commas"/>
   </sbe:message>
   <!-- 0xA0BF -->

@@ -149,7 +149,7 @@ final class KvSamples
             .ticket(samples.nextLong()).timestamp(samples.nextLong()).ageMs(samples.nextLong()).code(ResultCode.LOCKED)
             .read(BooleanType.T).putKey(SampleMessages.bytes(5), 0, 5).primary("stock-2").limit());
         samples.add("kv/KvShardInfo", (buffer) -> new KvShardInfoEncoder().wrapAndApplyHeader(buffer, 0, header)
-            .sharded(BooleanType.T).absent(BooleanType.F).markets("stock,stock-2").limit());
+            .sharded(BooleanType.T).absent(BooleanType.F).changing(BooleanType.T).markets("stock,stock-2").limit());
         samples.add("kv/KvAddressedCommand", this::addressedCommand);
     }
 

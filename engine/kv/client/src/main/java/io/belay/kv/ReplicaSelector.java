@@ -308,6 +308,12 @@ final class ReplicaSelector implements AutoCloseable
         return isSharded;
     }
 
+    /** Returns whether the selected replica has reported that a change of the shards is pending. */
+    boolean isChanging()
+    {
+        return null != selected && selected.shardInfo().isChanging();
+    }
+
     /** Takes over the nodes that the replicas of another shard have reported. */
     void inheritNodes(final ReplicaSelector other)
     {

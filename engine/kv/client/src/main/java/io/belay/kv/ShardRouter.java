@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 final class ShardRouter
 {
-    /** While a shard that is needed has no owner, the map is fetched at this interval, because its ranges may have moved. */
+    /** The map is fetched at this interval while a range is moving, and while a shard that is needed has no owner. */
     private static final long MAP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     final ShardConnection first;
@@ -172,7 +172,8 @@ final class ShardRouter
     void doWork(final long nowNs)
     {
         isSharded |= first.replicas.isSharded();
-        if (!isSharded)
+        final boolean isChanging = first.replicas.isChanging();
+        if (!isSharded && !isChanging && null == map && null == mapRequest)
         {
             return;
         }
@@ -190,11 +191,40 @@ final class ShardRouter
             final ShardMap received = ShardMap.decode(mapRequest.record(), first.market());
             onMap(null == received ? ShardMap.original(first.market()) : received);
             mapRequest = null;
+            if (map.copiedKeys() > 0 && !map.pendingMoves().isEmpty())
+            {
+                prepareFor(map.pendingMoves().get(0), nowNs);
+            }
         }
-        else if (null == mapRequest && (null == map || (isShardMissing && nowNs - mapRequestedNs >= MAP_INTERVAL_NS)))
+        else if (null == mapRequest &&
+            (null == map || (((isSharded && isShardMissing) || isChanging) && nowNs - mapRequestedNs >= MAP_INTERVAL_NS)))
         {
             mapRequestedNs = nowNs;
             mapRequest = new Inspection(first, ReadSubject.MAP, ReadMode.APPLIED);
+        }
+    }
+
+    /** Connects to the destination of a move while its keys are being copied, so that writes do not wait for that at its end. */
+    private void prepareFor(final RangeMove move, final long nowNs)
+    {
+        final ShardConnection source = shard(nameOf(move.source()));
+        final ShardConnection destination = shard(nameOf(move.destination()));
+        if (!source.hasOwner())
+        {
+            return; // The client does not use the shard, or cannot reach it.
+        }
+
+        if (null == source.ranges.table())
+        {
+            source.ranges.refresh(null);
+        }
+        else if (destination.hasOwner())
+        {
+            destination.log.open();
+        }
+        else
+        {
+            destination.replicas.probeIfDue(nowNs);
         }
     }
 

@@ -49,12 +49,13 @@ final class StoreReplicaConnection implements AutoCloseable
     /**
      * What a replica reports about the store's shards.
      *
-     * @param isAbsent whether the replica's node does not store the shard.
-     * @param markets  the markets of the store in the replica's configuration; empty if there is only one.
+     * @param isAbsent   whether the replica's node does not store the shard.
+     * @param isChanging whether a change of the shards is pending. Only the first shard reports that.
+     * @param markets    the markets of the store in the replica's configuration; empty if there is only one.
      */
-    record ShardInfo(boolean isSharded, boolean isAbsent, List<String> markets)
+    record ShardInfo(boolean isSharded, boolean isAbsent, boolean isChanging, List<String> markets)
     {
-        static final ShardInfo NONE = new ShardInfo(false, false, List.of());
+        static final ShardInfo NONE = new ShardInfo(false, false, false, List.of());
     }
 
     /** @param responseEndpoint the client's endpoint for responses; empty for IPC. */
@@ -100,8 +101,8 @@ final class StoreReplicaConnection implements AutoCloseable
 
     void onShardInfo(final KvShardInfoDecoder received)
     {
-        nextShardInfo = new ShardInfo(
-            BooleanType.T == received.sharded(), BooleanType.T == received.absent(), List.of(received.markets().split(",", -1)));
+        nextShardInfo = new ShardInfo(BooleanType.T == received.sharded(), BooleanType.T == received.absent(),
+            BooleanType.T == received.changing(), List.of(received.markets().split(",", -1)));
     }
 
     ShardInfo shardInfo()

@@ -3,6 +3,7 @@ package io.belay.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.kv.wire.RangeTable;
 import io.belay.kv.wire.ShardLog;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
@@ -11,12 +12,15 @@ import io.belay.sbe.kv.KvHelloDecoder;
 import io.belay.sbe.kv.KvPageEncoder;
 import io.belay.sbe.kv.KvReadDecoder;
 import io.belay.sbe.kv.KvReplicaInfoEncoder;
+import io.belay.sbe.kv.KvShardInfoEncoder;
+import io.belay.sbe.kv.KvShardRequestDecoder;
 import io.belay.sbe.kv.KvStateEncoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import io.belay.sbe.kv.KvWatchDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
@@ -24,9 +28,12 @@ import io.belay.transport.SourceListener;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** A {@link ClientCycle} with two replicas that answer hellos and record reads, and a log that commits nothing. */
@@ -39,8 +46,12 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
     final Replica alpha = new Replica("alpha", true);
     final Replica beta = new Replica("beta", false);
     final List<Answer> answers = new ArrayList<>();
-    final ClientCycle cycle = new ClientCycle((shard) -> new ReplicaSelector("store 'stock'", null, List.of(), this, 7),
-        (replicas) -> this, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS), (answer) -> answers.add(answer.copy()));
+    /** The shards other than the first to whose replicas the client has tried to connect. None of them responds. */
+    final Set<String> dialledShards = new TreeSet<>();
+    /** The shard map that the replicas report, or null for a store with one market. */
+    ShardMap map;
+    final ClientCycle cycle = new ClientCycle(this::selectorOf, (replicas) -> this, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS),
+        (answer) -> answers.add(answer.copy()));
     final PageReader pageReader = new PageReader(cycle.first.readRequests, () -> { });
     private long nowNs;
     private long lastSequence;
@@ -85,6 +96,10 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
             {
                 sendStatus();
             }
+            else if (KvShardRequestDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
+            {
+                sendRecord(new KvShardRequestDecoder().wrapAndApplyHeader(message, offset, headerDecoder));
+            }
             else if (KvWatchDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
             {
                 final KvWatchDecoder watch = new KvWatchDecoder().wrapAndApplyHeader(message, offset, headerDecoder);
@@ -102,12 +117,30 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
             return true;
         }
 
+        private void sendRecord(final KvShardRequestDecoder envelope)
+        {
+            final byte[] bytes = ReadSubject.MAP == envelope.subject() ? map.encode() : RangeTable.ORIGINAL.encode();
+            final UnsafeBuffer read = new UnsafeBuffer(0, 0);
+            envelope.wrapRequest(read);
+            final long ticket = new KvReadDecoder().wrapAndApplyHeader(read, 0, new MessageHeaderDecoder()).ticket();
+            final KvPageEncoder page = page(new Request(ticket, ReadMode.APPLIED, 0, 0, ""), KvCode.DONE);
+            page.itemsCount(1).next().timestamp(CLOCK).expiry(Long.MAX_VALUE).valueLength(bytes.length).partLength(bytes.length)
+                .keyLength(0);
+            send(page.putBytes(bytes, 0, bytes.length).putResume(bytes, 0, 0).limit());
+        }
+
         private void sendStatus()
         {
             if (!isOld)
             {
                 send(new KvReplicaInfoEncoder().wrapAndApplyHeader(buffer, 0, header).instance(instance).now(CLOCK)
                     .format((short)format).newestFormat((short)StoreFormat.NEWEST).limit());
+            }
+
+            if (null != map)
+            {
+                send(new KvShardInfoEncoder().wrapAndApplyHeader(buffer, 0, header).sharded(BooleanType.F).absent(BooleanType.F)
+                    .changing(map.isChanging() ? BooleanType.T : BooleanType.F).markets("stock,spare").limit());
             }
 
             final KvStateEncoder state =
@@ -150,6 +183,37 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
         {
             return requests.stream().map(Request::key).toList();
         }
+    }
+
+    private ReplicaSelector selectorOf(final String shard)
+    {
+        return new ReplicaSelector("store 'stock'", null, List.of(), shard.isEmpty() ? this : new ReplicaSelector.Dialer()
+        {
+            @Override
+            public List<String> localNodes()
+            {
+                return List.of("alpha");
+            }
+
+            @Override
+            public boolean isRemote()
+            {
+                return false;
+            }
+
+            @Override
+            public StoreReplicaConnection dial(final String node, final boolean isLocal)
+            {
+                dialledShards.add(shard);
+                return null;
+            }
+
+            @Override
+            public String describeSearch()
+            {
+                return "";
+            }
+        }, 7);
     }
 
     /** Asks both replicas for their status, and returns the node of the selected one, or null. */

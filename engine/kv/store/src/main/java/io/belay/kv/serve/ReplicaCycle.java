@@ -69,6 +69,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private boolean hasNoData;
     private boolean isAbsent;
     private boolean isShardingAnnounced;
+    private boolean isOperationAnnounced;
     private ShardDuties duties = ShardDuties.NONE;
     private boolean hasCaughtUp;
     private boolean isOwner;
@@ -189,8 +190,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
         flush();
-        if (announcedFormat != store.state().format() || isShardingAnnounced != store.routing().isSharded())
+        if (announcedFormat != store.state().format() || isShardingAnnounced != store.routing().isSharded() ||
+            isOperationAnnounced != store.routing().hasOperation())
         {
+            isOperationAnnounced = store.routing().hasOperation();
             isShardingAnnounced = store.routing().isSharded();
             announcedFormat = store.state().format();
             server.announceStatus();
@@ -526,7 +529,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     public boolean describe(final KvShardInfoEncoder info)
     {
         info.sharded(store.routing().isSharded() ? BooleanType.T : BooleanType.F).absent(isAbsent ? BooleanType.T : BooleanType.F)
-            .markets(String.join(",", config.markets()));
+            .changing(store.routing().hasOperation() ? BooleanType.T : BooleanType.F).markets(String.join(",", config.markets()));
 
         return store.routing().isSharded() || config.markets().size() > 1;
     }

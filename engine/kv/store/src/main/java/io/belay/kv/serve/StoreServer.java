@@ -226,7 +226,7 @@ public final class StoreServer implements AutoCloseable
         }
     }
 
-    /** Sends every client a status, so that busy clients learn of a new format, or of sharding, too. */
+    /** Sends every client a status, so that busy clients too learn of a new format, of sharding, or of a pending move. */
     void announceStatus()
     {
         for (int i = 0; i < sessions.size(); i++)

@@ -80,6 +80,20 @@ class ShardStatusTest
     }
 
     @Test
+    void shouldAnnounceWhenAChangeOfTheShardsBeginsAndEnds()
+    {
+        final TestReplica first = new TestReplica(new MemoryStore(),
+            new StoreConfig("stock", "stock", 1 << 20, 1, 1, StoreFormat.NEWEST, List.of("stock", "spare")));
+        first.run(100);
+        final TestClient busy = first.connectRouting();
+
+        first.apply(TestShardFrames.map(1, true, ""));
+        assertTrue(busy.isChanging);
+        first.apply(TestShardFrames.map(2, false, ""));
+        assertFalse(busy.isChanging);
+    }
+
+    @Test
     void shouldListAllLocksAndDecisionsPageByPage()
     {
         final String key = "k".repeat(400);
@@ -217,8 +231,10 @@ class ShardStatusTest
 
         spare.readerFailure = TestFrames.failure(ReaderException.Code.RETIRED, "the first frame is deleted");
         spare.passMs(500);
-        spare.doWork();
+        assertFalse(other.refresh().isAbsent);
+        assertEquals("is waiting for its node: the first frame is deleted", other.trouble);
 
-        assertEquals(List.of(false, false, true), results);
+        // The deleted frames may all be of other markets, so only a snapshot shows that the shard is in use.
+        assertEquals(List.of(false, false, false), results);
     }
 }

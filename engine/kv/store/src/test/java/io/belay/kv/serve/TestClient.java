@@ -49,6 +49,7 @@ final class TestClient implements OutboundStream
     /** The fields of the last KvShardInfo. */
     boolean isSharded;
     boolean isAbsent;
+    boolean isChanging;
     boolean isConnected = true;
     /** False for a client that does not read, so that its stream is full. */
     boolean isReading = true;
@@ -211,6 +212,7 @@ final class TestClient implements OutboundStream
             final KvShardInfoDecoder info = new KvShardInfoDecoder().wrapAndApplyHeader(buffer, offset, header);
             isSharded = BooleanType.T == info.sharded();
             isAbsent = BooleanType.T == info.absent();
+            isChanging = BooleanType.T == info.changing();
         }
         else if (KvStatisticsDecoder.TEMPLATE_ID == header.templateId())
         {
