@@ -133,13 +133,13 @@ final class RangeTransfer
         return connection.withLock(() -> ShardQueries.currentTimestamp(connection, range, false));
     }
 
-    /** Leaves half of the time to clients while the bulk of the keys is copied. */
+    /** Leaves two thirds of the time to clients while the bulk of the keys is copied. */
     private void onFlushed(final long durationNs)
     {
         reportProgress();
         if (isCopyingSnapshot)
         {
-            connection.sleep(Math.min(durationNs, LockResolver.LOCK_AGE_NS / 10));
+            connection.sleep(Math.min(2 * durationNs, LockResolver.LOCK_AGE_NS / 10));
         }
     }
 
