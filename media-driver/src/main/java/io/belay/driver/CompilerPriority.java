@@ -18,14 +18,14 @@ import com.sun.management.HotSpotDiagnosticMXBean;
  */
 public enum CompilerPriority
 {
-    /** {@code belay node} and {@code belay driver} choose by profile and privileges. Elsewhere equal to {@link #NORMAL}. */
+    /** Belay's node, driver and store processes choose by profile and privileges. Elsewhere equal to {@link #NORMAL}. */
     AUTO,
     /** C2 runs under Linux's {@code SCHED_IDLE} policy, that is, only on an otherwise idle CPU, until the JVM exits. */
     IDLE,
     /** The priority is left unchanged. */
     NORMAL;
 
-    /** The key of the setting for nodes and drivers. */
+    /** The key of the setting for nodes, drivers and store processes. */
     public static final String KEY = "belay.compiler.priority";
     /** The prefix of the warning that {@link #IDLE} could not be applied. */
     public static final String NOT_APPLIED = "cannot run the JIT compiler at idle priority";

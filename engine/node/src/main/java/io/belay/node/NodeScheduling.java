@@ -108,7 +108,7 @@ public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity>
         return pinned;
     }
 
-    /** Returns the profile's default priority, which only {@code belay node} applies; NORMAL if a priority is configured. */
+    /** Returns the profile's default priority, which an embedded node does not apply; NORMAL if a priority is configured. */
     public CompilerPriority standaloneCompiler(final DriverProfile profile, final NodeConfig.Idle idle)
     {
         return CompilerPriority.AUTO != compiler ? CompilerPriority.NORMAL :
