@@ -670,6 +670,33 @@ class KvStoreTest
 
     /** A sleep lasts 20 ms once nothing has come for a while. */
     @Test
+    void shouldReportTheTimestampsOfViewsAndTransactions()
+    {
+        final long written = store.put("clock/a", "1");
+        assertTrue(store.applied().timestamp() >= written);
+        assertTrue(kv.connect(kv.context(STORE).copy(BETA)).current().timestamp() >= written);
+
+        final List<Long> starts = new ArrayList<>();
+        final long committed = store.transaction((transaction) ->
+        {
+            starts.add(transaction.timestamp());
+            transaction.put("clock/a", "2");
+        });
+
+        assertTrue(written <= starts.get(0) && starts.get(0) < committed, starts::toString);
+    }
+
+    @Test
+    void shouldReportTheTxidOfAWriteButNotOfARejection()
+    {
+        final long before = store.status().get(ALPHA).txid();
+        final Answer answer = store.commit(new Batch().put("txid/a", "1"));
+
+        assertTrue(before < answer.txid() && answer.txid() <= store.status().get(ALPHA).txid(), () -> "txid " + answer.txid());
+        assertEquals(0, store.commit(new Batch().expect(bytes("txid/a"), 0).put("txid/a", "2")).txid());
+    }
+
+    @Test
     void shouldWakeAReaderLikeTheStoresForItsMarketAloneThoughOthersRead()
     {
         final BelayStore small = kv.connect(SMALL);

@@ -177,6 +177,8 @@ class ShardFaultsTest
         impatient.close();
 
         awaitFailure(Result.LOCKED, "key 'n' in shard 'second'", () -> reader.get("n"));
+        final StoreLock met = assertThrows(StoreException.class, () -> reader.get("n")).lock();
+        assertEquals("n second third", new String(met.key(), UTF_8) + " " + met.shard() + " " + met.primary());
         final StoreLock lock = store.shards().locks("second").get(0);
         assertEquals("n third", new String(lock.key(), UTF_8) + " " + lock.primary());
         assertTrue(lock.ageMs() > 0);

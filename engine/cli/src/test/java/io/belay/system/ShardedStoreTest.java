@@ -4,9 +4,11 @@ import static io.belay.system.KvSite.STORE;
 import static io.belay.system.KvSite.TIMEOUT_NS;
 import static io.belay.system.KvSite.assertFails;
 import static io.belay.system.KvSite.bytes;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.journal.SnapshotFiles;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -18,6 +20,8 @@ import io.belay.kv.ShardPlanner;
 import io.belay.kv.Watch;
 import io.belay.node.Cluster;
 import io.belay.transport.Await;
+import io.belay.wire.MarketId;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -117,6 +122,58 @@ class ShardedStoreTest
         store.commit(new Batch().put("orders/BTC/1", "1").put("z", "2"));
         assertEquals("second", store.ownerOf(bytes("orders/BTC/1")).shard());
         assertEquals(List.of("orders/BTC/1=1", "z=2"), text(store.scan(Range.all())));
+    }
+
+    @Test
+    void shouldExpireDeleteAndCompactInEveryShard()
+    {
+        change((planner) -> planner.split(bytes("k/m"), "second"));
+        final List<String> keys = List.of("k/a", "k/x");
+        store.put("k/a", "1");
+        final long written = store.put("k/x", "1");
+        assertEquals(written,
+            kv.connect(STORE).current().newestTimestampAmong(List.of(bytes("k/x"), bytes("k/a"), bytes("none"))));
+        assertTrue(store.expire(bytes("k/x"), Duration.ofHours(1)));
+        assertTrue(store.get("k/x").expiry() < Long.MAX_VALUE);
+
+        assertEquals(2, store.deletePrefix(bytes("k/"), null));
+
+        final long deleted = store.current().newestTimestamp(bytes("k/a"));
+        assertEquals(deleted, store.current().newestTimestamp(bytes("k/x")));
+        assertTrue(keys.stream().allMatch(store.at(deleted - 1)::exists));
+        assertTrue(keys.stream().noneMatch(store::exists));
+        Await.until("both shards are compacted", () -> store.compact(Long.MAX_VALUE).timestamp() > written);
+        keys.forEach((key) -> assertFails(Result.COMPACTED, "is compacted", () -> store.at(written).get(key)));
+    }
+
+    @Test
+    void shouldRestoreALaterShardFromItsSnapshotAndEndAllThreadsWithTheProcess() throws InterruptedException
+    {
+        kv.cluster.with("belay.kv." + STORE + ".snapshot.interval", "1s");
+        kv.stopServing(Cluster.ALPHA);
+        kv.serve(Cluster.ALPHA);
+        store.put("x", "1");
+        change((planner) -> planner.split(bytes("m"), "second"));
+        final long txid = store.commit(new Batch().put("y", "2")).txid();
+        final SnapshotFiles snapshots = new SnapshotFiles(kv.cluster.directoryOf(Cluster.BETA).resolve(SnapshotFiles.FOLDER));
+        Await.until("the standby has a snapshot of the shard", () -> Stream.ofNullable(
+            assertDoesNotThrow(() -> snapshots.newest(MarketId.of("second")))).anyMatch((newest) -> newest.txid() >= txid));
+        kv.stopServing(Cluster.BETA);
+        IoUtil.delete(kv.folderOf(Cluster.BETA, STORE).getParent().toFile(), false);
+
+        final ThreadGroup group = new ThreadGroup("store process");
+        final Thread starter = new Thread(group, () -> kv.serve(Cluster.BETA));
+        starter.start();
+        starter.join();
+        kv.awaitSaid("beta: store limits, shard second: restored the snapshot");
+        assertEquals(List.of("x=1", "y=2"), text(kv.connect(kv.context(STORE).copy(Cluster.BETA)).scan(Range.all())));
+
+        final Supplier<List<String>> threads = () -> Thread.getAllStackTraces().keySet().stream()
+            .filter((thread) -> group.equals(thread.getThreadGroup())).map(Thread::getName)
+            .filter((name) -> name.startsWith("belay-kv")).toList();
+        assertTrue(threads.get().containsAll(List.of("belay-kv lock resolver", "belay-kv limits")), threads.get()::toString);
+        kv.stopServing(Cluster.BETA);
+        Await.until("the threads have ended", () -> threads.get().isEmpty(), threads::get);
     }
 
     @Test

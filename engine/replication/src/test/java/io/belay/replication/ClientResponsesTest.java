@@ -3,11 +3,18 @@ package io.belay.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.sbe.client.BooleanType;
+import io.belay.sbe.client.MessageHeaderDecoder;
+import io.belay.sbe.client.MessageHeaderEncoder;
+import io.belay.sbe.client.OpenSessionEncoder;
+import io.belay.sbe.client.RefusalCode;
+import io.belay.sbe.client.SessionOpenedDecoder;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
-
-import io.belay.wire.MarketId;
-import org.junit.jupiter.api.Test;
 
 /** What a client hears when its own stream has no room for a while. */
 class ClientResponsesTest
@@ -75,6 +82,26 @@ class ClientResponsesTest
         final long sequence = both.append(soloId, new byte[]{1});
         both.run(10);
         assertEquals(List.of(sequence + " DURABLE"), both.outcomes);
+    }
+
+    @Test
+    void shouldRefuseASessionOfANewerVersion()
+    {
+        final Pipe stream = new Pipe();
+        final Pipe.Receiver receiver = stream.listen(null);
+        cluster.clientStreams = (streamId) -> stream;
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+        final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        final OpenSessionEncoder open = new OpenSessionEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .correlationId(9).clientId(0).responseStreamId(2).newClient(BooleanType.T).name("newer");
+        header.version(OpenSessionEncoder.SCHEMA_VERSION + 1);
+
+        cluster.appends.offer(buffer, 0, open.limit());
+        cluster.run(20);
+
+        assertEquals(RefusalCode.UNSUPPORTED_VERSION, new SessionOpenedDecoder()
+            .wrapAndApplyHeader(new UnsafeBuffer(receiver.takeAll().get(0)), 0, new MessageHeaderDecoder()).code());
+        assertEquals(1, cluster.owner.sessionCount());
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class Answer
     private byte[] key = NO_KEY;
     private byte[] command;
     private int w;
+    private long txid;
     private long[] sums = NO_SUMS;
     private int sumCount;
     private Item item;
@@ -49,6 +50,7 @@ public final class Answer
         key = NO_KEY;
         command = null;
         w = 0;
+        txid = 0;
         sumCount = 0;
         item = null;
         lock = null;
@@ -61,7 +63,7 @@ public final class Answer
     Answer set(final Answer other)
     {
         reset(other.ticket, other.result, other.timestamp, other.count).key(other.key).command(other.command).w(other.w)
-            .item(other.item).lock(other.lock);
+            .txid(other.txid).item(other.item).lock(other.lock);
         shard = other.shard;
         isRedirected = other.isRedirected;
         for (int i = 0; i < other.sumCount; i++)
@@ -87,6 +89,12 @@ public final class Answer
     Answer w(final int nodes)
     {
         w = nodes;
+        return this;
+    }
+
+    Answer txid(final long acknowledged)
+    {
+        txid = acknowledged;
         return this;
     }
 
@@ -196,6 +204,18 @@ public final class Answer
     public int w()
     {
         return w;
+    }
+
+    /**
+     * Returns the txid of the last frame that has carried the command. A replica whose {@link CopyStatus#txid} has reached it has
+     * applied the command. In a sharded store it belongs to the market of the shard with the command's lowest key.
+     *
+     * @return the txid; 0 unless the command is {@link Result#DONE}, and if the owner has failed before it acknowledged the
+     *         frame.
+     */
+    public long txid()
+    {
+        return txid;
     }
 
     /**

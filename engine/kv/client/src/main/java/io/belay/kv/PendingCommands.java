@@ -638,7 +638,7 @@ final class PendingCommands implements ShardLog.Listener
 
         if (slot.answer.isDone())
         {
-            slot.answer.w(slot.txid > 0 ? slot.w : 1);
+            slot.answer.w(slot.txid > 0 ? slot.w : 1).txid(Math.max(0, slot.txid));
         }
         else if ((Result.UNKNOWN == slot.answer.result() && 0 != slot.start) || (slot.answer.isRedirected && slot.isOrdered))
         {

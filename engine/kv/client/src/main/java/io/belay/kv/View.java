@@ -283,6 +283,18 @@ public final class View extends Reads
     }
 
     /**
+     * Returns when any of several keys was last written, up to this view's timestamp. Each key takes one round trip.
+     *
+     * @param keys the keys, which may be in different shards.
+     * @return the highest {@link #newestTimestamp} of the keys, or 0 if there are none.
+     * @throws StoreException if a read fails.
+     */
+    public long newestTimestampAmong(final List<byte[]> keys)
+    {
+        return keys.stream().mapToLong(this::newestTimestamp).max().orElse(0);
+    }
+
+    /**
      * Streams the retained writes of a key to a handler, from the newest one up to this view's timestamp back to the oldest one
      * that compaction has left. A value whose TTL has ended appears only as its put, with the expiry. Each write takes one round
      * trip to the replica.
