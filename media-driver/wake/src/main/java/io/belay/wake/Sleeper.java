@@ -69,6 +69,8 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
      */
     private final List<Route> unsignalledRoutes;
     private final boolean isSecondary;
+    /** The sleeper whose idle methods the thread calls. */
+    private final Sleeper idler;
     private final Predicate<Route> hasWriter;
     private Route[] written = new Route[8];
     private int writtenCount;
@@ -170,6 +172,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
         final Sleeper primary)
     {
         isSecondary = null != primary;
+        idler = isSecondary ? primary : this;
         unsignalledRoutes = isSecondary ? primary.unsignalledRoutes : new CopyOnWriteArrayList<>();
         this.notifiesImmediately = notifiesImmediately;
         this.sleepMsMin = sleepMsMin;
@@ -453,7 +456,7 @@ public final class Sleeper implements IdleStrategy, AutoCloseable
     /** Shortens the next sleep, because an event without a wake-up signal is expected soon. */
     public void expects()
     {
-        isExpecting = true;
+        idler.isExpecting = true;
     }
 
     /**

@@ -218,13 +218,13 @@ final class ShardRouter
         {
             source.ranges.refresh(null);
         }
-        else if (destination.hasOwner())
-        {
-            destination.log.open();
-        }
-        else
+        else if (!destination.hasOwner())
         {
             destination.replicas.probeIfDue(nowNs);
+        }
+        else if (source.hasLogOpened() && destination.log.lastError().isEmpty())
+        {
+            destination.log.open(); // This blocks, so readers do not try it, and writers only once.
         }
     }
 

@@ -47,7 +47,11 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private static final int BYTES_PER_FLUSH = 8 << 10;
     private static final int PUTS_PER_YIELD = 4;
     private static final long CHECKPOINT_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** A replica that has waited this long for a checkpoint is not ready, so that its clients use another one. */
+    private static final long CHECKPOINT_WAIT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Opening a reader lists the journal's files, so it is tried less often after a failure that will not pass by itself. */
+    private static final long LASTING_FAILURE_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
     /** A standby node does not wake its replica, so the replica sleeps only this long while frames arrive or a client waits. */
     private static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long after the last frame the short sleeps continue. */
@@ -87,6 +91,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private long readerNs;
     private long framesNs;
     private long atHeadNs;
+    private long unblockedNs;
 
     /**
      * Identifies a replica.
@@ -169,6 +174,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         announcedFormat = store.state().format();
         committedFormat = announcedFormat;
         atHeadNs = startNs;
+        unblockedNs = startNs;
         committedNs = startNs;
         periodicTasksNs = startNs - PERIODIC_TASKS_NS;
         readerNs = startNs - READER_RETRY_NS;
@@ -189,6 +195,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         heat.beginCycle(hasCaughtUp && hasNode(), nowMs);
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
+        unblockedNs = isWaitingForCheckpoint ? unblockedNs : nowNs;
         flush();
         if (announcedFormat != store.state().format() || isShardingAnnounced != store.routing().isSharded() ||
             isOperationAnnounced != store.routing().hasOperation())
@@ -358,6 +365,8 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         catch (final ReaderException | UnusableLogException ex)
         {
             closeReader();
+            final boolean isRetired = ex instanceof ReaderException failure && ReaderException.Code.RETIRED == failure.code();
+            readerNs += isRetired ? LASTING_FAILURE_DELAY_NS : 0;
             readerProblem = host.onUnreadable(ex, store.state().txid());
 
             return 0;
@@ -365,6 +374,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         catch (final UnknownFormatException ex)
         {
             closeReader();
+            readerNs += LASTING_FAILURE_DELAY_NS;
             final String problem = "has stopped after txid " + store.state().txid() + ", because " + ex.getMessage();
             if (!problem.equals(readerProblem))
             {
@@ -459,7 +469,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     @Override
     public boolean isReady()
     {
-        return hasCaughtUp && store.state().txid() > 0;
+        return hasCaughtUp && store.state().txid() > 0 && !isStalled();
+    }
+
+    private boolean isStalled()
+    {
+        return isWaitingForCheckpoint && nowNs - unblockedNs >= CHECKPOINT_WAIT_NS_MAX;
     }
 
     @Override
@@ -559,6 +574,11 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         if (null != reader && reader.isUnconfirmed())
         {
             return "is waiting for its node to confirm txid " + store.state().txid() + ": check 'belay status'";
+        }
+
+        if (isStalled())
+        {
+            return "is waiting for its disk to store a checkpoint or a snapshot";
         }
 
         if (!storeMaintenance.lastError().isEmpty())

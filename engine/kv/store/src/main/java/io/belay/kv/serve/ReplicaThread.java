@@ -111,6 +111,12 @@ final class ReplicaThread implements AutoCloseable
         return newestSleeper;
     }
 
+    /** Returns whether the thread runs several replicas. Only a duty cycle may call this. */
+    boolean isShared()
+    {
+        return members.size() > 1;
+    }
+
     /** Runs a short task on this thread, waits for it, and returns its result or throws its exception. */
     <T> T call(final Supplier<T> task)
     {

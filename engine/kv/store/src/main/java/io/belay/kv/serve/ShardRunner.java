@@ -311,7 +311,7 @@ final class ShardRunner
             store = new VersionedStore(opened, MarketId.of(config.market()));
             opened.handOver();
         }
-        catch (final RuntimeException ex)
+        catch (final RuntimeException | Error ex)
         {
             opened.close();
             throw ex;

@@ -168,7 +168,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private long doWork() throws IOException
     {
         final long nowNs = System.nanoTime();
-        final boolean maySkip = sleepNs > IDLE_CYCLE_NS && nowNs - cycleNs < IDLE_CYCLE_NS;
+        final boolean maySkip = thread.isShared() && sleepNs > IDLE_CYCLE_NS && nowNs - cycleNs < IDLE_CYCLE_NS;
         if (maySkip && !cycle.pollClients(nowNs) && null != reader && reader.hasConsumedOwnerCommits())
         {
             return sleepNs - (nowNs - cycleNs);

@@ -65,22 +65,27 @@ class ReplicaCycleTest
     }
 
     @Test
-    void shouldReportLagInsteadOfBlockingWhileACommitWaitsForTheDisk()
+    void shouldSendClientsElsewhereInsteadOfBlockingWhileACommitWaitsForTheDisk()
     {
         replica.put("a", "1");
         final long txid = replica.state.txid();
         replica.hasTransactionSpace = false;
         replica.mayCommit = false;
         replica.append(TestCommand.putting("a", "2"));
-        replica.run(500);
+        replica.run(200);
+        assertTrue(client.refresh().isReplicaReady);
+        replica.run(300);
 
         assertEquals(txid, replica.state.txid());
+        assertTrouble("is waiting for its disk");
+        assertFalse(client.isReplicaReady);
         assertTrue(client.statistic(Statistic.LAG_MS) >= 500);
 
         replica.mayCommit = true;
         replica.settle();
         assertEquals(txid + 1, replica.state.txid());
         assertEquals(0, client.statistic(Statistic.LAG_MS));
+        assertTrue(client.isReplicaReady);
     }
 
     @Test
