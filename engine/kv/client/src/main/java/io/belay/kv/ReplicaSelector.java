@@ -288,7 +288,7 @@ final class ReplicaSelector implements AutoCloseable
             connections.stream().map(StoreReplicaConnection::status).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
-    /** Returns whether a status is expected from a replica that has not been given up. */
+    /** Returns whether a status is expected from a replica that has not timed out. */
     boolean isAwaitingStatus(final long timeNs)
     {
         for (int i = 0; i < connections.size(); i++)

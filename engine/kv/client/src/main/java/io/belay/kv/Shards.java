@@ -295,7 +295,7 @@ public final class Shards
     }
 
     /**
-     * Carries out a plan, and blocks until it has ended. The store's own processes do the work, so it goes on if this client
+     * Carries out a plan, and blocks until it has ended. The store's own processes do the work, so it continues if this client
      * exits. Reads and writes continue, except that the writes to a range pause briefly when it changes hands.
      *
      * @param plan     the plan.

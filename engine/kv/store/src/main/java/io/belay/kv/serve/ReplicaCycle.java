@@ -50,7 +50,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     /** A replica that has waited this long for a checkpoint is not ready, so that its clients use another one. */
     private static final long CHECKPOINT_WAIT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** Opening a reader lists the journal's files, so it is tried less often after a failure that will not pass by itself. */
+    /** Opening a reader lists the journal's files, so it is tried less often after a failure that is likely to last. */
     private static final long LASTING_FAILURE_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
     /** A standby node does not wake its replica, so the replica sleeps only this long while frames arrive or a client waits. */
     private static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
