@@ -35,25 +35,6 @@ class DeposedOwnerTest
     }
 
     @Test
-    void shouldCountUnknownAndRefusedAppends()
-    {
-        final TestCluster cluster = TestCluster.live();
-        cluster.betaAcks.block(true);
-        cluster.append("a");
-        cluster.append("b");
-        cluster.run(5);
-        cluster.killBeta();
-        promoteBeta(cluster);
-        cluster.startBeta();
-        cluster.betaAcks.block(false);
-        cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
-        cluster.append("late");
-        cluster.run(10);
-
-        assertEquals(List.of(2L, 1L), List.of(cluster.view.unknownCount(), cluster.owner.refusedCount()));
-    }
-
-    @Test
     void shouldAnswerUnknownToAllThatWaitWhenItStepsDown()
     {
         final TestCluster cluster = TestCluster.live();
@@ -73,6 +54,7 @@ class DeposedOwnerTest
         cluster.append("late");
         cluster.run(10);
         assertEquals("3 REFUSED NOT_OWNER", cluster.outcomes.get(2));
+        assertEquals(List.of(2L, 1L), List.of(cluster.view.unknownCount(), cluster.owner.refusedCount()));
     }
 
     /** As if beta had been made the owner while alpha did not hear it. */
