@@ -25,6 +25,7 @@ final class ReadRequests
     private long lastInstance;
     private long lastTicket;
     private long checkedNs;
+    private long allSentNs;
     private boolean hasRepeated;
 
     ReadRequests(final ReplicaSelector replicas)
@@ -68,7 +69,7 @@ final class ReadRequests
         return byTicket.isEmpty();
     }
 
-    /** Returns whether a request has been repeated for lack of a response since the last call. */
+    /** Returns whether a request has been repeated for lack of a response, or could not be sent, since the last call. */
     boolean takeHasRepeated()
     {
         final boolean result = hasRepeated;
@@ -125,6 +126,10 @@ final class ReadRequests
         {
             unsent.removeFirst().isQueued = false;
         }
+
+        // The stream to a dead replica accepts nothing once the driver has noticed its death.
+        allSentNs = unsent.isEmpty() ? nowNs : allSentNs;
+        hasRepeated |= nowNs - allSentNs >= RETRY_INTERVAL_NS;
     }
 
     private boolean send(final PageReader reader, final StoreReplicaConnection replica, final long nowNs)

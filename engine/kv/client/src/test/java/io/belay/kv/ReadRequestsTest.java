@@ -13,6 +13,7 @@ import io.belay.sbe.kv.ReadMode;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 class ReadRequestsTest
 {
@@ -56,6 +57,18 @@ class ReadRequestsTest
 
         assertTrue(reader.hasArrived());
         assertEquals(2, alpha.requests.size());
+    }
+
+    @Test
+    void shouldLeaveAReplicaWhoseStreamAcceptsNoRequestAlthoughNoCallIsWaiting()
+    {
+        assertEquals("alpha", store.probe());
+        alpha.die();
+
+        read("a");
+        IntStream.range(0, 20).forEach((i) -> store.run(50));
+
+        assertEquals("a", beta.keys().get(0));
     }
 
     @Test

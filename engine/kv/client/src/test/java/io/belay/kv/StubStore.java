@@ -84,6 +84,13 @@ final class StubStore implements ReplicaSelector.Dialer, ShardLog
             out = streams.outbound(node, 2);
         }
 
+        /** Ends the replica's subscription, as the driver does some seconds after its process has died. */
+        void die()
+        {
+            isStopped = true;
+            in.close();
+        }
+
         private void poll()
         {
             in.poll((message, offset, length, sourceId) -> onMessage(message, offset), isStopped ? 0 : Integer.MAX_VALUE);
