@@ -43,6 +43,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -150,6 +151,32 @@ class TwoPairsTest
         }
     }
 
+    private CommandRun kv(final String... words)
+    {
+        return belay(Stream.concat(Stream.of("kv"), Stream.concat(Stream.of(words), Stream.of("--store", STORE, "--aeron-dir",
+            machines.driver(ALPHA), "--from", cluster.get("belay.node.alpha.kv"), "--timeout", "5s"))).toArray());
+    }
+
+    private void awaitOutput(final String pattern, final String... words)
+    {
+        Await.until("the output matches " + pattern,
+            () -> Pattern.compile(pattern, Pattern.DOTALL).matcher(kv(words).toString()).find(), () -> kv(words));
+    }
+
+    private void assertThatOnlyTheShardsOfAStoppedPairAreAffected(final BelayStore store)
+    {
+        processes.remove(DELTA).close();
+        awaitOutput("limits +healthy.*second +unhealthy.*shard second: delta does not respond", "shards");
+
+        processes.remove(GAMMA).close();
+        awaitOutput("\"value\": ?\"4\"", "get", "a", "--json");
+        awaitOutput("'belay kv serve' does not respond at (gamma, delta|delta, gamma)", "get", "n");
+        final long version = store.shards().map().version();
+        awaitOutput("nothing was changed: no usable replica of shard 'second'", "split", "c", "--to", "second");
+        assertEquals(version, store.shards().map().version());
+        List.of(GAMMA, DELTA).forEach(this::serve);
+    }
+
     private static void increment(final List<BelayStore> clients, final long expected)
     {
         clients.forEach((client) -> client.commit(new Batch().add(bytes("a"), 1).add(bytes("n"), 1).add(bytes("x"), 1)));
@@ -180,6 +207,7 @@ class TwoPairsTest
         List.of(ALPHA, BETA).forEach((node) -> assertStoresOnly(node, List.of(STORE), List.of("second", "third")));
         List.of(GAMMA, DELTA).forEach((node) -> assertStoresOnly(node, List.of("limits+second", "limits+third"), List.of(STORE)));
 
+        assertThatOnlyTheShardsOfAStoppedPairAreAffected(office);
         for (final String node : List.of(BETA, DELTA))
         {
             assertRefused(UncheckedIOException.class, "must begin with", () -> serve(node, "second,limits,third"));

@@ -35,7 +35,7 @@ abstract class KvReads extends KvAction
     {
         if (null == at || (NOW.equals(at) && !isApplied))
         {
-            return isApplied ? BelayStore::applied : BelayStore::current;
+            return isApplied ? BelayStore::applied : BelayStore::currentForFirstRead;
         }
 
         if (isApplied)

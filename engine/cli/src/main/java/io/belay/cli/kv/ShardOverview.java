@@ -53,8 +53,13 @@ record ShardOverview(String store, ShardMap map, Map<String, List<String>> marke
 
     private static ShardSummary summarize(final String store, final String market, final StoreSurvey survey)
     {
-        return new ShardSummary(market, ReplicaReport.of(store, survey.replicas().getOrDefault(market, Map.of())).stream()
-            .filter((replica) -> !replica.isUp() || !replica.statistics().isAbsent()).toList());
+        final List<ReplicaReport> reports = ReplicaReport.of(store, survey.replicas().getOrDefault(market, Map.of()));
+        final ShardSummary responding =
+            new ShardSummary(market, reports.stream().filter((each) -> each.isUp() && !each.statistics().isAbsent()).toList());
+
+        // A node that does not respond may store any shard, except one whose owner and standby have responded.
+        return responding.hasOwnerAndStandby() ? responding :
+            new ShardSummary(market, reports.stream().filter((each) -> !each.isUp() || !each.statistics().isAbsent()).toList());
     }
 
     /** Returns the response to a request, or nothing if its shard does not respond within the timeout. */

@@ -1,13 +1,14 @@
 package io.belay.cli.kv;
 
+import io.belay.cli.watch.ReplicaReport;
+import io.belay.clock.Hlc;
+import io.belay.kv.Statistic;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-
-import io.belay.cli.watch.ReplicaReport;
-import io.belay.kv.Statistic;
 
 /**
  * What the replicas of one shard have reported.
@@ -17,6 +18,17 @@ import io.belay.kv.Statistic;
  */
 record ShardSummary(String market, List<ReplicaReport> replicas)
 {
+    /** A replica that is further behind its owner's may be one that a former standby has kept. */
+    private static final long STANDBY_LAG_MAX = Hlc.of(5_000, 0);
+
+    /** Returns whether the owner's replica and one that follows it have responded. */
+    boolean hasOwnerAndStandby()
+    {
+        return owner().map(ReplicaReport::status).filter((owner) -> replicas.stream().filter(ReplicaReport::isReady)
+            .map(ReplicaReport::status).anyMatch((other) -> !other.isOwner() && other.epoch() == owner.epoch() &&
+            owner.timestamp() - other.timestamp() <= STANDBY_LAG_MAX)).isPresent();
+    }
+
     /** Returns the replica at the node that owns the shard, if it has responded. A deposed owner may not know it yet. */
     Optional<ReplicaReport> owner()
     {

@@ -146,6 +146,17 @@ public final class BelayStore extends Reads implements AutoCloseable
     }
 
     /**
+     * Like {@link #current}, but linearizable only for the keys of the view's first get or scan, so that it needs only their
+     * shards. Later reads see the same snapshot, which may lack recent writes to other shards.
+     *
+     * @return a new view.
+     */
+    public View currentForFirstRead()
+    {
+        return new View(connection, ReadMode.CURRENT, 0, View.Purpose.SINGLE_CALL);
+    }
+
+    /**
      * Creates a view for possibly stale reads, served from whatever the replica has applied. A read takes one round trip to the
      * replica and does not require the market to have an owner. The view includes everything that this client has written or read
      * before, but may lack recent writes of other clients. This method itself does not block.

@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * One attempt to move a range. It copies a snapshot, follows the changes until it has almost caught up, fences the range, and
@@ -60,7 +62,7 @@ final class RangeTransfer
     long run(final UnroutableRanges unroutable)
     {
         createDestination();
-        awaitDestination();
+        awaitDestination(destination::connect, () -> connection.failures.notWritable(destination));
         final long sourceClock = sourceClock();
         reportProgress();
         while (require(step(destination, RangeStep.BEGIN, sourceClock, source.name, unroutable), destination).count() > 0)
@@ -102,30 +104,34 @@ final class RangeTransfer
             connection.withLock(() -> new ReplicaSurvey(connection, destination).status()).values();
         if (replicas.stream().allMatch(Objects::isNull))
         {
-            connection.withLock(() ->
-            {
-                if (!connection.await((nowNs) -> destination.log.open() && !destination.pendingCommands.isFull(), destination))
-                {
-                    throw null == destination.replicas.lastStatus() ? connection.failures.noStore(destination) :
-                        new StoreException(Result.NO_OWNER, connection.failures.noOwnerMessage(destination));
-                }
-
-                return require(connection.call(() -> connection.cycle.commands.track(
-                    destination, destination.pendingCommands.addFrame(ControlFrames.create()))), destination);
-            });
+            awaitDestination((nowNs) -> destination.log.open() && !destination.pendingCommands.isFull(),
+                () -> null == destination.replicas.lastStatus() ? connection.failures.noStore(destination) :
+                new StoreException(Result.NO_OWNER, connection.failures.noOwnerMessage(destination)));
+            require(connection.call(() -> connection.cycle.commands.track(
+                destination, destination.pendingCommands.addFrame(ControlFrames.create()))), destination);
         }
     }
 
     /** A new replica may take seconds to allocate its file. Without progress in the map, another mover would take over. */
-    private void awaitDestination()
+    private void awaitDestination(final LongPredicate condition, final Supplier<StoreException> failure)
     {
         final long startNs = connection.nanoTime();
+        final LongPredicate probing = (nowNs) ->
+        {
+            destination.replicas.probeIfDue(nowNs);
+            return condition.test(nowNs);
+        };
         do
         {
             reportProgress();
+            if (connection.withLock(() -> connection.await(probing, RangeMover.TAKEOVER_NS / 10)))
+            {
+                return;
+            }
         }
-        while (!connection.withLock(() -> connection.await(destination::connect, RangeMover.TAKEOVER_NS / 10)) &&
-            connection.nanoTime() - startNs < connection.timeoutNs());
+        while (connection.nanoTime() - startNs < connection.timeoutNs());
+
+        throw connection.withLock(failure);
     }
 
     private long sourceClock()

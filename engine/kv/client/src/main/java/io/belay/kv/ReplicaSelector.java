@@ -370,7 +370,32 @@ final class ReplicaSelector implements AutoCloseable
             "belay.node.NAME.clients on all nodes" : "";
 
         return waiting.isEmpty() ? "no replica of " + where + " responds" + dialer.describeSearch() :
-            "no usable replica of " + where + ": " + waiting + hint;
+            "no usable replica of " + where + ": " + waiting + describeSilent(timeNs) + hint;
+    }
+
+    /** Names the replicas that do not respond, if another one has reported that it does not store the shard. */
+    private String describeSilent(final long timeNs)
+    {
+        final String silent = connections.stream().filter((connection) -> !connection.isAlive(timeNs)).map(this::nameOf)
+            .collect(Collectors.joining(", "));
+
+        return silent.isEmpty() || connections.stream().noneMatch((each) -> each.shardInfo().isAbsent()) ? "" :
+            "; 'belay kv serve' does not respond at " + silent;
+    }
+
+    /** Returns the name of a replica's node, or its address if that is not known. */
+    String nameOf(final StoreReplicaConnection replica)
+    {
+        return null != replica.status() ? replica.status().node() : nodes.stream()
+            .filter((node) -> replica.nodeOrAddress.equals(node.store())).map(NodeAddresses::node).findFirst()
+            .orElse(replica.nodeOrAddress);
+    }
+
+    /** Returns whether a replica serves the shard, or has reported that its node owns the market and that this is empty. */
+    boolean isServedOrEmpty()
+    {
+        return connections.stream().anyMatch((replica) -> !replica.isStatusPending() && null != replica.status() &&
+            (replica == selected || (replica.status().isOwner() && replica.shardInfo().isAbsent())));
     }
 
     private String describeState(final StoreReplicaConnection connection)

@@ -100,9 +100,7 @@ final class ReplicaSurvey
         final Map<String, T> all = new TreeMap<>();
         for (final StoreReplicaConnection replica : replicas.connections())
         {
-            final String name = null != replica.status() ? replica.status().node() : replicas.nodes().stream()
-                .filter((node) -> replica.nodeOrAddress.equals(node.store())).map(NodeAddresses::node).findFirst()
-                .orElse(replica.nodeOrAddress);
+            final String name = replicas.nameOf(replica);
             all.put(name, replica.isAlive(connection.nanoTime()) ? report.apply(replica) : all.get(name));
         }
 

@@ -44,7 +44,7 @@ final class ShardDiagnosis
         map = inventory.map();
     }
 
-    /** Returns the findings, ordered by their kinds. */
+    /** Returns the findings, ordered by their kinds, except that a likely cause of unreachable markets comes first. */
     static List<ShardFinding> of(final ShardInventory inventory)
     {
         final ShardDiagnosis diagnosis = new ShardDiagnosis(inventory);
@@ -56,11 +56,13 @@ final class ShardDiagnosis
         }
 
         final boolean isPrevented = diagnosis.isPrevented();
+        final Kind first = diagnosis.inventory.unreachable().isEmpty() ? null : Kind.DIFFERENT_MARKETS;
 
         return diagnosis.found.entrySet().stream()
             .flatMap((entry) -> entry.getValue().stream().map((range) -> new ShardFinding(entry.getKey(), range)))
             .filter((finding) -> !isPrevented || !finding.isRepairable())
-            .sorted(Comparator.comparing(ShardFinding::kind)).toList();
+            .sorted(Comparator.comparing((final ShardFinding finding) -> first != finding.kind()).thenComparing(ShardFinding::kind))
+            .toList();
     }
 
     private boolean isPrevented()

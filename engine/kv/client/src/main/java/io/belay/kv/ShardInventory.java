@@ -66,7 +66,9 @@ record ShardInventory(
         pending.forEach((shard) -> shard.replicas.probe(connection.nanoTime()));
         connection.await((nowNs) ->
         {
-            pending.removeIf((shard) -> hasResponded(shard, false) ? used.add(shard) : hasResponded(shard, true));
+            pending.stream().filter((shard) -> shard.replicas.isServedOrEmpty() && null != shard.replicas.selected())
+                .forEach(used::add);
+            pending.removeIf((shard) -> shard.replicas.isServedOrEmpty());
             pending.forEach((shard) -> shard.replicas.probeIfDue(nowNs));
 
             return pending.isEmpty();
@@ -74,14 +76,6 @@ record ShardInventory(
 
         pending.forEach((shard) -> unreachable.put(shard.market(), connection.failures.noStore(shard).getMessage()));
         used.forEach((shard) -> readShard(connection, shard));
-    }
-
-    /** Only the replica on the owner's node can tell that a market has no frames. */
-    private static boolean hasResponded(final ShardConnection shard, final boolean isEmpty)
-    {
-        return shard.replicas.connections().stream().anyMatch((replica) -> !replica.isStatusPending() &&
-            null != replica.status() &&
-            (isEmpty ? replica.status().isOwner() && replica.shardInfo().isAbsent() : replica == shard.replicas.selected()));
     }
 
     private void readShard(final Connection connection, final ShardConnection shard)

@@ -79,4 +79,10 @@ public final class ShardPlan
     {
         return new ShardPlan(basis, moves, ruleChange, releasedClients, true);
     }
+
+    @Override
+    public String toString()
+    {
+        return "moves " + moves + ", partition rules " + rules();
+    }
 }

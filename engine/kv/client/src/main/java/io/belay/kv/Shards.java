@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Inspects and changes the shards of a store. Obtain it from {@link BelayStore#shards}. A shard is named by its market.
@@ -321,6 +322,8 @@ public final class Shards
                 "made. Make it again");
         }
 
+        plan.moves().stream().flatMap((move) -> Stream.of(move.source(), move.destination())).distinct()
+            .forEach(this::requireReachable);
         final long requestId = connection.session() + current.version();
         final ShardMap request =
             current.with(new ShardOperation(requestId, plan.moves(), plan.ruleChange, ShardOperation.Progress.NONE));
@@ -332,6 +335,22 @@ public final class Shards
         }
 
         return awaitOutcome(requestId, request.version(), progress);
+    }
+
+    private void requireReachable(final String market)
+    {
+        connection.withLock(() ->
+        {
+            final ShardConnection shard = connection.router.shard(connection.router.nameOf(market));
+            shard.replicas.probe(connection.nanoTime());
+            if (!connection.await((nowNs) -> shard.replicas.isServedOrEmpty(), shard))
+            {
+                throw new StoreException(Result.NO_STORE, "nothing was changed: " +
+                    connection.failures.noStore(shard).getMessage());
+            }
+
+            return shard;
+        });
     }
 
     /** A CONFLICT may be the response to a repeated append, so only the map shows whether the request was accepted. */
