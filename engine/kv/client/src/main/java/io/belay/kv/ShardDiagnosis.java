@@ -61,8 +61,8 @@ final class ShardDiagnosis
         return diagnosis.found.entrySet().stream()
             .flatMap((entry) -> entry.getValue().stream().map((range) -> new ShardFinding(entry.getKey(), range)))
             .filter((finding) -> !isPrevented || !finding.isRepairable())
-            .sorted(Comparator.comparing((final ShardFinding finding) -> first != finding.kind()).thenComparing(ShardFinding::kind))
-            .toList();
+            .sorted(Comparator.comparing((final ShardFinding finding) -> first != finding.kind())
+                .thenComparing(ShardFinding::kind)).toList();
     }
 
     private boolean isPrevented()

@@ -85,7 +85,7 @@ public final class ImportProgress
         line = Long.parseLong(saved.group(3));
         key = HexFormat.of().parseHex(saved.group(4));
         timestamp = HexFormat.fromHexDigitsToLong(saved.group(5));
-        if (key.length > 0 && store.current().newestTimestamp(key) < timestamp)
+        if (key.length > 0 && store.currentForFirstRead().newestTimestamp(key) < timestamp)
         {
             throw cannotResume("the store lacks rows that the import has written, so it is another one or has been restored");
         }
