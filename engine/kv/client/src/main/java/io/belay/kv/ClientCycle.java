@@ -48,6 +48,15 @@ final class ClientCycle
     /** Returns the number of messages received from replicas. */
     int doWork(final long nowNs)
     {
+        if (nowNs - lastCycleNs >= PAUSE_NS_MAX)
+        {
+            // The last cycle may have blocked while it opened a market, and sent its probes only afterwards.
+            for (int i = 0; i < router.shards.size(); i++)
+            {
+                router.shards.get(i).replicas.redateProbes(lastCycleNs, nowNs);
+            }
+        }
+
         runningNs += Math.max(0, Math.min(PAUSE_NS_MAX, nowNs - lastCycleNs));
         lastCycleNs = nowNs;
         final List<ShardConnection> shards = router.shards;

@@ -265,6 +265,15 @@ final class ReplicaSelector implements AutoCloseable
         connections.forEach((connection) -> connection.requestStatus(timeNs));
     }
 
+    /** Restarts the timeouts of the probes that were made at one time. */
+    void redateProbes(final long fromNs, final long toNs)
+    {
+        for (int i = 0; i < connections.size(); i++)
+        {
+            connections.get(i).redateStatusRequest(fromNs, toNs);
+        }
+    }
+
     private void dial(final String nodeOrAddress, final boolean isLocal)
     {
         final StoreReplicaConnection connection = connections.stream()

@@ -164,6 +164,11 @@ final class StoreReplicaConnection implements AutoCloseable
         isStatusPending = true;
     }
 
+    void redateStatusRequest(final long fromNs, final long toNs)
+    {
+        statusRequestedNs = fromNs == statusRequestedNs ? toNs : statusRequestedNs;
+    }
+
     boolean isStatusPending()
     {
         return isStatusPending;

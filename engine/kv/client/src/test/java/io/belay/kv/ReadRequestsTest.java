@@ -72,6 +72,19 @@ class ReadRequestsTest
     }
 
     @Test
+    void shouldNotCountTheClientsOwnPauseAgainstAReplica()
+    {
+        store.probe();
+        alpha.isStopped = true;
+        store.probe();
+
+        store.run(2_000);
+        assertEquals("alpha", store.cycle.first.replicas.selected().status().node());
+        store.run(300);
+        assertEquals("beta", store.cycle.first.replicas.selected().status().node());
+    }
+
+    @Test
     void shouldNotRepeatAWatchWhileTheReplicaMayHoldIt()
     {
         store.probe();
