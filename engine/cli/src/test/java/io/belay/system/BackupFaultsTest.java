@@ -195,7 +195,8 @@ class BackupFaultsTest
         Files.delete(first(".origin"));
         first.awaitLine("belay: cold tier: market 'BTC-USD' can be rebuilt again"); // So a check has seen the whole segment.
         Files.write(middle, Arrays.copyOf(good, good.length / 2));
-        awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state());
+        // The status file may still say that the origin is missing.
+        awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state() && point.reason().contains("lacks the entries"));
         first.terminate();
 
         Files.delete(site.cluster.directoryOf(ALPHA).resolve(ColdTierStatus.FILE));
