@@ -822,7 +822,7 @@ final class PlantedFaults
             Scenario.SHARD_OUTDATED_ROUTES, 1,
             edit("AccessValidator", "ops.start < holding.since()", "false")),
         fault("keep-asking-a-former-owner", "a client leaves a replica whose range table stays outdated",
-            Scenario.SHARD_MOVE_AFTER_A_FAILOVER, 1,
+            Scenario.SHARD_MOVE_AFTER_A_LATER_SHARDS_FAILOVER, 1,
             edit("CachedRangeTable", "shard.replicas.probeIfDue(nowNs);", "")),
         fault("cancel-after-the-release", "a released range can only be acquired",
             Scenario.SHARD_MOVER_DIES_AFTER_THE_RELEASE, 1,

@@ -112,6 +112,8 @@ enum Scenario
     SHARD_READ_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().readAtTheSourceAfterTheRelease()),
     /** SETTLED: a range moves to a shard that has failed over, and a client still uses the replica of the former owner. */
     SHARD_MOVE_AFTER_A_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToAShardThatHasFailedOver()),
+    /** SETTLED: the same for a shard other than the first, whose new owner does not announce the move. */
+    SHARD_MOVE_AFTER_A_LATER_SHARDS_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToALaterShardThatHasFailedOver()),
     /** OWNED: a mover dies between the RELEASE and the ACQUIRE. */
     SHARD_MOVER_DIES_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().dieAfterTheRelease()),
     /** OWNED: a mover sends its RELEASE after another mover has cancelled the transfer. */

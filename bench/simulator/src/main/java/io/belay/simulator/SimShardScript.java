@@ -152,6 +152,8 @@ final class SimShardScript
         awaitTrap(SimFrameKind.FENCE, Mishap.STALLS, 200 * MS);
         put(writer, "b0");
         awaitTrap(SimFrameKind.RELEASE, Mishap.STALLS, 200 * MS);
+        put(writer, "a0"); // The read is then later than every key that was copied.
+        run(writer, (client) -> client.readCurrent(List.of(Query.get("b0"))));
         put(writer, "b0");
         store.await("the move does not end", other::isIdle);
         setAhead(alpha);
@@ -211,6 +213,23 @@ final class SimShardScript
         });
         Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
         alpha.start();
+    }
+
+    void moveToALaterShardThatHasFailedOver()
+    {
+        final MutableBoolean isServed = new MutableBoolean();
+        run(other, (client) -> client.read(Query.ALL));
+        world.pass(10 * SimNode.HEARTBEAT_NS);
+        world.kill(beta);
+        world.pass(6 * SimWorld.FAILOVER_NS);
+        store.move(writer, "b", second);
+        run(other, (client) ->
+        {
+            client.read(Query.ALL);
+            isServed.set(true);
+        });
+        Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
+        beta.start();
     }
 
     void dieAfterTheRelease()
