@@ -248,6 +248,7 @@
     <field name="pin" id="3" type="int64"/>
     <field name="timestamp" id="4" type="int64" description="The timestamp that must stay readable"/>
     <field name="durationMs" id="5" type="uint32" description="How long the pin lasts from this frame on; 0 releases it"/>
+    <field name="sent" id="6" type="int64" description="As in KvTransaction"/>
   </sbe:message>
   <!-- 0xA09C -->
   <sbe:message name="KvTime" id="41116" description="Payload of a frame in a shard, from format 4: advances the TTL clock">

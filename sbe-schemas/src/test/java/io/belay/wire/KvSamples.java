@@ -93,7 +93,7 @@ final class KvSamples
         samples.add("kv/KvTransaction", this::transaction);
         samples.add("kv/KvPin", (buffer) -> new KvPinEncoder().wrapAndApplyHeader(buffer, 0, header)
             .session(samples.nextLong()).ticket(samples.nextLong()).pin(samples.nextLong()).timestamp(samples.nextLong())
-            .durationMs(unsigned()).limit());
+            .durationMs(unsigned()).sent(samples.nextLong()).limit());
         samples.add("kv/KvTime", (buffer) -> new KvTimeEncoder().wrapAndApplyHeader(buffer, 0, header)
             .session(samples.nextLong()).ticket(samples.nextLong()).ttlClock(samples.nextLong()).basis(samples.nextLong())
             .wallClock(samples.nextLong()).limit());

@@ -105,7 +105,7 @@ record KvScript(long seed)
         if (1 == txid % COMPACTION_PERIOD)
         {
             return new KvPinEncoder().wrapAndApplyHeader(buffer, 0, header).session(1).ticket(txid).pin(txid)
-                .timestamp(timestampOf(txid - 1)).durationMs(HISTORY).limit();
+                .timestamp(timestampOf(txid - 1)).durationMs(HISTORY).sent(0).limit();
         }
 
         return encodeOps(txid, new KvTransactionEncoder().wrapAndApplyHeader(buffer, 0, header));

@@ -171,10 +171,10 @@ final class FrameEncoder
             .number(limit).kind(UpkeepKind.COMPACT).limit();
     }
 
-    void encodePin(final PendingCommand slot, final long pinId, final long timestamp, final long durationMs)
+    void encodePin(final PendingCommand slot, final long pinId, final long timestamp, final long durationMs, final long sent)
     {
         slot.length = pin.wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket).pin(pinId)
-            .timestamp(timestamp).durationMs(durationMs).limit();
+            .timestamp(timestamp).durationMs(durationMs).sent(sent).limit();
     }
 
     void encodeUpgrade(final PendingCommand slot)

@@ -209,7 +209,7 @@ final class PendingCommands implements ShardLog.Listener
         }
 
         final PendingCommand slot = nextSlot();
-        encoder.encodePin(slot, pinId, timestamp, durationMs);
+        encoder.encodePin(slot, pinId, timestamp, durationMs, presentTimestamp);
         slot.isBackground = isBackground;
         slot.pinId = pinId;
 

@@ -248,13 +248,18 @@ public final class Applier
         }
     }
 
-    /** Returns a timestamp that had been reached when a message was sent. Commands and read barriers state it. */
+    /** Returns a timestamp that had been reached when a message was sent. Commands, pins and read barriers state it. */
     private long sentTimestamp(final int template, final long timestamp)
     {
         if (KvTransactionDecoder.TEMPLATE_ID == template || KvPrepareDecoder.TEMPLATE_ID == template ||
             KvCommitDecoder.TEMPLATE_ID == template)
         {
             return commandOps.sent;
+        }
+
+        if (KvPinDecoder.TEMPLATE_ID == template)
+        {
+            return pinFrame.sent();
         }
 
         if (KvAdvanceDecoder.TEMPLATE_ID == template)

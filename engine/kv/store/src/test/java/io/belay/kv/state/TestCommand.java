@@ -159,9 +159,14 @@ public final class TestCommand
 
     public static byte[] pin(final long id, final long timestamp, final long durationMs)
     {
+        return pin(id, timestamp, durationMs, 0);
+    }
+
+    public static byte[] pin(final long id, final long timestamp, final long durationMs, final long sent)
+    {
         final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + KvPinEncoder.BLOCK_LENGTH];
         new KvPinEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
-            .session(SESSION).pin(id).timestamp(timestamp).durationMs(durationMs);
+            .session(SESSION).pin(id).timestamp(timestamp).durationMs(durationMs).sent(sent);
 
         return frame;
     }

@@ -55,6 +55,19 @@ class TtlClockTest
     }
 
     @Test
+    void shouldPauseAtAPinAfterAnIdleTimeOnlyIfItMeetsAJump()
+    {
+        shard.passMs(1_500);
+        shard.apply(TestCommand.pin(1, written, 1_000, written + 3 * SECOND / 2));
+        assertFalse(clock.isPaused());
+
+        shard.passMs(HOUR_MS);
+        shard.apply(TestCommand.pin(1, written, 1_000, shard.state.clock));
+        assertEquals("anna", shard.get("lock"));
+        assertTrue(clock.isPaused());
+    }
+
+    @Test
     void shouldAssumeTheLongestJumpForAnOldClientAndForAPinAtAFailover()
     {
         shard.epoch(2);
