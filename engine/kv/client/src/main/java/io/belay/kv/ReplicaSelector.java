@@ -385,7 +385,9 @@ final class ReplicaSelector implements AutoCloseable
     /** Names the replicas that do not respond, if another one has reported that it does not store the shard. */
     private String describeSilent(final long timeNs)
     {
-        final String silent = connections.stream().filter((connection) -> !connection.isAlive(timeNs)).map(this::nameOf)
+        // A node on the client's machine may be known under its name and under its address.
+        final List<String> alive = connections.stream().filter((each) -> each.isAlive(timeNs)).map(this::nameOf).toList();
+        final String silent = connections.stream().map(this::nameOf).filter((name) -> !alive.contains(name)).distinct()
             .collect(Collectors.joining(", "));
 
         return silent.isEmpty() || connections.stream().noneMatch((each) -> each.shardInfo().isAbsent()) ? "" :
