@@ -27,6 +27,16 @@ public final class UnusualClients
             (commands) -> commands.addPart(head, new Batch().put(key, "abandoned"), start, sequence)).result());
     }
 
+    /** Requests a change of the shards, as a client does that reached all of its markets just before one of them stopped. */
+    public static void requestUnchecked(final BelayStore store, final ShardPlan plan)
+    {
+        final ShardMap current = store.shards().map();
+        final ShardMap request = current.with(new ShardOperation(
+            store.connection.session() + current.version(), plan.moves(), plan.ruleChange, ShardOperation.Progress.NONE));
+
+        store.connection.call(store.connection.first, (commands) -> commands.addFrame(ControlFrames.replaceMap(request)));
+    }
+
     /** Runs a task while a client with a session id of version 0.2 is connected. */
     public static void withOldClient(final BelayStore.Context context, final Runnable task)
     {

@@ -21,8 +21,8 @@ import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
 import io.belay.kv.ShardPlan;
-import io.belay.kv.Shards;
 import io.belay.kv.StoreException;
+import io.belay.kv.UnusualClients;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Cluster;
 import io.belay.node.Settings;
@@ -282,13 +282,7 @@ class KvMonitoringTest
 
         kv.stopServing(BETA);
         final ShardPlan plan = store.shards().planner().split(bytes("t"), "far");
-        final Shards impatient = kv.connect(kv.context(STORE).timeoutNs(TimeUnit.SECONDS.toNanos(1))).shards();
-        Await.until("the move is requested", () ->
-        {
-            assertThrows(StoreException.class, () -> impatient.execute(plan, (map) -> { }));
-
-            return store.shards().map().isChanging();
-        });
+        UnusualClients.requestUnchecked(store, plan);
         final String stuck = awaitSamples(ofStore("shards_changing", 1), ofStore("pending_moves", 1),
             "belay_expected_shard{store=\"limits\",shard=\"far\"} 1", ofShard("healthy", ALPHA, "second", 1));
         assertEquals(16, samplesOf(stuck, BETA).stream().filter((line) -> line.endsWith("} 0")).count(), stuck);

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
+import io.belay.kv.ShardPlan;
 import io.belay.kv.UnusualClients;
 import io.belay.system.CommandRun;
 import io.belay.system.KvSite;
@@ -94,13 +95,13 @@ class KvShardCommandsTest
     }
 
     /** The store cancels a move to an absent node after some seconds, so each attempt begins it again if necessary. */
-    private static void awaitDuringMove(final int code, final String command, final String... patterns)
+    private static void awaitDuringMove(final ShardPlan plan, final int code, final String command, final String... patterns)
     {
         await(() ->
         {
             if (!store.shards().map().isChanging())
             {
-                await(5, "split b --to absent --timeout 1s", "has not ended");
+                UnusualClients.requestUnchecked(store, plan);
             }
 
             return kv(command);
@@ -257,10 +258,13 @@ class KvShardCommandsTest
     @Order(9)
     void shouldRefuseASecondChangeAndShowAnUnreachableShardAsUnknown()
     {
-        awaitDuringMove(6, "split x --to third --dry-run", "Only one change runs at a time");
-        awaitDuringMove(1, "shards", "^limits +healthy", "^absent +unknown +- +- +-$", "^moving the keys from 'b' to 'm'");
-        awaitDuringMove(1, "status", "^shard absent: unknown$", "^\\(total\\)( +-){6}$");
-        awaitDuringMove(4, "locks", "the locks of shard absent are unknown", "^second +absent");
+        await(4, "split b --to absent --timeout 1s", "nothing was changed: no usable replica of shard 'absent'");
+
+        final ShardPlan plan = store.shards().planner().split("b".getBytes(UTF_8), "absent");
+        awaitDuringMove(plan, 6, "split x --to third --dry-run", "Only one change runs at a time");
+        awaitDuringMove(plan, 1, "shards", "^limits +healthy", "^absent +unknown +- +- +-$", "^moving the keys from 'b' to 'm'");
+        awaitDuringMove(plan, 1, "status", "^shard absent: unknown$", "^\\(total\\)( +-){6}$");
+        awaitDuringMove(plan, 4, "locks", "the locks of shard absent are unknown", "^second +absent");
     }
 
     @Test
