@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /** Random worlds keep every property, and a seed is always the same world. */
 class RandomWorldsTest
@@ -26,6 +27,7 @@ class RandomWorldsTest
     private static final int LEASE_SHARE_SEEDS_MIN = 20;
     /** A world with shards takes as long as several others, because it switches between threads. */
     private static final int SEEDS_PER_SHARDS = 5;
+    private static final int EXTRA_SHARD_SEEDS_MAX = 12;
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
 
     @ParameterizedTest
@@ -34,12 +36,7 @@ class RandomWorldsTest
     {
         final int count = Math.max(1, SEED_COUNT / (Mix.FILES == mix ? SEEDS_PER_FILES : mix.hasShards() ? SEEDS_PER_SHARDS : 1));
         final Tally tally = new Tally();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
-        {
-            final SimRun run = SimRun.of(Schedule.of(seed, mix), false);
-            assertNull(run.violation(), "seed " + seed + " of " + mix);
-            tally.add(run.tally());
-        }
+        LongStream.range(FIRST_SEED, FIRST_SEED + count).forEach((seed) -> tally.add(run(seed, mix)));
 
         if (mix.hasStore() && count >= LEASE_SHARE_SEEDS_MIN)
         {
@@ -47,15 +44,28 @@ class RandomWorldsTest
         }
         if (mix.hasShards() && count > 1)
         {
-            assertShardsAreExercised(tally.storeAnswers);
+            // A few worlds may lack a rare response by chance, but not many.
+            for (long seed = FIRST_SEED + count; !areShardsExercised(tally.storeAnswers); seed++)
+            {
+                assertTrue(seed < FIRST_SEED + count + EXTRA_SHARD_SEEDS_MAX, tally.storeAnswers::toString);
+                tally.add(run(seed, mix));
+            }
         }
     }
 
-    private static void assertShardsAreExercised(final Map<String, Long> counts)
+    private static Tally run(final long seed, final Mix mix)
     {
-        assertTrue(counts.keySet().containsAll(List.of("frame COMMIT DONE", "frame COMMAND LOCKED", "frame COMMAND WRONG_SHARD",
-            "frame FORGET DONE", "frame ADVANCE DONE", "frame ACQUIRE DONE", "watched PUT")), counts::toString);
-        assertTrue(counts.keySet().stream().anyMatch((kind) -> kind.startsWith("frame ABORT")), counts::toString);
+        final SimRun run = SimRun.of(Schedule.of(seed, mix), false);
+        assertNull(run.violation(), "seed " + seed + " of " + mix);
+
+        return run.tally();
+    }
+
+    private static boolean areShardsExercised(final Map<String, Long> counts)
+    {
+        return counts.keySet().containsAll(List.of("frame COMMIT DONE", "frame COMMAND LOCKED", "frame COMMAND WRONG_SHARD",
+            "frame FORGET DONE", "frame ADVANCE DONE", "frame ACQUIRE DONE", "watched PUT")) &&
+            counts.keySet().stream().anyMatch((kind) -> kind.startsWith("frame ABORT"));
     }
 
     /** Otherwise the worlds would check only reads that take a barrier. */
