@@ -218,9 +218,10 @@ final class SimShardScript
     void moveToALaterShardThatHasFailedOver()
     {
         final MutableBoolean isServed = new MutableBoolean();
+        final SimNode owner = world.node(SimWorld.GAMMA);
         run(other, (client) -> client.read(Query.ALL));
         world.pass(10 * SimNode.HEARTBEAT_NS);
-        world.kill(beta);
+        world.kill(owner);
         world.pass(6 * SimWorld.FAILOVER_NS);
         store.move(writer, "b", second);
         run(other, (client) ->
@@ -229,7 +230,7 @@ final class SimShardScript
             isServed.set(true);
         });
         Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
-        beta.start();
+        owner.start();
     }
 
     void dieAfterTheRelease()

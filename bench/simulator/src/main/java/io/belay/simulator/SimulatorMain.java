@@ -124,6 +124,11 @@ public final class SimulatorMain implements Callable<Integer>
 
         if (null == count && null == duration)
         {
+            if (null != fault && null == mix && PlantedFaults.named(fault).where() instanceof Scenario scenario)
+            {
+                return runAndPrintTrace(scenario, out);
+            }
+
             return runAndPrintTrace(Schedule.of(seed, null == mix ? Mix.of(seed) : mix), out);
         }
 
@@ -150,6 +155,18 @@ public final class SimulatorMain implements Callable<Integer>
         run.setAccessible(true);
 
         return (int)run.invoke(null, (Object)arguments.toArray(String[]::new));
+    }
+
+    private static int runAndPrintTrace(final Scenario scenario, final PrintWriter out)
+    {
+        final Trace trace = new Trace(true);
+        final Violation violation = SimRun.of(scenario, trace);
+        trace.traceLines().forEach(out::println);
+        out.println(null == violation ? "scenario " + scenario + " finds no violation" :
+            "VIOLATION in scenario " + scenario + ": " + violation.getMessage());
+        out.flush();
+
+        return null == violation ? 0 : VIOLATED;
     }
 
     private int runAndPrintTrace(final Schedule schedule, final PrintWriter out)

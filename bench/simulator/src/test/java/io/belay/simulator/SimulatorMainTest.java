@@ -66,4 +66,11 @@ class SimulatorMainTest
 
         assertEquals(1, run(List.of(replay.substring(replay.indexOf("--")).split(" "))), replay);
     }
+
+    @Test
+    void shouldPlayTheScenarioOfAFaultThatHasOne()
+    {
+        assertEquals(1, run(List.of("--fault", "cancel-after-the-release")));
+        assertTrue(out.toString(StandardCharsets.UTF_8).contains("VIOLATION in scenario SHARD_MOVER_DIES_AFTER_THE_RELEASE"));
+    }
 }
