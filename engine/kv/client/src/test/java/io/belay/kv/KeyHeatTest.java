@@ -83,6 +83,16 @@ class KeyHeatTest
     }
 
     @Test
+    void shouldNotListAKeyThatDominatesOnlyAQuietMinute()
+    {
+        final KeyHeat heat = heat(2, Map.of(FIRST,
+            new ShardHeat(List.of(replica(whole(point("quiet", 5)), whole(point("busy", 100_000)))), false, null)));
+
+        assertEquals(List.of(100_000L), heat.hotKeys(KeyHeat.Measure.WRITES).stream().map(KeyHeat.HotKey::count).toList());
+        assertEquals(List.of(), heatOf(List.of(point("once", 1))).hotKeys(KeyHeat.Measure.WRITES));
+    }
+
+    @Test
     void shouldShowAnUnreachableShardAsUnknownAndAMissingReplicaAsPartial()
     {
         map = moved(map, Range.of("m", ""), "second");
