@@ -170,7 +170,7 @@ class TwoPairsTest
 
         processes.remove(GAMMA).close();
         awaitOutput("\"value\": ?\"4\"", "get", "a", "--json");
-        awaitOutput("'belay kv serve' does not respond at (gamma, delta|delta, gamma)", "get", "n");
+        awaitOutput(": 'belay kv serve' does not respond at (gamma, delta|delta, gamma);", "get", "n");
         final long version = store.shards().map().version();
         awaitOutput("nothing was changed: no usable replica of shard 'second'", "split", "c", "--to", "second");
         assertEquals(version, store.shards().map().version());

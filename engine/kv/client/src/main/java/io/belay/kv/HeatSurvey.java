@@ -136,7 +136,7 @@ final class HeatSurvey
         }
         else if (hasMissing)
         {
-            problems.add("the reads of shard '" + market + "' may be incomplete, because no replica has reported them at " +
+            problems.add("the reads of shard '" + market + "' may be incomplete, because no ready replica responds at " +
                 silent.stream().map((node) -> "node '" + node + "'").collect(Collectors.joining(" or ")));
         }
 

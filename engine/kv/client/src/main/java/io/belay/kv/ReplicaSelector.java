@@ -379,7 +379,7 @@ final class ReplicaSelector implements AutoCloseable
             "belay.node.NAME.clients on all nodes" : "";
 
         return waiting.isEmpty() ? "no replica of " + where + " responds" + dialer.describeSearch() :
-            "no usable replica of " + where + ": " + waiting + describeSilent(timeNs) + hint;
+            "no usable replica of " + where + ": " + describeSilent(timeNs) + waiting + hint;
     }
 
     /** Names the replicas that do not respond, if another one has reported that it does not store the shard. */
@@ -391,7 +391,7 @@ final class ReplicaSelector implements AutoCloseable
             .collect(Collectors.joining(", "));
 
         return silent.isEmpty() || connections.stream().noneMatch((each) -> each.shardInfo().isAbsent()) ? "" :
-            "; 'belay kv serve' does not respond at " + silent;
+            "'belay kv serve' does not respond at " + silent + "; ";
     }
 
     /** Returns the name of a replica's node, or its address if that is not known. */
