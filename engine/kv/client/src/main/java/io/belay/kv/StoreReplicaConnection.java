@@ -37,6 +37,7 @@ final class StoreReplicaConnection implements AutoCloseable
     private ReplicaStatistics statistics;
     private boolean areStatisticsWanted;
     private boolean isHelloDue;
+    private boolean isRequestRedated;
     private boolean isStatusPending;
     private long statusRequestedNs;
 
@@ -160,13 +161,19 @@ final class StoreReplicaConnection implements AutoCloseable
     void requestStatus(final long nowNs)
     {
         isHelloDue = true;
+        isRequestRedated &= isStatusPending;
         statusRequestedNs = isStatusPending ? statusRequestedNs : nowNs;
         isStatusPending = true;
     }
 
+    /** Acts only once for each request, or a client that polls rarely would never notice that the replica is dead. */
     void redateStatusRequest(final long fromNs, final long toNs)
     {
-        statusRequestedNs = fromNs == statusRequestedNs ? toNs : statusRequestedNs;
+        if (fromNs == statusRequestedNs && !isRequestRedated)
+        {
+            statusRequestedNs = toNs;
+            isRequestRedated = true;
+        }
     }
 
     boolean isStatusPending()

@@ -147,7 +147,8 @@ class PendingGetsTest
         store.beta.isStopped = true;
         get("b");
         store.probe();
-        store.run(StubStore.TIMEOUT_MS);
+        store.run(StubStore.TIMEOUT_MS / 2);
+        store.run(StubStore.TIMEOUT_MS / 2);
         get("c");
         store.cycle.failAll(Result.NO_DRIVER);
 

@@ -85,6 +85,19 @@ class ReadRequestsTest
     }
 
     @Test
+    void shouldLeaveADeadReplicaAlsoIfTheClientPollsRarely()
+    {
+        store.probe();
+        alpha.isStopped = true;
+        store.probe();
+
+        store.run(1_000);
+        store.run(1_000);
+
+        assertEquals("beta", store.cycle.first.replicas.selected().status().node());
+    }
+
+    @Test
     void shouldNotRepeatAWatchWhileTheReplicaMayHoldIt()
     {
         store.probe();
