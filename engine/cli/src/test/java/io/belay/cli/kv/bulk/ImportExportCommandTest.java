@@ -6,10 +6,31 @@ import static io.belay.system.KvSite.STORE;
 import static io.belay.system.KvSite.awaitEqual;
 import static io.belay.system.Site.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.belay.kv.Answer;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Item;
+import io.belay.kv.Range;
+import io.belay.kv.Statistic;
+import io.belay.kv.Timestamps;
+import io.belay.system.Child;
+import io.belay.system.CommandRun;
+import io.belay.system.KvSite;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,25 +52,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-
-import io.belay.kv.Answer;
-import io.belay.kv.Batch;
-import io.belay.kv.BelayStore;
-import io.belay.kv.Range;
-import io.belay.kv.Statistic;
-import io.belay.kv.Timestamps;
-import io.belay.system.Child;
-import io.belay.system.CommandRun;
-import io.belay.system.KvSite;
-import io.belay.transport.Await;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs {@code belay kv export} and {@code belay kv import} on one site. Each test begins with an empty store. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -110,6 +112,19 @@ class ImportExportCommandTest
         return IntStream.range(0, count).mapToObj((i) -> prefix + i + "," + value);
     }
 
+    /** On a busy machine, a frame that is late can move all expiries slightly. A key that stays shows by how much. */
+    private static void assertRestored(final List<Item> expected, final List<Item> actual, final long shiftMax)
+    {
+        assertEquals(expected.size(), actual.size());
+        for (int i = 0; i < expected.size(); i++)
+        {
+            final long shift = actual.get(i).expiry() - expected.get(i).expiry();
+            assertArrayEquals(expected.get(i).key(), actual.get(i).key());
+            assertArrayEquals(expected.get(i).value(), actual.get(i).value());
+            assertTrue(shift >= 0 && shift <= shiftMax, "the expiry has moved by " + shift + ", and others by " + shiftMax);
+        }
+    }
+
     private static List<String> contents(final String prefix)
     {
         return store.scan(Range.prefix(prefix)).stream().map((item) -> item.keyText().substring(prefix.length()) + " " +
@@ -126,18 +141,21 @@ class ImportExportCommandTest
         store.put(key, longest, Duration.ofHours(1));
         store.put(new byte[]{'a', '/', (byte)0xFF, 0}, new byte[0], Duration.ofDays(1));
         store.put("a/formula", "=1+1\r\n");
-        final List<String> expected = contents("a/");
-        final Path scan = Files.writeString(directory.resolve("scan"), expect(0, "", kv("scan", "--json")).out());
+        final byte[] witness = "witness".getBytes(UTF_8);
+        store.put(witness, new byte[0], Duration.ofHours(1));
+        final long witnessExpiry = store.get(witness).expiry();
+        final List<Item> expected = store.scan(Range.prefix("a/"));
+        final Path scan = Files.writeString(directory.resolve("scan"), expect(0, "", kv("scan", "--json", "--end", "b")).out());
         final Path csv = directory.resolve("all.csv");
         final Path json = directory.resolve("all.jsonl");
-        expect(0, "exported=3 timestamp=", kv("export", csv));
-        expect(0, "{\"exported\":3,", kv("export", json, "--json"));
+        expect(0, "exported=3 timestamp=", kv("export", csv, "--end", "b"));
+        expect(0, "{\"exported\":3,", kv("export", json, "--json", "--end", "b"));
 
         for (final Path file : List.of(csv, json, scan))
         {
-            clear();
+            store.deletePrefix("a/".getBytes(UTF_8), null);
             assertEquals("", expect(0, "imported=3 expired=0", kv("import", file)).err());
-            assertEquals(expected, contents("a/"));
+            assertRestored(expected, store.scan(Range.prefix("a/")), store.get(witness).expiry() - witnessExpiry);
         }
 
         expect(3, "set by belay.frame.length.max", kv("import", csv, "--prefix", "x"));
