@@ -149,7 +149,8 @@ final class AeronRecording implements Target
             Long.toString(RecordingPos.getRecordingId(aeron.countersReader(), counterId)),
             Integer.toString(counterId),
             Long.toString(lastId)));
-        LineProtocol.await(child, ChildMain.READY, TIMEOUT_NS);
+        // The driver disconnects an archive that is not invoked for ten seconds, and a JVM may take longer to start.
+        LineProtocol.await(child, ChildMain.READY, TIMEOUT_NS, this::work);
 
         return child;
     }
@@ -258,7 +259,7 @@ final class AeronRecording implements Target
     public List<Figure> figures()
     {
         readTimes.end();
-        LineProtocol.await(reader, ChildMain.DONE, TIMEOUT_NS);
+        LineProtocol.await(reader, ChildMain.DONE, TIMEOUT_NS, this::work);
         final Histogram trips = recordedTimes.until(readTimes);
         if (0 == trips.getTotalCount())
         {

@@ -16,6 +16,8 @@ public final class LineProtocol
     /** The prefix of the line in which a child process reports why it failed. */
     public static final String FAILED = "FAILED ";
 
+    private static final long TASK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private LineProtocol()
     {
     }
@@ -46,10 +48,16 @@ public final class LineProtocol
      */
     public static String await(final ChildProcess child, final String prefix, final long timeoutNs)
     {
+        return await(child, prefix, timeoutNs, () -> { });
+    }
+
+    /** Like the other method, and runs a task every 100 ms while the process prints nothing. */
+    public static String await(final ChildProcess child, final String prefix, final long timeoutNs, final Runnable task)
+    {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         try
         {
-            for (String line = child.nextLine(timeoutNs); null != line; line = child.nextLine(deadlineNs - System.nanoTime()))
+            for (String line = nextLine(child, deadlineNs, task); null != line; line = nextLine(child, deadlineNs, task))
             {
                 if (line.startsWith(prefix))
                 {
@@ -75,6 +83,22 @@ public final class LineProtocol
 
         throw new LoadException(child.name() + " did not print " + prefix.strip() + " within " +
             TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" + lastOutput(child));
+    }
+
+    private static String nextLine(final ChildProcess child, final long deadlineNs, final Runnable task)
+        throws InterruptedException
+    {
+        while (true)
+        {
+            final long remainingNs = deadlineNs - System.nanoTime();
+            final String line = child.nextLine(Math.min(remainingNs, TASK_INTERVAL_NS));
+            if (null != line || remainingNs <= TASK_INTERVAL_NS)
+            {
+                return line;
+            }
+
+            task.run();
+        }
     }
 
     private static String lastOutput(final ChildProcess child)
