@@ -1,11 +1,13 @@
 package io.belay.bench.demo;
 
+import io.belay.bench.load.MachineLock;
 import io.belay.bench.process.LocalCluster;
 import io.belay.cli.Belay;
 import io.belay.driver.DriverProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -247,6 +249,7 @@ class DemoTest
 
     @Test
     @Tag("slow")
+    @ExtendWith(MachineLock.Exclusive.class)
     void shouldKeepEveryTransferWhenAShardIsSplitAndOwnersAndClientsAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.MachineLock;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
@@ -22,11 +23,13 @@ import io.belay.cli.Belay;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes. Which ratios are met says nothing at these sizes, and beside other tests. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
+@ExtendWith(MachineLock.Shared.class)
 class KvCommandTest
 {
     private final StringWriter said = new StringWriter();

@@ -1,0 +1,68 @@
+package io.belay.bench.load;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+
+/**
+ * Keeps a test apart from the benchmarks in the other forks of its module. Beside two of those, threads wait for a core for
+ * longer than the coordinators' election timeout. The wait does not count towards a test's timeout. A JVM can hold only one such
+ * lock, so it does not suit tests that run concurrently.
+ */
+public abstract class MachineLock implements BeforeEachCallback, AfterEachCallback
+{
+    private static final Path FILE = Path.of("target", "machine.lock");
+
+    private final boolean isShared;
+    private FileChannel channel;
+
+    /** For a benchmark, which may run beside other benchmarks. */
+    public static final class Shared extends MachineLock
+    {
+        public Shared()
+        {
+            super(true);
+        }
+    }
+
+    /** For a test that must not run beside a benchmark. */
+    public static final class Exclusive extends MachineLock
+    {
+        public Exclusive()
+        {
+            super(false);
+        }
+    }
+
+    private MachineLock(final boolean isShared)
+    {
+        this.isShared = isShared;
+    }
+
+    @Override
+    public void beforeEach(final ExtensionContext context) throws IOException
+    {
+        channel = FileChannel.open(FILE, CREATE, READ, WRITE);
+
+        // The first byte is held while waiting, so that no further benchmark can begin ahead of an exclusive test.
+        final FileLock queue = channel.lock(0, 1, false);
+        channel.lock(1, 1, isShared);
+        queue.release();
+    }
+
+    @Override
+    public void afterEach(final ExtensionContext context)
+    {
+        CloseHelper.close(channel);
+    }
+}
