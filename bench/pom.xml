@@ -117,7 +117,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- bench/peers reuses the test load generator. -->
+            <!-- bench/peers reuses the test load generator, and bench/crash the lock between heavy tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>
@@ -125,6 +125,7 @@
               <outputDirectory>${project.build.directory}</outputDirectory>
               <includes>
                 <include>**/InOrder.class</include>
+                <include>**/MachineLock*.class</include>
                 <include>**/Specs.class</include>
                 <include>**/WholeBenchmark.class</include>
               </includes>

@@ -26,6 +26,19 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-bench</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Only its LinearizabilityChecker is used, which needs the next three libraries and no others. -->
       <groupId>org.opensearch.test</groupId>
       <artifactId>framework</artifactId>

@@ -4,9 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.MachineLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link CrashRunTest}, so that a build runs the two side by side.
  */
 @Tag("slow")
+@ExtendWith(MachineLock.Shared.class)
 class BrokenMachineTest
 {
     @TempDir

@@ -10,14 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.MachineLock;
 import io.belay.cli.Belay;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes are killed and stopped. */
 @Tag("slow")
+@ExtendWith(MachineLock.Shared.class)
 class CrashRunTest
 {
     @TempDir

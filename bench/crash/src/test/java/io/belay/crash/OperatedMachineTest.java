@@ -4,13 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.MachineLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operators give commands, right and wrong ones, to real processes, some of which are killed meanwhile. */
 @Tag("slow")
+@ExtendWith(MachineLock.Shared.class)
 class OperatedMachineTest
 {
     @TempDir

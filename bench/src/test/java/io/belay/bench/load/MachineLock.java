@@ -15,9 +15,9 @@ import java.nio.channels.FileLock;
 import java.nio.file.Path;
 
 /**
- * Keeps a test apart from the benchmarks in the other forks of its module. Beside two of those, threads wait for a core for
- * longer than the coordinators' election timeout. The wait does not count towards a test's timeout. A JVM can hold only one such
- * lock, so it does not suit tests that run concurrently.
+ * Keeps a test with many processes apart from the heavy tests in the other forks of its module. Beside two of those on two cores,
+ * coordinators cannot elect a leader, and a media driver falls behind its datagrams. The wait does not count towards a test's
+ * timeout. A JVM can hold only one such lock, so it does not suit tests that run concurrently.
  */
 public abstract class MachineLock implements BeforeEachCallback, AfterEachCallback
 {
@@ -26,7 +26,7 @@ public abstract class MachineLock implements BeforeEachCallback, AfterEachCallba
     private final boolean isShared;
     private FileChannel channel;
 
-    /** For a benchmark, which may run beside other benchmarks. */
+    /** For a heavy test that may run beside others. */
     public static final class Shared extends MachineLock
     {
         public Shared()
@@ -35,7 +35,7 @@ public abstract class MachineLock implements BeforeEachCallback, AfterEachCallba
         }
     }
 
-    /** For a test that must not run beside a benchmark. */
+    /** For a test that must not run beside a heavy one. */
     public static final class Exclusive extends MachineLock
     {
         public Exclusive()
@@ -54,7 +54,7 @@ public abstract class MachineLock implements BeforeEachCallback, AfterEachCallba
     {
         channel = FileChannel.open(FILE, CREATE, READ, WRITE);
 
-        // The first byte is held while waiting, so that no further benchmark can begin ahead of an exclusive test.
+        // The first byte is held while waiting, so that no further test can begin ahead of an exclusive test.
         final FileLock queue = channel.lock(0, 1, false);
         channel.lock(1, 1, isShared);
         queue.release();

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.belay.bench.load.MachineLock;
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
 import io.belay.kv.ShardMap;
@@ -27,6 +28,7 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * run, but not its timing. Every wait has a timeout of its own.
  */
 @Tag("slow")
+@ExtendWith(MachineLock.Exclusive.class)
 class KvHistoryTest
 {
     private static final long SEED = Long.getLong("belay.test.seed", 1);
