@@ -241,6 +241,16 @@ class KvShardCommandsTest
 
     @Test
     @Order(8)
+    void shouldExportTheNewestWriteOfALaterShard()
+    {
+        assertEquals("second", store.ownerOf("o-new".getBytes(UTF_8)).shard());
+        store.put("o-new", "latest");
+
+        expect(0, "exported=1 ", kv("export --prefix o-new", directory.resolve("newest.csv")));
+    }
+
+    @Test
+    @Order(9)
     void shouldListALockThatCannotBeResolved()
     {
         UnusualClients.abandonLock(store, "second", STORE, "n");
@@ -255,7 +265,7 @@ class KvShardCommandsTest
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void shouldRefuseASecondChangeAndShowAnUnreachableShardAsUnknown()
     {
         await(4, "split b --to absent --timeout 1s", "nothing was changed: no usable replica of shard 'absent'");
@@ -265,10 +275,13 @@ class KvShardCommandsTest
         awaitDuringMove(plan, 1, "shards", "^limits +healthy", "^absent +unknown +- +- +-$", "^moving the keys from 'b' to 'm'");
         awaitDuringMove(plan, 1, "status", "^shard absent: unknown$", "^\\(total\\)( +-){6}$");
         awaitDuringMove(plan, 4, "locks", "the locks of shard absent are unknown", "^second +absent");
+
+        // The range cannot be released while it has the lock that an earlier test has abandoned.
+        await(5, "split o --to third --timeout 1s", "has not ended");
     }
 
     @Test
-    @Order(10)
+    @Order(11)
     void shouldShowTheFiguresOfAFailedReplicaAsUnknown()
     {
         await(1, "status --store broken", "^alpha +waits( +-){7}$", "^alpha has failed");
@@ -276,7 +289,7 @@ class KvShardCommandsTest
     }
 
     @Test
-    @Order(11)
+    @Order(12)
     void shouldReportNodesThatListDifferentMarkets()
     {
         site.stopServing(BETA);

@@ -147,7 +147,8 @@ public final class BelayStore extends Reads implements AutoCloseable
 
     /**
      * Like {@link #current}, but linearizable only for the keys of the view's first get or scan, so that it needs only their
-     * shards. Later reads see the same snapshot, which may lack recent writes to other shards.
+     * shards. Later reads see the same snapshot, which may lack recent writes to other shards. If the view is asked for
+     * its timestamp or pinned before any read, it behaves like {@link #current}.
      *
      * @return a new view.
      */

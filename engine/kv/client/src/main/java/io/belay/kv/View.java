@@ -170,11 +170,12 @@ public final class View extends Reads
     {
         renewIfDue(pin);
         renewIfDue(scanPin);
+        // A request for the timestamp alone names no keys, so the reads that follow it may be in any shard.
+        final boolean isWholeStore = Purpose.SINGLE_CALL != purpose || 0 == count;
         final RoutedRead read = connection.beginRead(kind, count, isKeysOnly, 0).subject(subject());
         if (ReadMode.CURRENT == mode)
         {
-            read.coverage(Purpose.SINGLE_CALL == purpose ? RoutedRead.Coverage.RANGE : RoutedRead.Coverage.STORE)
-                .start(mode, 0, from, to);
+            read.coverage(isWholeStore ? RoutedRead.Coverage.STORE : RoutedRead.Coverage.RANGE).start(mode, 0, from, to);
         }
         else if (ReadMode.APPLIED == mode)
         {
@@ -199,7 +200,6 @@ public final class View extends Reads
             return timestamp;
         }
 
-        final boolean isWholeStore = Purpose.SINGLE_CALL != purpose;
         timestamp = ShardQueries.currentTimestamp(connection, isWholeStore ? Range.all() : Range.of(from, to), !isWholeStore);
         mode = ReadMode.AT;
         noteDependency(0 == count ? timestamp : 0);
