@@ -124,7 +124,8 @@ public final class SimulatorMain implements Callable<Integer>
 
         if (null == count && null == duration)
         {
-            if (null != fault && null == mix && PlantedFaults.named(fault).where() instanceof Scenario scenario)
+            final boolean hasChosenWorld = null != mix || spec.commandLine().getParseResult().hasMatchedOption("--seed");
+            if (null != fault && !hasChosenWorld && PlantedFaults.named(fault).where() instanceof Scenario scenario)
             {
                 return runAndPrintTrace(scenario, out);
             }

@@ -72,5 +72,8 @@ class SimulatorMainTest
     {
         assertEquals(1, run(List.of("--fault", "cancel-after-the-release")));
         assertTrue(out.toString(StandardCharsets.UTF_8).contains("VIOLATION in scenario SHARD_MOVER_DIES_AFTER_THE_RELEASE"));
+
+        assertEquals(0, run(List.of("--fault", "cancel-after-the-release", "--seed", "1")));
+        assertTrue(out.toString(StandardCharsets.UTF_8).contains("seed 1 of "));
     }
 }
