@@ -200,36 +200,24 @@ final class SimShardScript
 
     void moveToAShardThatHasFailedOver()
     {
-        final MutableBoolean isServed = new MutableBoolean();
         world.pass(10 * SimNode.HEARTBEAT_NS);
         world.kill(alpha);
         world.pass(6 * SimWorld.FAILOVER_NS);
         store.move(writer, "d", store.markets().get(0));
         Property.SETTLED.check(store.shard("").holds("d0"), () -> "the mover beside the new owner does not move the range");
-        run(other, (client) ->
-        {
-            client.read(Query.scan("c", ""));
-            isServed.set(true);
-        });
-        Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
+        requireMovedRangeFound(Query.scan("c", ""));
         alpha.start();
     }
 
     void moveToALaterShardThatHasFailedOver()
     {
-        final MutableBoolean isServed = new MutableBoolean();
         final SimNode owner = world.node(SimWorld.GAMMA);
         run(other, (client) -> client.read(Query.ALL));
         world.pass(10 * SimNode.HEARTBEAT_NS);
         world.kill(owner);
         world.pass(6 * SimWorld.FAILOVER_NS);
         store.move(writer, "b", second);
-        run(other, (client) ->
-        {
-            client.read(Query.ALL);
-            isServed.set(true);
-        });
-        Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
+        requireMovedRangeFound(Query.ALL);
         owner.start();
     }
 
@@ -248,6 +236,17 @@ final class SimShardScript
         put(writer, "d0");
         slow.forEach(SimStoreProcess::wake);
         world.pass(500 * MS);
+    }
+
+    private void requireMovedRangeFound(final Query query)
+    {
+        final MutableBoolean isServed = new MutableBoolean();
+        run(other, (client) ->
+        {
+            client.read(query);
+            isServed.set(true);
+        });
+        Property.SETTLED.check(isServed.get(), () -> other.process + " does not find the range that has moved");
     }
 
     private void writeAheadInTheSecondShard()

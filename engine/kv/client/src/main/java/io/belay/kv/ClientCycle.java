@@ -53,7 +53,7 @@ final class ClientCycle
             // The last cycle may have blocked while it opened a market, and sent its probes only afterwards.
             for (int i = 0; i < router.shards.size(); i++)
             {
-                router.shards.get(i).replicas.redateProbes(lastCycleNs, nowNs);
+                router.shards.get(i).replicas.restartProbeTimeouts(lastCycleNs, nowNs);
             }
         }
 

@@ -32,7 +32,7 @@ public final class KeyHeat
 {
     private static final int HOT_KEYS_MAX = 10;
     /** A key can dominate a quiet shard or minute. It is listed only if it also has this fraction of the whole load. */
-    private static final int HOT_DIVISOR = 1000;
+    private static final int LISTED_SHARE_DIVISOR = 1000;
 
     private final ShardMap map;
     private final String firstMarket;
@@ -289,7 +289,7 @@ public final class KeyHeat
     {
         final Map<byte[], Long> counts = new TreeMap<>(Arrays::compareUnsigned);
         points(measure).filter(HeatPoint::isHot).forEach((point) -> counts.merge(point.key(), point.count(), Long::sum));
-        final long countMin = Math.max(2, total(measure) / HOT_DIVISOR);
+        final long countMin = Math.max(2, total(measure) / LISTED_SHARE_DIVISOR);
 
         return counts.entrySet().stream().filter((each) -> each.getValue() >= countMin)
             .map((each) -> new HotKey(each.getKey(), map.shardOf(each.getKey()), each.getValue()))

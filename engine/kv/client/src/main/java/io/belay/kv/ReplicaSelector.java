@@ -266,11 +266,11 @@ final class ReplicaSelector implements AutoCloseable
     }
 
     /** Restarts the timeouts of the probes that were made at one time. */
-    void redateProbes(final long fromNs, final long toNs)
+    void restartProbeTimeouts(final long fromNs, final long toNs)
     {
         for (int i = 0; i < connections.size(); i++)
         {
-            connections.get(i).redateStatusRequest(fromNs, toNs);
+            connections.get(i).restartStatusTimeout(fromNs, toNs);
         }
     }
 

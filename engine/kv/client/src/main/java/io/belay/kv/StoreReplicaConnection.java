@@ -37,7 +37,7 @@ final class StoreReplicaConnection implements AutoCloseable
     private ReplicaStatistics statistics;
     private boolean areStatisticsWanted;
     private boolean isHelloDue;
-    private boolean isRequestRedated;
+    private boolean wasTimeoutRestarted;
     private boolean isStatusPending;
     private long statusRequestedNs;
 
@@ -161,18 +161,18 @@ final class StoreReplicaConnection implements AutoCloseable
     void requestStatus(final long nowNs)
     {
         isHelloDue = true;
-        isRequestRedated &= isStatusPending;
+        wasTimeoutRestarted &= isStatusPending;
         statusRequestedNs = isStatusPending ? statusRequestedNs : nowNs;
         isStatusPending = true;
     }
 
     /** Acts only once for each request, or a client that polls rarely would never notice that the replica is dead. */
-    void redateStatusRequest(final long fromNs, final long toNs)
+    void restartStatusTimeout(final long fromNs, final long toNs)
     {
-        if (fromNs == statusRequestedNs && !isRequestRedated)
+        if (fromNs == statusRequestedNs && !wasTimeoutRestarted)
         {
             statusRequestedNs = toNs;
-            isRequestRedated = true;
+            wasTimeoutRestarted = true;
         }
     }
 
