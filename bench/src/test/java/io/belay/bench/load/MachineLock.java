@@ -16,8 +16,8 @@ import java.nio.file.Path;
 
 /**
  * Keeps a test with many processes apart from the heavy tests in the other forks of its module. Beside two of those on two cores,
- * coordinators cannot elect a leader, and a media driver falls behind its datagrams. The wait does not count towards a test's
- * timeout. A JVM can hold only one such lock, so it does not suit tests that run concurrently.
+ * its processes may get too little CPU time for elections and replies. The wait does not count towards a test's timeout. A JVM
+ * can hold only one such lock, so it does not suit tests that run concurrently.
  */
 public abstract class MachineLock implements BeforeEachCallback, AfterEachCallback
 {
