@@ -68,7 +68,7 @@ class CommandOrderTest implements ShardLog
     {
     }
 
-    /** The number is 0 for a frame that is not a KvTransaction. A pin has its duration as its start. */
+    /** The number is 0 for a frame that is not a KvTransaction. A pin has its duration and send time as the two starts. */
     private record Attempt(long ticket, long start, int number, long previousTicket, long previousStart)
     {
     }
@@ -115,7 +115,7 @@ class CommandOrderTest implements ShardLog
         {
             final KvPinDecoder pin = new KvPinDecoder().wrapAndApplyHeader(part, 0, header);
 
-            return new Attempt(pin.ticket(), pin.durationMs(), 0, 0, 0);
+            return new Attempt(pin.ticket(), pin.durationMs(), 0, 0, pin.sent());
         }
 
         final KvTransactionDecoder command = new KvTransactionDecoder().wrapAndApplyHeader(part, 0, header);
@@ -491,6 +491,16 @@ class CommandOrderTest implements ShardLog
 
         assertThrows(IllegalArgumentException.class, () -> commands.addResend(answers.get(0).command()));
         assertEquals(0, commands.count());
+    }
+
+    @Test
+    void shouldStateWhenAPinWasSent()
+    {
+        commands.update(true, clock + 7);
+        commands.addPin(1, clock, 5_000, true);
+        commands.doWork(nowNs);
+
+        assertEquals(clock + 7, inFlight.get(0).attempts.get(0).previousStart);
     }
 
     @Test
