@@ -108,6 +108,12 @@ final class FailoverPart
             restart(run, metrics);
             measureCpuPressure(run, metrics);
             final Violations violations = run.audit();
+            if (run.unplannedChanges() > 0)
+            {
+                metrics.line("WARNING unplanned failovers: " + run.unplannedChanges() + ". This machine is too busy for a " +
+                    "failover timeout of " + FailoverRun.FAILOVER_TIMEOUT_MS + " ms, so the figures are not representative");
+            }
+
             metrics.count(ChangeGoals.LOST, "acknowledged appends missing from a journal", violations.count(Kind.LOST));
             metrics.count(ChangeGoals.DOUBLED, "appends duplicated in a journal", violations.count(Kind.DOUBLED));
             metrics.line(String.format(Locale.ROOT, "%,d appends acknowledged, audit of both journals: %s",

@@ -109,6 +109,7 @@ final class FailoverRun implements AutoCloseable
         command.add("--resend");
         trader = cluster.launch("trader", command);
         cluster.processes().awaitReady(trader);
+        await("the trading process has no acknowledgement", () -> history.durableCount() > 0); // It connects after it is ready.
     }
 
     /** Lets the trading process append for a while to warm up the JVMs. */
@@ -228,6 +229,12 @@ final class FailoverRun implements AutoCloseable
         audit.checkNoneLost((append) -> true);
 
         return audit.violations();
+    }
+
+    /** Returns the number of owner changes that the benchmark did not cause. */
+    int unplannedChanges()
+    {
+        return ring.unplannedChanges();
     }
 
     /** Returns the number of acknowledged appends. */

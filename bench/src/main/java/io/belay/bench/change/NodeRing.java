@@ -17,9 +17,13 @@ final class NodeRing
     private static final long TIMEOUT_NS = 30_000_000_000L;
     private static final long POLL_INTERVAL_MS = 20;
     private static final long EXIT_TIMEOUT_MS = 10_000;
+    /** A failback begins one second after the market is at W=2. One that has not happened after this time never will. */
+    private static final long FAILBACK_TIMEOUT_NS = 10_000_000_000L;
 
     private final LocalCluster cluster;
     private final List<String> names = new ArrayList<>();
+    private long standbyNotLiveNs;
+    private int unplannedChanges;
 
     NodeRing(final LocalCluster cluster)
     {
@@ -99,9 +103,34 @@ final class NodeRing
             .filter(NodeStatus.Market::isOwner).mapToLong(NodeStatus.Market::epoch).findFirst().orElse(0);
     }
 
-    /** Waits until the first node owns the market and the market is live at W=2. */
+    /**
+     * Waits until the first node owns the market and the market is live at W=2. If the standby has become the owner and stays
+     * the owner, it becomes the first node. That happens when a busy machine delays the owner for the failover timeout.
+     */
     void awaitPair() throws RunException, InterruptedException
     {
-        cluster.awaitLive(owner(), 2, POLL_INTERVAL_MS, TIMEOUT_NS);
+        standbyNotLiveNs = System.nanoTime();
+        cluster.await("the market is not live at " + owner() + " with W=2", POLL_INTERVAL_MS, TIMEOUT_NS + FAILBACK_TIMEOUT_NS,
+            () -> cluster.isLive(owner(), 2) || hasStandbyTakenOver());
+    }
+
+    private boolean hasStandbyTakenOver()
+    {
+        standbyNotLiveNs = cluster.isLive(standby(), 2) ? standbyNotLiveNs : System.nanoTime();
+        if (System.nanoTime() - standbyNotLiveNs < FAILBACK_TIMEOUT_NS)
+        {
+            return false;
+        }
+
+        Collections.swap(names, 0, 1);
+        unplannedChanges++;
+
+        return true;
+    }
+
+    /** Returns how often {@link #awaitPair} has found another owner than it expected. */
+    int unplannedChanges()
+    {
+        return unplannedChanges;
     }
 }

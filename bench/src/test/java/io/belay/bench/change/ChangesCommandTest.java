@@ -4,6 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.bench.floor.PeerCommand;
+import io.belay.bench.load.MachineLock;
+import io.belay.bench.load.WholeBenchmark;
+import io.belay.bench.result.BenchFile;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.result.ChangeGoals;
+import io.belay.cli.Belay;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,22 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.floor.PeerCommand;
-import io.belay.bench.load.WholeBenchmark;
-import io.belay.bench.result.BenchFile;
-import io.belay.bench.result.BenchJson;
-import io.belay.bench.result.ChangeGoals;
-import io.belay.cli.Belay;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-
 /** Hand-overs, promotions and failovers of real processes: every append is durable or goes to the other node. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait until both nodes are there again.
 @Tag("slow")
 class ChangesCommandTest
 {
@@ -75,6 +74,7 @@ class ChangesCommandTest
 
     @Test
     @WholeBenchmark
+    @ExtendWith(MachineLock.Exclusive.class) // Beside heavy tests, a node is starved for longer than the failover timeout.
     void shouldFailOverWithoutAnybodysHelpAndLoseNothing() throws Exception
     {
         final BenchFile found;
