@@ -10,7 +10,7 @@ final class ClientStreams
     private static final int READ_REPLIES = 1102;
     private static final int FILE_REQUESTS = 1201;
     private static final int FILE_REPLIES = 1202;
-    /** Key-value stores use whole ranges of stream ids, which are identified by their highest set bit. */
+    /** Key-value stores and state machines use whole ranges of stream ids, which are identified by their highest set bit. */
     private static final int STORE_REQUEST_BIT = 0x2000_0000;
     private static final int STORE_REPLY_BIT = 0x4000_0000;
 

@@ -8,11 +8,11 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 import io.belay.client.Market;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.sbe.client.OutcomeKind;
 
 /** One process's connection for appending to a shard, through any node that believes it is the owner. It never retries. */
-class SimShardLog implements ShardLog
+class SimShardLog implements LogAppender
 {
     private static final long CONNECT_NS = 300_000_000L;
     /** After this timeout the outcome of an append is unknown, although it may still be numbered. */

@@ -4,7 +4,7 @@ import io.belay.kv.BelayStore;
 import io.belay.kv.SimulatedEnvironment;
 import io.belay.kv.SimulatedStoreClient;
 import io.belay.kv.StoreException;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;
@@ -182,7 +182,7 @@ final class SimStoreProcess implements SimulatedEnvironment
     }
 
     @Override
-    public ShardLog log(final String shard)
+    public LogAppender log(final String shard)
     {
         final SimShardLog log = new TrappedLog(store.shard(shard).market);
         logs.add(log);

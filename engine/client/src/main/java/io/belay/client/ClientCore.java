@@ -554,6 +554,11 @@ final class ClientCore implements Session.Listener
         }
     }
 
+    long nextSequence(final Market market)
+    {
+        return isNextUnused(market) ? inFlight.nextSequence() : Market.TRY_LATER;
+    }
+
     private boolean hasCapacity(final Market market, final int length)
     {
         return !inFlight.isFull() && isNextUnused(market) && (null == autoResender ||

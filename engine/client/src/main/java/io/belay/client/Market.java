@@ -112,6 +112,25 @@ public final class Market
     }
 
     /**
+     * Returns the client sequence that the next append will get if it is accepted. With a fixed
+     * {@linkplain BelayClient.Context#clientId client id}, the number is above all that the market has from earlier processes.
+     *
+     * @return the sequence, or {@link #TRY_LATER} if it is not known until the market has a live owner.
+     */
+    public long nextSequence()
+    {
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return clientCore.nextSequence(this);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
+    }
+
+    /**
      * Appends a frame without blocking or allocating. A returned sequence promises only that exactly one {@link Outcome} will be
      * passed to the outcome handler during a later {@link BelayClient#poll()}; the frame is not durable before that. With
      * {@link BelayClient.Context#batchAppends}, sending may be deferred until the next poll or flush. May be called from a

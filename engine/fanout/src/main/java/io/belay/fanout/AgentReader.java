@@ -100,6 +100,12 @@ public final class AgentReader implements NodeFollower
         return frames.hasConsumedOwnerCommits();
     }
 
+    /** Returns the id of the node that is being read, or that was read last. */
+    public int nodeId()
+    {
+        return frames.nodeId();
+    }
+
     @Override
     public String nodeName()
     {

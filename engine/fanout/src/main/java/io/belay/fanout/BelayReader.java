@@ -184,6 +184,19 @@ public final class BelayReader implements AutoCloseable
         return interruptibly(() -> ExtentSearch.of(context, ms << HLC_COUNTER_BITS));
     }
 
+    /**
+     * Opens the newest snapshot of a market. Blocks while it verifies the content. Thread-safe.
+     *
+     * @param context selects the media driver and the node. Its other settings are ignored.
+     * @param market  the market's name.
+     * @return the snapshot, which the caller must close; null if the market has none.
+     * @throws ReaderException if there is no such node or market, the snapshot is corrupt, or the thread is interrupted.
+     */
+    public static MarketSnapshot newestSnapshot(final Context context, final String market)
+    {
+        return interruptibly(() -> MarketSnapshot.atLocalNode(context, market));
+    }
+
     /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
     private static BelayDriver launchDriverIfNeeded(final Context context)
     {
@@ -361,6 +374,16 @@ public final class BelayReader implements AutoCloseable
     public String nodeName()
     {
         return guard.isClosing() ? "" : source.nodeName();
+    }
+
+    /**
+     * Returns whether the last poll has delivered every frame that the node knew to be committed.
+     *
+     * @return false while frames remain, and while no node is available.
+     */
+    public boolean isCaughtUp()
+    {
+        return !guard.isClosing() && source.isAtHead();
     }
 
     /**

@@ -29,6 +29,12 @@ public interface FrameSource extends AutoCloseable
      */
     boolean isBehind();
 
+    /** Returns whether every frame that the node knows to be committed has been delivered. */
+    default boolean isAtHead()
+    {
+        return false;
+    }
+
     /**
      * Returns the last delivered frame of each market, by name.
      */

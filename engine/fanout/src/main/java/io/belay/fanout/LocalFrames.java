@@ -43,6 +43,7 @@ final class LocalFrames implements FrameSource
     private Sleeper sleeper;
     private LiveLog live;
     private Path nodeDirectory;
+    private int nodeId;
     private LocalLog log;
     /** The read lease and the committed position of the last market. The lease is null if the node's version has none. */
     private ReadLease lease;
@@ -94,6 +95,7 @@ final class LocalFrames implements FrameSource
     private void open(final LiveLog chosen)
     {
         live = chosen;
+        nodeId = live.nodeId();
         nodeDirectory = live.journal().getParent();
         lastHeartbeat = live.heartbeatCount();
         lastHeartbeatNs = System.nanoTime();
@@ -290,7 +292,8 @@ final class LocalFrames implements FrameSource
         return isBehind() ? BEHIND_PARK_NS : Long.MAX_VALUE;
     }
 
-    boolean isAtHead()
+    @Override
+    public boolean isAtHead()
     {
         return null != log && !log.isBehind() && !frames.hasMore() && frames.isConfirmed();
     }
@@ -409,6 +412,11 @@ final class LocalFrames implements FrameSource
     public Map<String, ReadPosition> positions()
     {
         return frames.positions();
+    }
+
+    int nodeId()
+    {
+        return nodeId;
     }
 
     @Override

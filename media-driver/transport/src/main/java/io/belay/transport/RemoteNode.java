@@ -2,12 +2,13 @@ package io.belay.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
-
 import io.aeron.Aeron;
 import io.aeron.Counter;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A node that accepts appends from other machines. Each node that knows of it advertises it to the clients of its own driver,
@@ -27,6 +28,8 @@ public record RemoteNode(String name, String endpoint)
     /** The MTU in both directions, which is small enough to avoid IP fragmentation. */
     public static final int MTU_BYTES = 1408;
 
+    /** The type id of the counter with a node's own address. Clients ignore it, because they reach that node locally. */
+    private static final int OWN_TYPE_ID = 7411;
     private static final int NAME_OFFSET = 4;
     private static final int LABEL_LENGTH_MAX = CountersReader.MAX_LABEL_LENGTH;
 
@@ -37,6 +40,36 @@ public record RemoteNode(String name, String endpoint)
      * @return the counter; closing it hides the node from clients that connect later.
      */
     public Counter publish(final Aeron aeron)
+    {
+        return publish(aeron, TYPE_ID);
+    }
+
+    /**
+     * Publishes the address of a node on its own driver, so that services there can pass it on to their remote clients.
+     *
+     * @param aeron the Aeron client of the node.
+     * @return the counter.
+     */
+    public Counter publishOwn(final Aeron aeron)
+    {
+        return publish(aeron, OWN_TYPE_ID);
+    }
+
+    /**
+     * Returns the addresses for remote clients that the nodes of a driver know, including their own.
+     *
+     * @param streams a client of the driver.
+     * @return the nodes, each once.
+     */
+    public static List<RemoteNode> findAll(final AeronStreams streams)
+    {
+        final CountersReader counters = streams.counters();
+
+        return Stream.concat(find(counters).stream(),
+            NodeCounter.readAll(counters, OWN_TYPE_ID, (counterId) -> read(counters, counterId)).stream()).distinct().toList();
+    }
+
+    private Counter publish(final Aeron aeron, final int typeId)
     {
         final byte[] bytes = name.getBytes(UTF_8);
         final byte[] label = ("belay-node " + name + " for other machines: " + endpoint).getBytes(UTF_8);
@@ -49,7 +82,7 @@ public record RemoteNode(String name, String endpoint)
         key.putInt(0, bytes.length);
         key.putBytes(NAME_OFFSET, bytes);
 
-        return aeron.addCounter(TYPE_ID, key, 0, key.capacity(), new UnsafeBuffer(label), 0, label.length);
+        return aeron.addCounter(typeId, key, 0, key.capacity(), new UnsafeBuffer(label), 0, label.length);
     }
 
     /**

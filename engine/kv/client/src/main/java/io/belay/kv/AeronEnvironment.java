@@ -1,17 +1,15 @@
 package io.belay.kv;
 
 import io.belay.client.BelayClient;
+import io.belay.client.log.LogAppender;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.kv.wire.NodeAddresses;
-import io.belay.kv.wire.ShardLog;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.transport.AeronStreams;
-import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
-import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerConnection;
-import io.belay.transport.SourceListener;
+import io.belay.transport.ServiceStreams;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
 import io.belay.wake.Backoffs;
@@ -27,7 +25,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 
 /** The Aeron side of a client: its media driver connection, its idle strategy, and its streams and logs. */
 final class AeronEnvironment implements ClientEnvironment
@@ -119,14 +116,10 @@ final class AeronEnvironment implements ClientEnvironment
             final Streams streams = aeron.ofCaller(sleeper);
             try
             {
-                // The correlation id is unique per driver, so no two of its clients subscribe to the same stream.
-                final int streamId = StoreStreams.responseStreamId(aeron.aeron().nextCorrelationId());
-                final Supplier<OutboundStream> requests = () -> streams.outbound(
-                    StoreStreams.toReplica(isLocal ? "" : nodeOrAddress),
-                    StoreStreams.requestStreamId(StoreStreams.shardName(context.store, shard), isLocal ? nodeOrAddress : ""));
-                final ServerConnection connection = isLocal ?
-                    Connector.connectLocal(streams, streamId, SourceListener.NONE, requests) :
-                    Connector.connect(streams, nodeOrAddress, streamId, SourceListener.NONE, requests);
+                final int streamId = ServiceStreams.newReplyStreamId(aeron);
+                final ServerConnection connection = ServiceStreams.connect(streams, isLocal ? "" : nodeOrAddress,
+                    StoreStreams.requestStreamId(StoreStreams.shardName(context.store, shard), isLocal ? nodeOrAddress : ""),
+                    streamId);
 
                 return new StoreReplicaConnection(nodeOrAddress, connection.requests(), connection.replies(), streamId,
                     connection.replyEndpoint());
@@ -153,7 +146,7 @@ final class AeronEnvironment implements ClientEnvironment
     }
 
     @Override
-    public ShardLog log(final ReplicaSelector replicas)
+    public LogAppender log(final ReplicaSelector replicas)
     {
         return logs.logOf(replicas);
     }

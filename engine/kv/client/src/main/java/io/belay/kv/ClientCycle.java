@@ -1,6 +1,6 @@
 package io.belay.kv;
 
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,7 @@ final class ClientCycle
      */
     ClientCycle(
         final Function<String, ReplicaSelector> selectors,
-        final Function<ReplicaSelector, ShardLog> logs,
+        final Function<ReplicaSelector, LogAppender> logs,
         final long timeoutNs,
         final Consumer<Answer> responseHandler)
     {

@@ -1,6 +1,6 @@
 package io.belay.kv;
 
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.transport.TransportException;
 
@@ -16,7 +16,7 @@ interface ClientEnvironment extends AutoCloseable
     ReplicaSelector.Dialer dialer(String shard);
 
     /** Returns the log of the shard that has these replicas. It is opened only after one of them has sent its status. */
-    ShardLog log(ReplicaSelector replicas);
+    LogAppender log(ReplicaSelector replicas);
 
     /**
      * Idles for at most {@code remainingNs} if no work was done.

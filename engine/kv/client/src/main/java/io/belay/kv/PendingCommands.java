@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.belay.client.Market;
 import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.Keys;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvResultDecoder;
 import io.belay.sbe.kv.ResultCode;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * decided that command, so commands take effect in the order of submission whichever appends are lost. A command that meets a
  * lock is not decided, and is sent again. If one must go to another shard, the store redirects all that follow it too.
  */
-final class PendingCommands implements ShardLog.Listener
+final class PendingCommands implements LogAppender.Listener
 {
     static final int WINDOW = 1024;
     /** How long a command that is applied waits for the outcome of its append, which states W and normally arrives first. */
@@ -43,7 +43,7 @@ final class PendingCommands implements ShardLog.Listener
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final UnsafeBuffer field = new UnsafeBuffer(0, 0);
     private final FrameEncoder encoder;
-    private final ShardLog log;
+    private final LogAppender log;
     private final long timeoutNs;
     private final Consumer<Answer> handler;
     private long oldest = 1;
@@ -62,7 +62,7 @@ final class PendingCommands implements ShardLog.Listener
     private boolean isUpgraded;
     private boolean isStartNeeded;
 
-    PendingCommands(final ShardLog log, final long session, final long timeoutNs, final Consumer<Answer> handler)
+    PendingCommands(final LogAppender log, final long session, final long timeoutNs, final Consumer<Answer> handler)
     {
         this.log = log;
         this.timeoutNs = timeoutNs;
@@ -484,8 +484,8 @@ final class PendingCommands implements ShardLog.Listener
         slot.w = w;
         if (txid <= 0 && !slot.isDecided)
         {
-            slot.wasRefused |= ShardLog.REFUSED == txid;
-            slot.attemptsInDoubt -= ShardLog.REFUSED == txid ? 1 : 0;
+            slot.wasRefused |= LogAppender.REFUSED == txid;
+            slot.attemptsInDoubt -= LogAppender.REFUSED == txid ? 1 : 0;
             markDue(slot);
         }
     }

@@ -1,6 +1,6 @@
 package io.belay.kv;
 
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAnswerDecoder;
@@ -20,7 +20,7 @@ final class ShardConnection implements ReplicaSelector.Listener
     /** {@link StoreFormat#FIRST_SHARD} or a market. */
     final String name;
     final ReplicaSelector replicas;
-    final ShardLog log;
+    final LogAppender log;
     final PendingCommands pendingCommands;
     final ReadRequests readRequests;
     final CachedRangeTable ranges;
@@ -29,7 +29,7 @@ final class ShardConnection implements ReplicaSelector.Listener
     private boolean hasLogOpened;
 
     ShardConnection(
-        final String name, final ShardRouter router, final ReplicaSelector replicas, final ShardLog log, final long timeoutNs)
+        final String name, final ShardRouter router, final ReplicaSelector replicas, final LogAppender log, final long timeoutNs)
     {
         this.name = name;
         this.router = router;

@@ -3,7 +3,7 @@ package io.belay.kv;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.RangeTable;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
@@ -30,7 +30,7 @@ final class ShardRouter
     final List<ShardConnection> shards = new ArrayList<>();
     private final Map<String, ShardConnection> byName = new HashMap<>();
     private final Function<String, ReplicaSelector> selectors;
-    private final Function<ReplicaSelector, ShardLog> logs;
+    private final Function<ReplicaSelector, LogAppender> logs;
     private final long timeoutNs;
     private RangeMap<String> routes = RangeMap.of(StoreFormat.FIRST_SHARD);
     private ShardMap map;
@@ -42,7 +42,8 @@ final class ShardRouter
     private long observedTimestamp;
 
     ShardRouter(
-        final Function<String, ReplicaSelector> selectors, final Function<ReplicaSelector, ShardLog> logs, final long timeoutNs)
+        final Function<String, ReplicaSelector> selectors, final Function<ReplicaSelector, LogAppender> logs,
+        final long timeoutNs)
     {
         this.selectors = selectors;
         this.logs = logs;

@@ -4,9 +4,9 @@ import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.kv.wire.ClientShardLog;
+import io.belay.client.log.ClientLogAppender;
 import io.belay.kv.wire.NodeAddresses;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -35,7 +35,7 @@ final class SharedShardLogs implements AutoCloseable
         this.contexts = contexts;
     }
 
-    ShardLog logOf(final ReplicaSelector replicas)
+    LogAppender logOf(final ReplicaSelector replicas)
     {
         return new Log(replicas);
     }
@@ -43,10 +43,10 @@ final class SharedShardLogs implements AutoCloseable
     private void onOutcome(final Outcome outcome)
     {
         final Log log = byMarketId.get(outcome.market().id());
-        log.lastError = ClientShardLog.report(outcome, log.listener);
+        log.lastError = ClientLogAppender.report(outcome, log.listener);
     }
 
-    private final class Log implements ShardLog
+    private final class Log implements LogAppender
     {
         private final ReplicaSelector replicas;
         private Listener listener = (sequence, txid, w) -> { };

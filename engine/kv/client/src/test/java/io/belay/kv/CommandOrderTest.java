@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.client.Market;
 import io.belay.kv.wire.CommandBundle;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;
@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Tests {@link PendingCommands} in format 4, against a model of the log and of a replica. */
-class CommandOrderTest implements ShardLog
+class CommandOrderTest implements LogAppender
 {
     private static final long TIMEOUT_NS = TimeUnit.HOURS.toNanos(1);
     private static final int LENGTH_MAX = 600;

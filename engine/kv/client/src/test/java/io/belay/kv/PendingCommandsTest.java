@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import io.belay.client.Market;
 import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.Keys;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;
@@ -30,7 +30,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-class PendingCommandsTest implements ShardLog
+class PendingCommandsTest implements LogAppender
 {
     private static final long SESSION = 7;
     private static final long START = 100;

@@ -1,6 +1,6 @@
 package io.belay.kv;
 
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.transport.TransportException;
 
 /** Lets the simulator provide the package-private {@link ClientEnvironment} of a {@link BelayStore}. */
@@ -12,7 +12,7 @@ public interface SimulatedEnvironment
 
     SimulatedStoreClient.Endpoints endpoints(String shard);
 
-    ShardLog log(String shard);
+    LogAppender log(String shard);
 
     void idle(int work, long remainingNs);
 
@@ -45,7 +45,7 @@ public interface SimulatedEnvironment
             }
 
             @Override
-            public ShardLog log(final ReplicaSelector replicas)
+            public LogAppender log(final ReplicaSelector replicas)
             {
                 return simulated.log(lastShard);
             }

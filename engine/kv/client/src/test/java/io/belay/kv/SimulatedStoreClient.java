@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.ReadKind;
@@ -29,7 +29,8 @@ public final class SimulatedStoreClient
     }
 
     public SimulatedStoreClient(
-        final long session, final long timeoutNs, final Endpoints endpoints, final ShardLog log, final Consumer<Answer> answers)
+        final long session, final long timeoutNs, final Endpoints endpoints, final LogAppender log,
+        final Consumer<Answer> answers)
     {
         final ReplicaSelector replicaSelector =
             new ReplicaSelector("store", endpoints.pinned, List.of(), new LocalDialer(endpoints), session);

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.wire.RangeTable;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
@@ -37,7 +37,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** A {@link ClientCycle} with two replicas that answer hellos and record reads, and a log that commits nothing. */
-final class StubStore implements ReplicaSelector.Dialer, ShardLog
+final class StubStore implements ReplicaSelector.Dialer, LogAppender
 {
     static final long TIMEOUT_MS = 10_000;
     static final long CLOCK = 100;

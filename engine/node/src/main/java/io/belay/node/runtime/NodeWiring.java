@@ -273,7 +273,7 @@ public final class NodeWiring implements AutoCloseable
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
             this::warn));
-        publishPeerAddresses();
+        publishClientAddresses();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
     }
@@ -312,14 +312,16 @@ public final class NodeWiring implements AutoCloseable
         }
     }
 
-    /** Publishes the client addresses of the other nodes, so that clients know them by the time they discover this node. */
-    private void publishPeerAddresses()
+    /** Publishes the client addresses of the nodes, so that clients know them by the time they discover this node. */
+    private void publishClientAddresses()
     {
         for (final NodeConfig.NodeAddress node : config.nodes().values())
         {
-            if (node.id() != config.self().id() && !node.clients().isEmpty())
+            if (!node.clients().isEmpty())
             {
-                closeables.push(new RemoteNode(node.name(), node.clients()).publish(aeronStreams.aeron()));
+                final RemoteNode address = new RemoteNode(node.name(), node.clients());
+                closeables.push(node.id() == config.self().id() ?
+                    address.publishOwn(aeronStreams.aeron()) : address.publish(aeronStreams.aeron()));
             }
         }
     }

@@ -1,17 +1,14 @@
 package io.belay.kv.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.belay.transport.ServiceStreams;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
-import io.belay.transport.Channels;
-
-/** Defines how clients discover the replicas of a store, and the channels and stream ids between them. */
+/** Defines how clients discover the replicas of a store, and the stream ids of their requests. */
 public final class StoreStreams
 {
     /** Describes the rule of {@link #isName}, for error messages. */
@@ -19,12 +16,6 @@ public final class StoreStreams
     /** The maximum bytes of keys and values in a page. A longer value is sent in parts. */
     public static final int PAGE_BYTES = 48 << 10;
 
-    private static final int REQUEST_STREAM_BIT = 0x2000_0000;
-    private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
-    private static final int MTU_BYTES = 1408;
-    private static final int REQUEST_TERM_BYTES = 64 << 10;
-    /** Aeron limits a message to an eighth of the term length. */
-    private static final int RESPONSE_TERM_BYTES = 512 << 10;
     private static final String SUFFIX = ".lock";
 
     private StoreStreams()
@@ -81,43 +72,6 @@ public final class StoreStreams
      */
     public static int requestStreamId(final String shardName, final String node)
     {
-        final CRC32C crc = new CRC32C();
-        crc.update((shardName + '@' + node).getBytes(UTF_8));
-
-        return REQUEST_STREAM_BIT | (int)(crc.getValue() & (REQUEST_STREAM_BIT - 1));
-    }
-
-    /**
-     * Maps a number into the range of response stream ids; an id in that range is unchanged. A replica applies this to the id
-     * that a remote client requests, which could otherwise direct the responses into one of a node's streams.
-     */
-    public static int responseStreamId(final long number)
-    {
-        return RESPONSE_STREAM_BIT | (int)(number & (RESPONSE_STREAM_BIT - 1));
-    }
-
-    /**
-     * Returns the channel for requests.
-     *
-     * @param endpoint the replica's endpoint; empty for a replica on this machine.
-     */
-    public static String toReplica(final String endpoint)
-    {
-        return channel(endpoint, REQUEST_TERM_BYTES);
-    }
-
-    /**
-     * Returns the channel for responses.
-     *
-     * @param endpoint the client's endpoint; empty for a client on this machine.
-     */
-    public static String toClient(final String endpoint)
-    {
-        return channel(endpoint, RESPONSE_TERM_BYTES);
-    }
-
-    private static String channel(final String endpoint, final int termBytes)
-    {
-        return endpoint.isEmpty() ? Channels.ipc(termBytes, termBytes / 16) : Channels.udp(endpoint, MTU_BYTES, termBytes);
+        return ServiceStreams.requestStreamId(shardName + '@' + node);
     }
 }

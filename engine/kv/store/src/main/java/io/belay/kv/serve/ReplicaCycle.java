@@ -1,7 +1,9 @@
 package io.belay.kv.serve;
 
+import io.belay.client.log.LogAppender;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.FrameHandler;
+import io.belay.fanout.LogFollower;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
@@ -15,7 +17,6 @@ import io.belay.kv.state.UnusableLogException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.ShardDuties;
-import io.belay.kv.wire.ShardLog;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvReplicaInfoEncoder;
@@ -49,7 +50,6 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private static final long CHECKPOINT_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** A replica that has waited this long for a checkpoint is not ready, so that its clients use another one. */
     private static final long CHECKPOINT_WAIT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
-    private static final long READER_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Opening a reader lists the journal's files, so it is tried less often after a failure that is likely to last. */
     private static final long LASTING_FAILURE_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
     /** A standby node does not wake its replica, so the replica sleeps only this long while frames arrive or a client waits. */
@@ -68,15 +68,14 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private final HeatSampler heat;
     private final CommandStatistics commandStatistics = new CommandStatistics();
     private final FrameHandler onFrame = this::onFrame;
-    private NodeFollower reader;
+    private final LogFollower follower;
     private String readerProblem = "";
     private boolean hasNoData;
     private boolean isAbsent;
+    private boolean hasFoundFrames;
     private boolean isShardingAnnounced;
     private boolean isOperationAnnounced;
     private ShardDuties duties = ShardDuties.NONE;
-    private boolean hasCaughtUp;
-    private boolean isOwner;
     private boolean hasWaitingClients;
     private boolean isWaitingForCheckpoint;
     private int appliedBytes;
@@ -88,9 +87,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private long nowNs;
     private long committedNs;
     private long periodicTasksNs;
-    private long readerNs;
     private long framesNs;
-    private long atHeadNs;
     private long unblockedNs;
 
     /**
@@ -157,7 +154,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         final StoreConfig config,
         final Identity identity,
         final VersionedStore store,
-        final ShardLog log,
+        final LogAppender log,
         final Host host,
         final long startNs)
     {
@@ -173,11 +170,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         health = new StoreHealth(config, store.state(), storeMaintenance.time(), host::log);
         announcedFormat = store.state().format();
         committedFormat = announcedFormat;
-        atHeadNs = startNs;
+        follower = new LogFollower(() -> host.openReader(store.state().readPosition()), startNs);
         unblockedNs = startNs;
         committedNs = startNs;
         periodicTasksNs = startNs - PERIODIC_TASKS_NS;
-        readerNs = startNs - READER_RETRY_NS;
         framesNs = startNs;
     }
 
@@ -191,8 +187,8 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     public long doWork(final long timeNs, final long nowMs) throws IOException
     {
         nowNs = timeNs;
-        storeMaintenance.beginCycle(hasCaughtUp, nowNs, nowMs);
-        heat.beginCycle(hasCaughtUp && hasNode(), nowMs);
+        storeMaintenance.beginCycle(follower.hasCaughtUp(), nowNs, nowMs);
+        heat.beginCycle(follower.hasCaughtUp() && hasNode(), nowMs);
         final int requestCount = host.pollRequests(server, nowNs);
         final int frameCount = follow();
         unblockedNs = isWaitingForCheckpoint ? unblockedNs : nowNs;
@@ -207,7 +203,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         }
 
         hasWaitingClients = server.respond(nowNs);
-        storeMaintenance.doWork(isOwner);
+        storeMaintenance.doWork(isOwner());
         if (nowNs - periodicTasksNs >= PERIODIC_TASKS_NS)
         {
             periodicTasksNs = nowNs;
@@ -215,7 +211,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         }
 
         framesNs = frameCount > 0 ? nowNs : framesNs;
-        if (requestCount > 0 || (frameCount > 0 && isOwner) || FRAMES_MAX == frameCount || appliedBytes >= BYTES_PER_CYCLE ||
+        if (requestCount > 0 || (frameCount > 0 && isOwner()) || FRAMES_MAX == frameCount || appliedBytes >= BYTES_PER_CYCLE ||
             server.isBusy())
         {
             return BUSY;
@@ -226,10 +222,9 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             return CHECKPOINT_POLL_NS;
         }
 
-        final boolean useShortSleep = !isOwner && (hasWaitingClients || nowNs - framesNs < SHORT_SLEEP_PERIOD_NS);
+        final boolean useShortSleep = !isOwner() && (hasWaitingClients || nowNs - framesNs < SHORT_SLEEP_PERIOD_NS);
 
-        return Math.min(null == reader ? Long.MAX_VALUE : reader.maxSleepNs(),
-            useShortSleep ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
+        return Math.min(follower.maxSleepNs(), useShortSleep ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
     }
 
     /** Accepts the requests that have arrived, and returns whether any client needs a duty cycle. */
@@ -258,31 +253,27 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         String problem = readerProblem;
         try
         {
-            reader = null == reader && nowNs - readerNs >= READER_RETRY_NS ? host.openReader(ReadPosition.BEGINNING) : reader;
-            if (null != reader)
+            hasFoundFrames = follower.poll((frame) -> { }, FRAMES_MAX, nowNs) > 0;
+            if (hasFoundFrames)
             {
-                final boolean isAtOwner = reader.isAtOwner();
-                if (reader.poll((frame) -> { }, FRAMES_MAX) > 0)
-                {
-                    isOwner = false;
+                return true;
+            }
 
-                    return true;
-                }
-
+            if (follower.isOpen())
+            {
                 // The entries of other markets keep arriving, so the reader is not at the head after every poll.
-                isAbsent = !reader.nodeName().isEmpty() && (isAbsent || reader.isAtHead());
-                isOwner = isAtOwner && (isOwner || reader.isAtHead());
+                isAbsent = follower.hasNode() && (isAbsent || follower.isAtHead());
                 problem = "is waiting for its node";
             }
         }
         catch (final ReaderException ex)
         {
-            closeReader();
+            follower.reopen(nowNs, 0);
             isAbsent = false;
             problem = "is waiting for its node: " + ex.getMessage();
         }
 
-        if (isOwner && config.isFirstShard())
+        if (isOwner() && config.isFirstShard())
         {
             return true;
         }
@@ -295,13 +286,13 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     /** Returns how long the thread may sleep after {@link #isUsed}, which reads only a part of the node's journal at a time. */
     long unusedSleepNs()
     {
-        return Math.min(PERIODIC_TASKS_NS, null == reader ? Long.MAX_VALUE : reader.maxSleepNs());
+        return Math.min(PERIODIC_TASKS_NS, follower.maxSleepNs());
     }
 
     /** Returns whether the replica's node owns the shard, and the replica has read all of its frames. */
     boolean isOwner()
     {
-        return isOwner;
+        return follower.isOwner() && !hasFoundFrames;
     }
 
     /** Returns the work for the lock resolver and the range mover. Allocates only if that has changed. */
@@ -310,10 +301,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         final boolean hasLocks = isReady() && !store.locks().isEmpty();
         final boolean hasDecisions = isReady() && store.hasDecisions();
         final boolean needsMover = isReady() && store.routing().hasOperation();
-        if (isOwner != duties.isOwner() || hasLocks != duties.hasLocks() || hasDecisions != duties.hasDecisions() ||
+        if (isOwner() != duties.isOwner() || hasLocks != duties.hasLocks() || hasDecisions != duties.hasDecisions() ||
             needsMover != duties.needsMover())
         {
-            duties = new ShardDuties(isOwner, hasLocks, hasDecisions, needsMover);
+            duties = new ShardDuties(isOwner(), hasLocks, hasDecisions, needsMover);
         }
 
         return duties;
@@ -335,26 +326,10 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         appliedBytes = 0;
         flushedBytes = 0;
         isWaitingForCheckpoint = false;
-        if (null == reader && nowNs - readerNs < READER_RETRY_NS)
-        {
-            return 0;
-        }
-
         try
         {
-            if (null == reader)
-            {
-                reader = host.openReader(store.state().readPosition());
-            }
-
-            // Check ownership before polling: a node that becomes the owner in between may have frames that were not read.
-            final boolean isAtOwner = reader.isAtOwner();
-            final int count = reader.poll(onFrame, FRAMES_MAX);
-            final boolean isAtHead = reader.isAtHead();
-            hasCaughtUp = isAtHead || (hasCaughtUp && !reader.isUnconfirmed());
-            atHeadNs = isAtHead ? nowNs : atHeadNs;
-            isOwner = isAtOwner && (isOwner || isAtHead);
-            if (!readerProblem.isEmpty() && (isAtHead || count > 0))
+            final int count = follower.poll(onFrame, FRAMES_MAX, nowNs);
+            if (!readerProblem.isEmpty() && (follower.isAtHead() || count > 0))
             {
                 readerProblem = "";
                 host.onReadable();
@@ -364,17 +339,15 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         }
         catch (final ReaderException | UnusableLogException ex)
         {
-            closeReader();
             final boolean isRetired = ex instanceof ReaderException failure && ReaderException.Code.RETIRED == failure.code();
-            readerNs += isRetired ? LASTING_FAILURE_DELAY_NS : 0;
+            follower.reopen(nowNs, isRetired ? LASTING_FAILURE_DELAY_NS : 0);
             readerProblem = host.onUnreadable(ex, store.state().txid());
 
             return 0;
         }
         catch (final UnknownFormatException ex)
         {
-            closeReader();
-            readerNs += LASTING_FAILURE_DELAY_NS;
+            follower.reopen(nowNs, LASTING_FAILURE_DELAY_NS);
             final String problem = "has stopped after txid " + store.state().txid() + ", because " + ex.getMessage();
             if (!problem.equals(readerProblem))
             {
@@ -387,22 +360,13 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         }
     }
 
-    private void closeReader()
-    {
-        CloseHelper.quietClose(reader);
-        reader = null;
-        readerNs = nowNs;
-        isOwner = false;
-        hasCaughtUp = false; // The replica's data is valid, but becomes increasingly stale until the log is readable again.
-    }
-
     private void onFrame(final CommittedFrame frame)
     {
         final boolean mustCommit = appliedBytes < BYTES_PER_CYCLE && !host.hasTransactionSpace();
         isWaitingForCheckpoint = mustCommit && !host.mayCommit();
         if (isWaitingForCheckpoint || appliedBytes >= BYTES_PER_CYCLE)
         {
-            reader.defer(frame);
+            follower.defer(frame);
             return;
         }
 
@@ -426,7 +390,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         server.onResult(result);
         storeMaintenance.onResult(result);
         heat.onResult(result);
-        if (hasCaughtUp)
+        if (follower.hasCaughtUp())
         {
             commandStatistics.onResult(result);
         }
@@ -435,7 +399,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private void runPeriodicTasks(final long nowMs)
     {
         health.logChanges(isReady());
-        final boolean isSnapshotDue = host.isSnapshotDue(isOwner && isReady(), nowNs, nowMs);
+        final boolean isSnapshotDue = host.isSnapshotDue(isOwner() && isReady(), nowNs, nowMs);
         snapshotBarrier = !isSnapshotDue ? 0 : 0 == snapshotBarrier ? storeMaintenance.requestReadBarrier() : snapshotBarrier;
         if (!host.mayCommit())
         {
@@ -469,7 +433,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     @Override
     public boolean isReady()
     {
-        return hasCaughtUp && store.state().txid() > 0 && !isStalled();
+        return follower.hasCaughtUp() && store.state().txid() > 0 && !isStalled();
     }
 
     private boolean isStalled()
@@ -480,19 +444,19 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     @Override
     public boolean hasNode()
     {
-        return null != reader && !reader.nodeName().isEmpty();
+        return follower.hasNode();
     }
 
     @Override
     public long leasedPosition()
     {
-        return null == reader ? NodeFollower.NO_LEASE : reader.leasedPosition();
+        return follower.leasedPosition();
     }
 
     @Override
     public boolean hasConsumed(final long position)
     {
-        return null != reader && reader.hasConsumed(position);
+        return follower.hasConsumed(position);
     }
 
     @Override
@@ -523,7 +487,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             case LIVE_BYTES -> store.state().liveBytes();
             case HISTORY_MS -> health.historyMs();
             case EFFECTIVE_HISTORY_MS -> health.effectiveHistoryMs();
-            case LAG_MS -> TimeUnit.NANOSECONDS.toMillis(nowNs - atHeadNs);
+            case LAG_MS -> TimeUnit.NANOSECONDS.toMillis(follower.lagNs(nowNs));
             case CLOCK_AHEAD_MS -> health.clockAheadMs();
             case PINS -> store.state().pinCount();
             case OLDEST_PIN_AGE_MS -> storeMaintenance.time().ageMs(applier.compactor().oldestPin());
@@ -553,7 +517,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     public void describe(final KvStatusEncoder status, final String problem)
     {
         status.conflicts(applier.conflictCount()).snapshotTxid(host.snapshotTxid())
-            .owner(isOwner ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market())
+            .owner(isOwner() ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market())
             .trouble(problem.isEmpty() ? describeProblem() : problem)
             .nodes(NodeAddresses.text(identity.nodes()));
     }
@@ -566,12 +530,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             return readerProblem;
         }
 
-        if (null != reader && reader.nodeName().isEmpty())
+        if (follower.isOpen() && !follower.hasNode())
         {
             return "is waiting for its node";
         }
 
-        if (null != reader && reader.isUnconfirmed())
+        if (follower.isUnconfirmed())
         {
             return "is waiting for its node to confirm txid " + store.state().txid() + ": check 'belay status'";
         }
@@ -588,7 +552,8 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
 
         if (!isReady())
         {
-            return !hasCaughtUp ? "is catching up with the log" : "is waiting for the first frame of market '" + config.market() +
+            return !follower.hasCaughtUp() ? "is catching up with the log" :
+                "is waiting for the first frame of market '" + config.market() +
                 "', which 'belay kv serve' appends on the owner's machine: start it there, and check 'belay status'";
         }
 
@@ -599,6 +564,6 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(reader, server);
+        CloseHelper.quietCloseAll(follower, server);
     }
 }

@@ -11,7 +11,7 @@ import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeMap;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAdvanceEncoder;
@@ -60,10 +60,10 @@ public final class StoreMaintenance
     private final ShardState state;
     private final Compactor compactor;
     private final TtlClockEstimate time;
-    private final ShardLog log;
+    private final LogAppender log;
     private final long session;
     private final long startNs;
-    private final ShardLog.Listener onOutcome = this::onOutcome;
+    private final LogAppender.Listener onOutcome = this::onOutcome;
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvUpkeepEncoder upkeepEncoder = new KvUpkeepEncoder();
@@ -101,7 +101,7 @@ public final class StoreMaintenance
         final StoreConfig config,
         final VersionedStore store,
         final Applier applier,
-        final ShardLog log,
+        final LogAppender log,
         final long session,
         final long nowNs)
     {

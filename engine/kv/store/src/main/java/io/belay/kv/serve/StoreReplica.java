@@ -1,21 +1,21 @@
 package io.belay.kv.serve;
 
 import io.belay.client.BelayClient;
+import io.belay.client.log.ClientLogAppender;
 import io.belay.fanout.AgentReader;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.VersionedStore;
-import io.belay.kv.wire.ClientShardLog;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.AeronStreams;
-import io.belay.transport.CachingNameResolver;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServiceStreams;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
@@ -58,7 +58,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private final ReplicaThread.SharedSleeper threadSleeper;
     private final Sleeper sleeper;
     private final Streams streams;
-    private final ClientShardLog log;
+    private final ClientLogAppender log;
     private final ReplicaCycle cycle;
     private final YieldThrottle yieldThrottle = new YieldThrottle(Thread::yield, SystemNanoClock.INSTANCE);
     private LivenessLocks.LockedFile registrationLock;
@@ -88,7 +88,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         final Path driverDirectory = Path.of(process.driverDirectory());
         threadSleeper = null == thread ? null : thread.acquireSleeper(aeron, driverDirectory);
         sleeper = null == thread ? Sleeper.ofPollingAgent(driverDirectory) : threadSleeper.newReplicaSleeper();
-        log = new ClientShardLog(this::target, shardRunner.executor);
+        log = new ClientLogAppender(this::target, shardRunner.executor);
         streams = aeron.ofThread(sleeper);
         final ReplicaCycle.Identity identity =
             new ReplicaCycle.Identity(process.node(), process.nodes(), -1 - (new SecureRandom().nextLong() >>> 2));
@@ -102,9 +102,9 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         return "kv-" + (config.isFirstShard() ? config.name() : MarketId.toHex(MarketId.of(config.market())));
     }
 
-    private ClientShardLog.Target target()
+    private ClientLogAppender.Target target()
     {
-        return new ClientShardLog.Target(NodeAddresses.addRemoteNodes(process.nodes(),
+        return new ClientLogAppender.Target(NodeAddresses.addRemoteNodes(process.nodes(),
             new BelayClient.Context().streams(aeron).aeronDirectoryName(process.driverDirectory()).node(process.node())
                 .clientName(clientName(config)).idleStrategy(Backoffs.parkAtOnce())), config.market());
     }
@@ -112,12 +112,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public OutboundStream open(final String endpoint, final int streamId)
     {
-        final String channel = StoreStreams.toClient(endpoint);
-        final boolean isLocal = endpoint.isEmpty();
-
-        return streams.outboundSoon(
-            isLocal ? channel : remoteRequests.replyChannel(channel),
-            isLocal ? streamId : StoreStreams.responseStreamId(streamId),
+        return ServiceStreams.openReplies(streams, remoteRequests, endpoint, streamId,
             (error) -> shardRunner.log("cannot respond to a client: " + error.getMessage()));
     }
 
@@ -139,8 +134,8 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             Channels.ipc(), StoreStreams.requestStreamId(config.shardName(), process.node()), SourceListener.NONE);
         try
         {
-            remoteRequests = process.address().isEmpty() ? null : CachingNameResolver.openWithRetries(() -> streams.inbound(
-                Channels.udp(process.address()), StoreStreams.requestStreamId(config.shardName(), ""), SourceListener.NONE));
+            remoteRequests = process.address().isEmpty() ? null :
+                ServiceStreams.listen(streams, process.address(), StoreStreams.requestStreamId(config.shardName(), ""));
         }
         catch (final RuntimeException ex)
         {

@@ -9,7 +9,7 @@ import java.util.List;
 import io.belay.client.Market;
 import io.belay.kv.state.TestShard;
 import io.belay.kv.wire.Keys;
-import io.belay.kv.wire.ShardLog;
+import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvUpkeepDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.UpkeepKind;
@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Holds what is appended until a test commits it, or loses it. */
-final class TestLog implements ShardLog
+final class TestLog implements LogAppender
 {
     final Deque<byte[]> frames = new ArrayDeque<>();
     boolean isOpen = true;

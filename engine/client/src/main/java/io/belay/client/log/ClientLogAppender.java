@@ -1,4 +1,12 @@
-package io.belay.kv.wire;
+package io.belay.client.log;
+
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import io.belay.client.OutcomeHandler;
+import io.belay.client.RefusalCode;
+import org.agrona.DirectBuffer;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -6,14 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.belay.client.BelayClient;
-import io.belay.client.BelayException;
-import io.belay.client.Market;
-import io.belay.client.Outcome;
-import org.agrona.DirectBuffer;
-
-/** A replica's {@link ShardLog}. It connects its {@link BelayClient} in the background, and reconnects after a failure. */
-public final class ClientShardLog implements ShardLog, AutoCloseable
+/** A {@link LogAppender} that connects its {@link BelayClient} in the background, and reconnects after a failure. */
+public final class ClientLogAppender implements LogAppender, MarketConnection
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -22,9 +24,12 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     private CompletableFuture<Opened> opening;
     private Opened opened;
     private Listener listener = (sequence, txid, w) -> { };
+    private OutcomeHandler outcomeHandler = (outcome) -> { };
     private long failedNs = System.nanoTime() - RETRY_NS;
     private String lastError = "";
     private int lengthMax;
+    /** Whether the market refuses the client's id, so that a new client is needed. */
+    private boolean isForgotten;
 
     /** The client settings and the market for the next connection attempt. */
     public record Target(BelayClient.Context context, String market)
@@ -36,7 +41,7 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     }
 
     /** @param connector runs the connection attempts, which block. */
-    public ClientShardLog(final Supplier<Target> targets, final Executor connector)
+    public ClientLogAppender(final Supplier<Target> targets, final Executor connector)
     {
         this.targets = targets;
         this.connector = connector;
@@ -58,6 +63,7 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
                 opened = opening.join();
                 lengthMax = opened.client.frameLengthMax();
                 lastError = "";
+                isForgotten = false;
             }
             catch (final CompletionException ex)
             {
@@ -93,6 +99,8 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     private void onOutcome(final Outcome outcome)
     {
         lastError = report(outcome, listener);
+        isForgotten |= RefusalCode.CLIENT_FORGOTTEN == outcome.code();
+        outcomeHandler.onOutcome(outcome);
     }
 
     /** Passes an outcome to a listener, and returns the value for {@link #lastError}. */
@@ -122,10 +130,37 @@ public final class ClientShardLog implements ShardLog, AutoCloseable
     public void poll(final Listener newListener)
     {
         listener = newListener;
+        pollClient();
+    }
+
+    @Override
+    public Market market()
+    {
+        return open() ? opened.market : null;
+    }
+
+    @Override
+    public void pollOutcomes(final OutcomeHandler handler)
+    {
+        outcomeHandler = handler;
+        pollClient();
+    }
+
+    @Override
+    public void flush()
+    {
+        if (null != opened)
+        {
+            opened.client.flush();
+        }
+    }
+
+    private void pollClient()
+    {
         if (null != opened)
         {
             opened.client.poll();
-            if (!opened.client.isUsable())
+            if (isForgotten || !opened.client.isUsable())
             {
                 close();
             }

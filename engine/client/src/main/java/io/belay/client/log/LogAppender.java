@@ -1,10 +1,10 @@
-package io.belay.kv.wire;
+package io.belay.client.log;
 
 import io.belay.client.Market;
 import org.agrona.DirectBuffer;
 
-/** Appends frames to the market of a shard. Not thread-safe. */
-public interface ShardLog
+/** Appends frames to one market without ever blocking. Not thread-safe. */
+public interface LogAppender
 {
     /** Passed instead of a txid if the append is definitely not in the log. */
     long REFUSED = -1;
@@ -28,6 +28,11 @@ public interface ShardLog
 
     /** Delivers the available outcomes to the listener. */
     void poll(Listener listener);
+
+    /** Sends the appends that have been batched, if the log batches any. */
+    default void flush()
+    {
+    }
 
     /** Returns the maximum length of a frame. The log must have been open at some time. */
     int lengthMax();

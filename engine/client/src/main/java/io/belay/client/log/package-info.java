@@ -1,0 +1,5 @@
+/**
+ * Appending from a duty cycle that must never block, as the key-value store and the state machine runner do. Not part of the
+ * public API.
+ */
+package io.belay.client.log;
