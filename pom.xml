@@ -194,6 +194,22 @@
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>
+        <artifactId>belay-runner</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-runner</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
         <artifactId>belay-replication</artifactId>
         <version>${project.version}</version>
       </dependency>

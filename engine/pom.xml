@@ -18,11 +18,13 @@
     <module>replication</module>
     <module>fanout</module>
     <module>files</module>
+    <module>runner</module>
     <module>kv/client</module>
     <module>kv/store</module>
     <module>coordination</module>
     <module>coordination/relocation</module>
     <module>node</module>
+    <module>testkit</module>
     <module>cli</module>
   </modules>
 

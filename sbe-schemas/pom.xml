@@ -101,6 +101,7 @@
                 <argument>${project.basedir}/src/main/resources/belay/belay-files.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-kv.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-lease.xml</argument>
+                <argument>${project.basedir}/src/main/resources/belay/belay-runner.xml</argument>
               </arguments>
               <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
             </configuration>

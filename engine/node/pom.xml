@@ -42,6 +42,10 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-runner</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-replication</artifactId>
     </dependency>
     <dependency>

@@ -23,7 +23,7 @@ final class MessageLayouts
     static
     {
         Arrays.fill(NEWEST_VERSIONS, NO_SCHEMA);
-        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files", "kv", "lease"))
+        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files", "kv", "lease", "runner"))
         {
             define(Ir.ofThisBuild(schema));
         }

@@ -3,12 +3,6 @@ package io.belay.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.files.PullRequestDecoder;
 import io.belay.sbe.group.RightRequestDecoder;
@@ -16,9 +10,16 @@ import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.lease.ReadLeaseRequestDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
+import io.belay.sbe.runner.RunnerTermDecoder;
 import io.belay.sbe.wal.WalFrameDecoder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The representation begins with three 32-bit numbers, the id of the schema, its own version and the version of the
@@ -35,6 +36,7 @@ class IntermediateRepresentationTest
         "files, io.belay.sbe.files, " + PullRequestDecoder.SCHEMA_ID + ", " + PullRequestDecoder.SCHEMA_VERSION,
         "kv, io.belay.sbe.kv, " + KvCommandDecoder.SCHEMA_ID + ", " + KvCommandDecoder.SCHEMA_VERSION,
         "lease, io.belay.sbe.lease, " + ReadLeaseRequestDecoder.SCHEMA_ID + ", " + ReadLeaseRequestDecoder.SCHEMA_VERSION,
+        "runner, io.belay.sbe.runner, " + RunnerTermDecoder.SCHEMA_ID + ", " + RunnerTermDecoder.SCHEMA_VERSION,
         "group, io.belay.sbe.group, " + RightRequestDecoder.SCHEMA_ID + ", " + RightRequestDecoder.SCHEMA_VERSION
     })
     void shouldShipTheIntermediateRepresentationOfTheSameSchema(

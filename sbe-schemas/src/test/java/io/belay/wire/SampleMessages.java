@@ -37,6 +37,7 @@ public final class SampleMessages
         new KvSamples(this).addAll();
         new BatchSamples(this).addAll();
         new LeaseSamples(this).addAll();
+        new RunnerSamples(this).addAll();
     }
 
     /**

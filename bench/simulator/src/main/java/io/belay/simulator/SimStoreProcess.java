@@ -1,10 +1,10 @@
 package io.belay.simulator;
 
+import io.belay.client.log.LogAppender;
 import io.belay.kv.BelayStore;
 import io.belay.kv.SimulatedEnvironment;
 import io.belay.kv.SimulatedStoreClient;
 import io.belay.kv.StoreException;
-import io.belay.client.log.LogAppender;
 import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;

@@ -33,23 +33,26 @@ final class ImportRules
         entry("replication", new Component("engine/replication", "wire", "journal", "transfer", "transport", "clock")),
         entry("fanout", new Component("engine/fanout", "wire", "wake", "journal", "driver", "transport")),
         entry("files", new Component("engine/files", "wire", "wake", "journal", "transfer", "transport", "clock", "fanout")),
+        entry("runner", new Component("engine/runner", "wire", "wake", "driver", "transport", "client", "fanout")),
+        entry("testkit", new Component(
+            "engine/testkit", "wire", "journal", "driver", "transport", "client", "fanout", "runner", "node")),
         entry("kv", new Component("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
         entry("coordination",
         new Component("engine/coordination", "wire", "wake", "journal", "transport", "clock", "replication")),
         entry("node", new Component(
             "engine/node", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
-            "files", "kv", "coordination")),
+            "files", "kv", "runner", "coordination")),
         entry("cli", new Component(
             "engine/cli", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
-            "files", "kv", "coordination", "node")),
+            "files", "kv", "runner", "coordination", "node")),
         entry("simulator", new Component(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
-            "files", "kv", "coordination")),
+            "files", "kv", "runner", "coordination")),
         entry("crash", new Component(
             "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination", "node", "cli", "bench")),
         entry("bench", new Component(
             "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout", "files",
-            "kv", "coordination", "node", "cli")));
+            "kv", "runner", "coordination", "node", "cli")));
 
     /** Libraries that a few rooms keep to themselves, so that they can be replaced there. */
     private static final Map<String, List<String>> KEEPERS_BY_LIBRARY = Map.of(

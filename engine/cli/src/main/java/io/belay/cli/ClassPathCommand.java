@@ -1,5 +1,15 @@
 package io.belay.cli;
 
+import io.belay.client.BelayClient;
+import io.belay.files.ColdTier;
+import io.belay.kv.BelayStore;
+import io.belay.node.cli.ExitCodes;
+import io.belay.runner.Replica;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -12,15 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
-
-import io.belay.client.BelayClient;
-import io.belay.files.ColdTier;
-import io.belay.kv.BelayStore;
-import io.belay.node.cli.ExitCodes;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Prints the class path of Belay's libraries, using the jars that are installed with this command. */
 @Command(
@@ -41,7 +42,7 @@ final class ClassPathCommand implements Callable<Integer>
 {
     @Parameters(arity = "1..*", paramLabel = "LIBRARY",
         description = "One or more of: client, to append; reader, to read markets and cold tiers; store, to use the key-value " +
-            "store.")
+            "store; runner, for replicated state machines and their gateways.")
     private List<Library> libraries;
 
     @Spec
@@ -50,7 +51,7 @@ final class ClassPathCommand implements Callable<Integer>
     /** The constants are lower case, because users type them and error messages list them. */
     enum Library
     {
-        client, reader, store
+        client, reader, store, runner
     }
 
     @Override
@@ -64,6 +65,7 @@ final class ClassPathCommand implements Callable<Integer>
                 case client -> BelayClient.class;
                 case reader -> ColdTier.class;
                 case store -> BelayStore.class;
+                case runner -> Replica.class;
             };
             addWithDependencies(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()), jars);
         }

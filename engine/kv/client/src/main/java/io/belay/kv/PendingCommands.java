@@ -3,9 +3,9 @@ package io.belay.kv;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.belay.client.Market;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.Keys;
-import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvResultDecoder;
 import io.belay.sbe.kv.ResultCode;

@@ -1,9 +1,9 @@
 package io.belay.kv;
 
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.RangeTable;
-import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.client.Market;
-import io.belay.kv.wire.CommandBundle;
 import io.belay.client.log.LogAppender;
+import io.belay.kv.wire.CommandBundle;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;

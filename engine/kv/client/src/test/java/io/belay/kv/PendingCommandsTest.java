@@ -16,9 +16,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.belay.client.Market;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.CommandBundle;
 import io.belay.kv.wire.Keys;
-import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvAnswerDecoder;
 import io.belay.sbe.kv.KvAnswerEncoder;
 import io.belay.sbe.kv.KvCode;

@@ -3,8 +3,8 @@ package io.belay.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.belay.kv.wire.RangeTable;
 import io.belay.client.log.LogAppender;
+import io.belay.kv.wire.RangeTable;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;

@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import io.belay.client.Market;
+import io.belay.client.log.LogAppender;
 import io.belay.clock.Hlc;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.CommandResult;
@@ -11,7 +12,6 @@ import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeMap;
-import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvAdvanceEncoder;

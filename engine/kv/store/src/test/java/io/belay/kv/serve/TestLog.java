@@ -7,9 +7,9 @@ import java.util.Deque;
 import java.util.List;
 
 import io.belay.client.Market;
+import io.belay.client.log.LogAppender;
 import io.belay.kv.state.TestShard;
 import io.belay.kv.wire.Keys;
-import io.belay.client.log.LogAppender;
 import io.belay.sbe.kv.KvUpkeepDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.UpkeepKind;

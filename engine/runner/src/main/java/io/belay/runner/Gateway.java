@@ -1,0 +1,548 @@
+package io.belay.runner;
+
+import io.belay.client.BelayClient;
+import io.belay.client.Market;
+import io.belay.client.log.ClientLogAppender;
+import io.belay.driver.BelayDriver;
+import io.belay.driver.LinkConfig;
+import io.belay.support.thread.CallGuard;
+import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.DriverNodes;
+import io.belay.transport.ServiceStreams;
+import io.belay.transport.TransportException;
+import io.belay.wake.Sleeper;
+import io.belay.wire.LibraryVersions;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Submits commands to a replicated {@link StateMachine} and receives its replies, without allocating. The commands are applied
+ * exactly once and in the order of submission. A failover is only a pause: the gateway finds the new primary, and sends again
+ * what may have been lost. For futures and several threads, use a {@link ConcurrentGateway}.
+ * <pre>{@code
+ * Gateway.Context context = new Gateway.Context()
+ *     .aeronDirectoryName("/dev/shm/belay")
+ *     .market("ORDERS")
+ *     .replyHandler((reply) -> System.out.println(reply.isOk() ? reply.text() : reply));
+ * try (Gateway gateway = Gateway.connect(context))
+ * {
+ *     while (Gateway.TRY_LATER == gateway.offer(order, 0, order.capacity()))
+ *     {
+ *         gateway.await(1_000_000);
+ *     }
+ *
+ *     while (gateway.inFlight() > 0)
+ *     {
+ *         gateway.await(1_000_000);
+ *     }
+ * }
+ * }</pre>
+ * <p>
+ * The gateway has no thread of its own: commands are sent, and replies are delivered, during {@link #poll} and {@link #await}. It
+ * ends if it gets no reply for its {@linkplain Context#timeout timeout}, loses its media driver, or is replaced. The commands in
+ * flight then complete as {@link Reply.Code#UNKNOWN}, which a gateway with a {@linkplain Context#name name} can resolve.
+ * <p>
+ * Not thread-safe. Threads may take turns, but a call that overlaps another thread's throws an {@link IllegalStateException}. Any
+ * thread may call {@link #close}.
+ */
+public final class Gateway implements AutoCloseable
+{
+    /** Returned by {@link #offer} if 1,024 commands, or 4 MiB of them, have no reply yet. Poll, and try again. */
+    public static final long TRY_LATER = Market.TRY_LATER;
+
+    /** The outcomes of appends, and the search for a new owner, do not wake the thread. */
+    private static final long BUSY_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long IDLE_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final BooleanSupplier NO_OTHER_WORK = () -> false;
+
+    private final Context config;
+    private final ThreadIdler idler;
+    private final CallGuard guard = new CallGuard("Gateway", this::release);
+    private final ExecutorService connector = Executors.newCachedThreadPool(Daemons.factory("belay-gateway-connect"));
+    private final ClientLogAppender log = new ClientLogAppender(this::target, connector);
+    private BelayDriver embeddedDriver;
+    private AeronStreams aeron;
+    private GatewayCycle cycle;
+
+    private Gateway(final Context config)
+    {
+        this.config = config;
+        idler = new ThreadIdler(config.idleStrategy);
+    }
+
+    /**
+     * Connects to the replicas of a market, and blocks until the primary has confirmed the gateway's session. Thread-safe.
+     *
+     * @param context the settings, which are copied.
+     * @return the gateway, which the caller must close.
+     * @throws RunnerException with the code {@code UNREACHABLE}, {@code TIMEOUT}, {@code UNKNOWN_SEQUENCE} or
+     *         {@code INTERRUPTED}.
+     * @throws IllegalArgumentException if the settings are incomplete or contradict each other.
+     */
+    public static Gateway connect(final Context context)
+    {
+        final Gateway gateway = new Gateway(context.copy());
+        try
+        {
+            return LibraryVersions.checkDuring(gateway::open);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            gateway.close();
+            if (Interrupts.isPending())
+            {
+                throw new RunnerException(RunnerException.Code.INTERRUPTED, "the thread was interrupted while connecting", ex);
+            }
+
+            throw ex;
+        }
+    }
+
+    private Gateway open()
+    {
+        final long startNs = System.nanoTime();
+        final long timeoutNs = config.connectTimeout.toNanos();
+        cycle = new GatewayCycle(config, openStreams(timeoutNs), log, config.replyHandler,
+            1 + (new SecureRandom().nextLong() >>> 2), System.nanoTime());
+        pollOnce();
+        while (!cycle.isOpened())
+        {
+            if (null != cycle.failure())
+            {
+                throw cycle.failure();
+            }
+
+            if (System.nanoTime() - startNs >= timeoutNs || Interrupts.isPending())
+            {
+                throw new RunnerException(RunnerException.Code.TIMEOUT, "the gateway cannot connect to market '" + config.market +
+                    "' within " + config.connectTimeout.toMillis() + " ms: " + cycle.describeWait());
+            }
+
+            idler.idle(BUSY_SLEEP_NS, NO_OTHER_WORK);
+            pollOnce();
+        }
+
+        return this;
+    }
+
+    private List<GatewayCycle.Streams> openStreams(final long timeoutNs)
+    {
+        String address = "";
+        try
+        {
+            embeddedDriver =
+                config.replicas.isEmpty() ? null : BelayDriver.launchWhereNoneRuns(config.aeronDirectoryName, config.link);
+            final String directory = null == embeddedDriver ?
+                DriverNodes.driverDirectory(config.aeronDirectoryName) : embeddedDriver.aeronDirectoryName();
+            aeron = AeronStreams.connect(directory, "belay-gateway", timeoutNs, (error) -> { });
+            final Sleeper sleeper = Sleeper.ofCaller(Path.of(directory));
+            idler.use(sleeper);
+            final List<GatewayCycle.Streams> streams = new ArrayList<>();
+            for (int i = -1; i < config.replicas.size(); i++)
+            {
+                address = i < 0 ? "" : config.replicas.get(i);
+                final int streamId = ServiceStreams.newReplyStreamId(aeron);
+                streams.add(new GatewayCycle.Streams(ServiceStreams.connect(
+                    aeron.ofCaller(sleeper), address, DriverConnection.helloStreamId(config.market), streamId), streamId));
+            }
+
+            return streams;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            throw new RunnerException(RunnerException.Code.UNREACHABLE, !address.isEmpty() ?
+                "the replica at " + address + " cannot be reached: " + ex.getMessage() :
+                ex.getMessage() + (ex instanceof TransportException ? "; specify the directory of the driver that the node " +
+                "uses, or the addresses of the replicas if they run on other machines" : ""), ex);
+        }
+    }
+
+    private ClientLogAppender.Target target()
+    {
+        final BelayClient.Context client = DriverConnection.clientContext(
+            aeron, config.name.isEmpty() ? "gateway-" + ProcessHandle.current().pid() : config.name, cycle.primaryNode());
+        if (!config.replicas.isEmpty())
+        {
+            cycle.nodeAddresses().forEach(client.remote(true)::remoteNode);
+        }
+
+        return new ClientLogAppender.Target(client, config.market);
+    }
+
+    /**
+     * Submits a command without blocking or allocating. Exactly one reply follows. If other commands are in flight, this one is
+     * sent by the next poll, together with any others. May be called from the handler.
+     *
+     * @param buffer contains the command, which is copied.
+     * @param offset the index of its first byte.
+     * @param length its length in bytes, from 0 to {@link #commandLengthMax()}.
+     * @return the command's sequence, or {@link #TRY_LATER}.
+     * @throws IllegalArgumentException if the length is out of range.
+     * @throws RunnerException if the gateway has ended.
+     */
+    public long offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return cycle.offer(buffer, offset, length);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
+    }
+
+    /**
+     * Sends what is due, and passes the replies that have arrived to the handler. Does not block or allocate, except during a
+     * failover. The end of the gateway does not throw here: see {@link #failure()}.
+     *
+     * @return the number of replies delivered.
+     * @throws IllegalStateException if called from the handler.
+     */
+    public int poll()
+    {
+        return await(0);
+    }
+
+    /**
+     * Polls until a reply has been delivered, the timeout expires, the thread is interrupted or the gateway ends.
+     *
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return the number of replies delivered.
+     * @throws IllegalStateException if called from the handler.
+     */
+    public int await(final long timeoutNs)
+    {
+        return await(timeoutNs, NO_OTHER_WORK);
+    }
+
+    /** Like {@link #await(long)}, but also returns once the condition holds. Other threads must then call {@link #wake}. */
+    int await(final long timeoutNs, final BooleanSupplier hasOtherWork)
+    {
+        if (guard.isInCall())
+        {
+            throw new IllegalStateException("a reply handler must not poll its gateway");
+        }
+
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            final long startNs = timeoutNs > 0 ? System.nanoTime() : 0;
+            while (true)
+            {
+                final int count = pollOnce();
+                final long leftNs = count > 0 || timeoutNs <= 0 ? 0 : timeoutNs - (System.nanoTime() - startNs);
+                if (leftNs <= 0 || null != cycle.failure() || Interrupts.isPending() || guard.isClosing() ||
+                    hasOtherWork.getAsBoolean())
+                {
+                    if (timeoutNs > 0)
+                    {
+                        idler.onBusy();
+                    }
+
+                    return count;
+                }
+
+                idler.idle(Math.min(leftNs, cycle.commands().isEmpty() ? IDLE_SLEEP_NS : BUSY_SLEEP_NS), hasOtherWork);
+            }
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
+    }
+
+    void wake()
+    {
+        idler.wake();
+    }
+
+    private int pollOnce()
+    {
+        if (null == cycle.failure() && !aeron.isDriverAlive())
+        {
+            endWithoutDriver(null);
+        }
+
+        try
+        {
+            return cycle.poll(System.nanoTime());
+        }
+        catch (final TransportException ex)
+        {
+            if (aeron.isDriverAlive() && !aeron.hasEnded())
+            {
+                throw ex;
+            }
+
+            endWithoutDriver(ex);
+
+            return cycle.poll(System.nanoTime());
+        }
+    }
+
+    private void endWithoutDriver(final Throwable cause)
+    {
+        cycle.end(new RunnerException(RunnerException.Code.DRIVER_LOST,
+            aeron.describeLoss("the media driver is lost") + "; close this gateway and connect again", cause));
+    }
+
+    /**
+     * Returns the number of commands whose replies have not been delivered.
+     *
+     * @return at most 1,024.
+     */
+    public int inFlight()
+    {
+        return cycle.commands().size();
+    }
+
+    /**
+     * Returns the sequence that the next command will get. Directly after connecting without a
+     * {@linkplain Context#firstSequence first sequence}, all lower ones have been applied, and no higher one ever will be.
+     *
+     * @return the sequence, from 1.
+     */
+    public long nextSequence()
+    {
+        return cycle.commands().nextSequence();
+    }
+
+    /**
+     * Returns the maximum length of a command.
+     *
+     * @return the nodes' {@code belay.frame.length.max} minus 36 bytes.
+     */
+    public int commandLengthMax()
+    {
+        return cycle.commands().lengthMax();
+    }
+
+    /**
+     * Returns why the gateway has ended. It never recovers: close it, and connect a new one.
+     *
+     * @return the reason, or null while the gateway is usable.
+     */
+    public RunnerException failure()
+    {
+        return cycle.failure();
+    }
+
+    /**
+     * Closes the gateway without waiting for replies. The commands in flight complete as {@link Reply.Code#UNKNOWN}. If called
+     * from the handler, it takes effect when the poll returns. Idempotent.
+     */
+    @Override
+    public void close()
+    {
+        idler.wake();
+        guard.close();
+    }
+
+    private void release()
+    {
+        try
+        {
+            if (null != cycle)
+            {
+                if (null == cycle.failure())
+                {
+                    cycle.sendClose();
+                }
+
+                cycle.end(new RunnerException(RunnerException.Code.CLOSED, "the gateway is closed"));
+                cycle.poll(System.nanoTime());
+            }
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(log, () -> DriverConnection.stop(connector), aeron, idler, embeddedDriver);
+        }
+    }
+
+    /**
+     * The settings of a {@link Gateway} or a {@link ConcurrentGateway}. Only the {@link #market} is required. Each setter returns
+     * this context, and throws an {@link IllegalArgumentException} if the value is not valid. Not thread-safe.
+     */
+    public static final class Context
+    {
+        String market;
+        String name = "";
+        long firstSequence;
+        String aeronDirectoryName;
+        List<String> replicas = List.of();
+        LinkConfig link;
+        ReplyHandler replyHandler = (reply) -> { };
+        Duration timeout = Duration.ofMinutes(2);
+        Duration connectTimeout = Duration.ofSeconds(10);
+        IdleStrategy idleStrategy;
+
+        /**
+         * Sets the market that is the log of the state machine. Required.
+         *
+         * @param value the market's name. Nothing else should append to it.
+         * @return this context.
+         */
+        public Context market(final String value)
+        {
+            market = Arguments.name(value, "market");
+            return this;
+        }
+
+        /**
+         * Names the gateway, so that it can resume after a restart; see {@link #firstSequence}. A later gateway with the same
+         * name replaces this one.
+         *
+         * @param value 1 to 64 letters, digits or {@code ._/-}. By default the gateway is anonymous.
+         * @return this context.
+         */
+        public Context name(final String value)
+        {
+            name = Arguments.name(value, "name");
+            return this;
+        }
+
+        /**
+         * Sets the sequence of the first command, for a gateway with a {@link #name} that has restarted. Pass the first sequence
+         * for which the application has not recorded a reply, and submit the same commands again from there. Those that were
+         * already applied get their first replies, and are not applied again.
+         *
+         * @param sequence a sequence from 1 to one more than the last that was applied. By default the gateway continues after
+         *                 that last one.
+         * @return this context.
+         */
+        public Context firstSequence(final long sequence)
+        {
+            firstSequence = Arguments.positive(sequence, "firstSequence");
+            return this;
+        }
+
+        /**
+         * Sets the directory of this machine's media driver. With {@link #replicas}, the gateway launches an embedded driver if
+         * none is running.
+         *
+         * @param directory a path such as {@code /dev/shm/belay}. The default is Aeron's default directory.
+         * @return this context.
+         */
+        public Context aeronDirectoryName(final String directory)
+        {
+            aeronDirectoryName = directory;
+            return this;
+        }
+
+        /**
+         * Lets the gateway reach replicas on other machines, and follow a failover there. The nodes need {@code
+         * belay.node.NAME.clients}, whose values the gateway learns from the replicas. A replica on this machine is reached
+         * through shared memory in any case.
+         *
+         * @param endpoints the {@link Replica.Context#listen} addresses of both replicas, as {@code host:port}. By default there
+         *                 are none.
+         * @return this context.
+         */
+        public Context replicas(final String... endpoints)
+        {
+            replicas = Stream.of(endpoints).flatMap((list) -> Stream.of(list.split(",", -1)))
+                .map((endpoint) -> Arguments.endpoint(endpoint.strip())).distinct().toList();
+            return this;
+        }
+
+        /**
+         * Sets the secret for a cluster whose links are encrypted. It needs the role {@code append}.
+         *
+         * @param config the result of {@code LinkConfig.of(secretFile)}. By default the file is named by the system property
+         *               {@code belay.link.secret.file}.
+         * @return this context.
+         */
+        public Context link(final LinkConfig config)
+        {
+            link = config;
+            return this;
+        }
+
+        /**
+         * Sets the handler for the replies to {@link Gateway#offer}. A {@link ConcurrentGateway} ignores it.
+         *
+         * @param handler the handler. An exception from it propagates from the poll, and that reply is not delivered again. By
+         *                default the replies are discarded.
+         * @return this context.
+         */
+        public Context replyHandler(final ReplyHandler handler)
+        {
+            replyHandler = Objects.requireNonNull(handler, "replyHandler");
+            return this;
+        }
+
+        /**
+         * Sets how long commands may wait without any reply. The gateway then ends, and they complete as {@link
+         * Reply.Code#UNKNOWN}.
+         *
+         * @param value a positive duration. The default is 2 minutes, which is long enough to restart a machine.
+         * @return this context.
+         */
+        public Context timeout(final Duration value)
+        {
+            timeout = Arguments.positive(value, "timeout");
+            return this;
+        }
+
+        /**
+         * Sets how long connecting waits for the media driver and for a primary.
+         *
+         * @param value a positive duration. The default is 10 seconds.
+         * @return this context.
+         */
+        public Context connectTimeout(final Duration value)
+        {
+            connectTimeout = Arguments.positive(value, "connectTimeout");
+            return this;
+        }
+
+        /**
+         * Sets how the thread waits when it has no work, for example by spinning on a core of its own.
+         *
+         * @param strategy the strategy, which must not be shared with other threads. By default the thread sleeps until it is
+         *                 woken if the media driver does, and otherwise yields and then parks.
+         * @return this context.
+         */
+        public Context idleStrategy(final IdleStrategy strategy)
+        {
+            idleStrategy = Objects.requireNonNull(strategy, "idleStrategy");
+            return this;
+        }
+
+        Context copy()
+        {
+            final Context copy = new Context().market(Arguments.required(market, "market"));
+            copy.name = name;
+            copy.firstSequence = firstSequence;
+            copy.aeronDirectoryName = aeronDirectoryName;
+            copy.replicas = replicas;
+            copy.link = link;
+            copy.replyHandler = replyHandler;
+            copy.timeout = timeout;
+            copy.connectTimeout = connectTimeout;
+            copy.idleStrategy = idleStrategy;
+            Arguments.check(0 == firstSequence || !name.isEmpty(), "firstSequence needs a name, by which the gateway is " +
+                "recognised");
+
+            return copy;
+        }
+    }
+}

@@ -1,0 +1,381 @@
+package io.belay.runner;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.belay.client.Market;
+import io.belay.client.log.LogAppender;
+import io.belay.sbe.runner.Flag;
+import io.belay.sbe.runner.MessageHeaderDecoder;
+import io.belay.sbe.runner.MessageHeaderEncoder;
+import io.belay.sbe.runner.ReplyCode;
+import io.belay.sbe.runner.RoleCode;
+import io.belay.sbe.runner.RunnerCloseEncoder;
+import io.belay.sbe.runner.RunnerHelloEncoder;
+import io.belay.sbe.runner.RunnerOpenEncoder;
+import io.belay.sbe.runner.RunnerReplyDecoder;
+import io.belay.sbe.runner.RunnerStatusDecoder;
+import io.belay.transport.HostAddress;
+import io.belay.transport.MessageHandler;
+import io.belay.transport.RetryTimer;
+import io.belay.transport.ServerConnection;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The duty cycle of a gateway: it finds the primary, opens a session through the log, appends commands, and receives their
+ * replies. It does not use Aeron or the system clocks and never sleeps, so the simulator runs it unchanged. Not thread-safe.
+ */
+final class GatewayCycle
+{
+    private static final int MESSAGES_MAX = 256;
+    /** A longer time between two polls is the application's pause, and does not count towards the timeout. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SEARCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final Gateway.Context config;
+    private final long instance;
+    private final LogAppender log;
+    private final ReplyHandler handler;
+    private final CommandWindow commands;
+    private final Connection[] connections;
+    private final long timeoutNs;
+    private final byte[] name;
+    private final RetryTimer openRetry = new RetryTimer();
+    private final Reply reply = new Reply();
+    private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final RunnerHelloEncoder hello = new RunnerHelloEncoder();
+    private final RunnerStatusDecoder status = new RunnerStatusDecoder();
+    private final RunnerReplyDecoder replyDecoder = new RunnerReplyDecoder();
+    /** The nodes' addresses for remote appends, as the replicas have reported them. */
+    private final Map<String, String> addresses = new TreeMap<>();
+    /** The newest status of a primary. */
+    private long epoch;
+    private long term;
+    private long statusTxid;
+    private long statusNs;
+    private String primaryNode;
+    private Role otherRole;
+    /** The txid at which the session was opened, or 0 until then. */
+    private long session;
+    /** The newest epoch in which something of this session is known to have been committed. */
+    private long committedEpoch;
+    private RunnerException failure;
+    private long nowNs;
+    private long progressNs;
+    private int replyCount;
+
+    /**
+     * The streams to the replicas on this machine, or to one on another machine.
+     *
+     * @param streamId the id of the stream of replies.
+     */
+    record Streams(ServerConnection connection, int streamId)
+    {
+    }
+
+    private final class Connection implements MessageHandler
+    {
+        private final Streams streams;
+        private final long id;
+        private final byte[] endpoint;
+        private final RetryTimer timer = new RetryTimer();
+        /** The run of the replica that has responded last, and that which has last responded as the primary. */
+        private long replica;
+        private long primary;
+        private boolean isDuplicate;
+
+        Connection(final Streams streams, final long id)
+        {
+            this.streams = streams;
+            this.id = id;
+            endpoint = streams.connection.replyEndpoint().getBytes(UTF_8);
+        }
+
+        void sendHello()
+        {
+            if (timer.isDue(nowNs))
+            {
+                hello.wrapAndApplyHeader(out, 0, headerEncoder).connection(id).instance(instance).answered(commands.answered())
+                    .streamId(streams.streamId).wantsReplies(isDuplicate ? Flag.F : Flag.T)
+                    .putEndpoint(endpoint, 0, endpoint.length).putName(name, 0, name.length);
+                if (streams.connection.requests().offer(out, 0, hello.limit()))
+                {
+                    timer.onSent(nowNs);
+                }
+                else
+                {
+                    timer.dueAt(nowNs + SEARCH_INTERVAL_NS);
+                }
+            }
+        }
+
+        @Override
+        public boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+        {
+            final int template = null == failure && Defect.NONE == MessageGuard.check(buffer, offset, length) ?
+                Entry.templateId(buffer, offset) : 0;
+            if (RunnerReplyDecoder.TEMPLATE_ID == template)
+            {
+                onReply(replyDecoder.wrapAndApplyHeader(buffer, offset, header));
+            }
+            else if (RunnerStatusDecoder.TEMPLATE_ID == template)
+            {
+                onStatus(this, status.wrapAndApplyHeader(buffer, offset, header));
+            }
+
+            return true;
+        }
+    }
+
+    /**
+     * @param streams  the first element is preferred for a replica that is reached in two ways.
+     * @param instance a random positive number, which identifies this run of the gateway.
+     */
+    GatewayCycle(
+        final Gateway.Context config,
+        final List<Streams> streams,
+        final LogAppender log,
+        final ReplyHandler handler,
+        final long instance,
+        final long startNs)
+    {
+        this.config = config;
+        this.instance = instance;
+        this.log = log;
+        this.handler = handler;
+        commands = new CommandWindow(log);
+        connections = IntStream.range(0, streams.size()).mapToObj((i) -> new Connection(streams.get(i), instance + i))
+            .toArray(Connection[]::new);
+        timeoutNs = config.timeout.toNanos();
+        name = config.name.getBytes(UTF_8);
+        nowNs = startNs;
+        progressNs = startNs;
+    }
+
+    /** Returns whether the session has been opened, although it may have ended since. */
+    boolean isOpened()
+    {
+        return 0 != session;
+    }
+
+    /** Returns why the gateway has ended, or null. */
+    RunnerException failure()
+    {
+        return failure;
+    }
+
+    /** Returns the node of the newest known primary, or null. */
+    String primaryNode()
+    {
+        return primaryNode;
+    }
+
+    Map<String, String> nodeAddresses()
+    {
+        return addresses;
+    }
+
+    CommandWindow commands()
+    {
+        return commands;
+    }
+
+    /** Returns the command's sequence, or {@link Market#TRY_LATER}. */
+    long offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (null != failure)
+        {
+            throw new RunnerException(failure.code(), failure.getMessage(), failure);
+        }
+
+        return commands.offer(buffer, offset, length);
+    }
+
+    /** Runs one duty cycle, and returns the number of replies that it has delivered. */
+    int poll(final long timeNs)
+    {
+        progressNs = commands.isEmpty() ? timeNs : timeNs - nowNs > PAUSE_NS ? progressNs + (timeNs - nowNs) : progressNs;
+        nowNs = timeNs;
+        replyCount = 0;
+        if (null == failure)
+        {
+            commands.poll(nowNs);
+            for (final Connection connection : connections)
+            {
+                connection.streams.connection.replies().poll(connection, MESSAGES_MAX);
+                connection.sendHello();
+            }
+
+            sendOpen();
+            log.flush();
+        }
+
+        if (null == failure && nowNs - progressNs >= timeoutNs)
+        {
+            end(new RunnerException(RunnerException.Code.TIMEOUT, "no reply from market '" + config.market + "' for " +
+                config.timeout.toMillis() + " ms: " + describeWait()));
+        }
+
+        while (null != failure && !commands.isEmpty())
+        {
+            replyCount++;
+            handler.onReply(reply.empty(Reply.Code.UNKNOWN, commands.removeOldest()));
+        }
+
+        return replyCount;
+    }
+
+    private void sendOpen()
+    {
+        if (!isOpened() && null == failure && null != primaryNode && openRetry.isDue(nowNs) && log.open())
+        {
+            final int length = new RunnerOpenEncoder().wrapAndApplyHeader(out, 0, headerEncoder).instance(instance)
+                .seenTxid(statusTxid).firstSequence(config.firstSequence).putName(name, 0, name.length).limit();
+            if (Market.TRY_LATER != log.append(out, length))
+            {
+                openRetry.onSent(nowNs);
+            }
+        }
+    }
+
+    private void onReply(final RunnerReplyDecoder message)
+    {
+        if (commands.isEmpty() || message.sequence() != commands.answered() + 1)
+        {
+            return; // A duplicate, or a reply was lost. The primary sends them again when the hellos show no progress.
+        }
+
+        // A reply from before this session answers whatever the gateway's previous run has submitted under that sequence.
+        final boolean isOther =
+            message.txid() < session && ReplyCode.REPLY_EXPIRED != message.code() && message.commandCrc() != commands.oldestCrc();
+        committedEpoch = Math.max(committedEpoch, message.epoch());
+        progressNs = nowNs;
+        replyCount++;
+        final long sequence = commands.removeOldest();
+        handler.onReply(isOther ? reply.empty(Reply.Code.OTHER_CONTENT, sequence) : reply.wrap(message));
+    }
+
+    private void onStatus(final Connection from, final RunnerStatusDecoder message)
+    {
+        final boolean isPrimary = RoleCode.PRIMARY == message.role();
+        final boolean isNewReplica = from.replica != message.replica();
+        from.replica = message.replica();
+        from.primary = isPrimary ? from.replica : from.primary;
+        from.isDuplicate = from != connections[0] && from.replica == connections[0].primary;
+        otherRole = isPrimary || RoleCode.NULL_VAL == message.role() ? otherRole : Role.of(message.role());
+        final boolean isNewTerm = message.epoch() != epoch ? message.epoch() > epoch : message.term() > term;
+        if (isPrimary && (isNewTerm || (message.epoch() == epoch && message.term() == term && message.txid() >= statusTxid)))
+        {
+            epoch = message.epoch();
+            term = message.term();
+            statusTxid = message.txid();
+            statusNs = nowNs;
+            if (isOpened())
+            {
+                checkSession(message, isNewTerm);
+            }
+            else
+            {
+                tryToOpen(message);
+            }
+        }
+
+        // Replicas on this machine share one connection, and their addresses are of no use.
+        if ((isPrimary && isNewTerm) || (isNewReplica && from != connections[0]))
+        {
+            final String node = message.node();
+            primaryNode = isPrimary && isNewTerm ? node : primaryNode;
+            Stream.of(message.addresses().split(",", -1)).map((entry) -> entry.split("=", 2))
+                .filter((parts) -> 2 == parts.length && HostAddress.isEndpoint(parts[1]))
+                .forEach((parts) -> addresses.put(parts[0], parts[1]));
+        }
+    }
+
+    private void tryToOpen(final RunnerStatusDecoder primary)
+    {
+        if (instance == primary.instance() && primary.session() > 0 && primary.received() >= 0)
+        {
+            session = primary.session();
+            committedEpoch = primary.epoch();
+            commands.start(session, primary.received() + 1);
+        }
+        else if (config.firstSequence > primary.lastSequence() + 1)
+        {
+            end(new RunnerException(RunnerException.Code.UNKNOWN_SEQUENCE, "gateway '" + config.name + "' cannot start at " +
+                "sequence " + config.firstSequence + ", because the last one that market '" + config.market + "' has from it " +
+                    "is " +
+                primary.lastSequence() + ". Check the gateway's name and firstSequence"));
+        }
+    }
+
+    private void checkSession(final RunnerStatusDecoder primary, final boolean isNewTerm)
+    {
+        // A primary of a later epoch has applied everything that was committed before, unless an operator has accepted its loss.
+        final boolean isLater = primary.epoch() > committedEpoch;
+        if (primary.session() > session)
+        {
+            end(new RunnerException(RunnerException.Code.REPLACED, "a later gateway with the name '" + config.name +
+                "' has connected to market '" + config.market + "'. Give each gateway its own name"));
+        }
+        else if (instance != primary.instance() ? isLater || primary.txid() >= session :
+            isLater && primary.received() < commands.answered())
+        {
+            end(new RunnerException(RunnerException.Code.UNKNOWN_SEQUENCE, "market '" + config.market + "' no longer has this " +
+                "gateway's last commands: an operator has accepted the loss of frames, or too many other gateways have " +
+                "connected since. Connect again"));
+        }
+        else if (isNewTerm && commands.isDurableAfter(primary.received()))
+        {
+            commands.resendAfter(primary.received());
+        }
+    }
+
+    /** Explains why the gateway is not open, or has no reply. */
+    String describeWait()
+    {
+        if (null != primaryNode && nowNs - statusNs < PAUSE_NS)
+        {
+            return "the primary is at node '" + primaryNode + "', but " +
+                (log.lastError().isEmpty() ? "the market accepts no appends; check 'belay status'" : log.lastError());
+        }
+
+        if (null != primaryNode)
+        {
+            return "the primary at node '" + primaryNode + "' no longer responds, and no other has been found. Check 'belay " +
+                "status', and that the gateway has the addresses of the replicas on other machines";
+        }
+
+        return (null == otherRole ? "no replica responds" : "only a replica in the role " + otherRole + " responds") +
+            " on this machine" + (config.replicas.isEmpty() ? "" : " or at " + String.join(", ", config.replicas)) +
+            ". Start a Replica beside the market's owner. If that is on another machine, set Replica.Context.listen there and " +
+            "Gateway.Context.replicas here";
+    }
+
+    /** Ends the gateway, unless it has already ended. The next poll completes the commands that have no reply as UNKNOWN. */
+    void end(final RunnerException reason)
+    {
+        failure = null == failure ? reason : failure;
+    }
+
+    /** Lets the replicas forget an anonymous gateway. If the frame is lost, they do so when their table is full. */
+    void sendClose()
+    {
+        if (isOpened() && 0 == name.length)
+        {
+            log.append(out, new RunnerCloseEncoder().wrapAndApplyHeader(out, 0, headerEncoder).session(session).limit());
+            log.flush();
+        }
+    }
+}

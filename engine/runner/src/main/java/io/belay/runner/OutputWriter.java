@@ -1,0 +1,205 @@
+package io.belay.runner;
+
+import io.belay.client.BelayException;
+import io.belay.client.Market;
+import io.belay.client.Outcome;
+import io.belay.client.OutcomeHandler;
+import io.belay.client.RefusalCode;
+import io.belay.client.log.MarketConnection;
+import io.belay.wire.MarketId;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Appends the state machine's outputs to the output market, exactly once and in order. Every primary uses the same client id, and
+ * an output's number is its client sequence, so the market deduplicates what an earlier primary has appended.
+ * <p>
+ * A new connection retries one output at a time. Only when it has appended one itself, which fences the earlier connections, does
+ * it pipeline. An output is therefore never sent before its predecessor is durable or is ahead of it in the same stream.
+ */
+final class OutputWriter implements AutoCloseable
+{
+    /** The maximum number of appends in flight, of any primary. It is half of what a market's deduplication table keeps. */
+    static final int WINDOW = 1024;
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final RecordQueue outputs;
+    private final MarketConnection connection;
+    private final String marketName;
+    private final Consumer<String> logger;
+    private final OutcomeHandler onOutcome = this::onOutcome;
+    private Market market;
+    /** The first sequence that the market did not have when the connection was opened. */
+    private long firstUnused;
+    private long stored;
+    private long sent;
+    private boolean hasFencedOthers;
+    private boolean isRetrying;
+    private boolean hasFailed;
+    private long resumeNs;
+    private long progressNs;
+    private String lastError = "";
+    private String problem = "";
+
+    OutputWriter(
+        final RecordQueue outputs,
+        final MarketConnection connection,
+        final String marketName,
+        final Consumer<String> logger,
+        final long nowNs)
+    {
+        this.outputs = outputs;
+        this.connection = connection;
+        this.marketName = marketName;
+        this.logger = logger;
+        stored = outputs.first() - 1;
+        resumeNs = nowNs;
+        progressNs = nowNs;
+    }
+
+    /** Returns the client id of a state machine's outputs. */
+    static long clientId(final String market, final long firstHlc)
+    {
+        return 1 + ((MarketId.of(market) ^ firstHlc) >>> 2);
+    }
+
+    /** Returns the number of outputs that are known to be durable. */
+    long stored()
+    {
+        return stored;
+    }
+
+    /** Returns whether outputs are waiting for the outcome of an earlier one, for which no wake-up signal comes. */
+    boolean isWaitingForOutcome()
+    {
+        return null != market && sent > stored && sent < outputs.last() && problem.isEmpty();
+    }
+
+    /** Returns why outputs have not been stored for some seconds, or an empty string. */
+    String problem()
+    {
+        return problem;
+    }
+
+    void doWork(final long nowNs)
+    {
+        final long before = stored;
+        connection.pollOutcomes(onOutcome);
+        try
+        {
+            if (!hasFailed && nowNs - resumeNs >= 0 && isConnected())
+            {
+                send();
+            }
+        }
+        catch (final BelayException | IllegalArgumentException ex)
+        {
+            lastError = ex.getMessage();
+            hasFailed = true;
+        }
+
+        if (hasFailed)
+        {
+            close();
+            hasFailed = false;
+            resumeNs = nowNs + RETRY_NS;
+        }
+
+        if (stored > before || stored >= outputs.last())
+        {
+            progressNs = nowNs;
+            problem = "";
+            lastError = "";
+        }
+        else if (nowNs - progressNs >= STALLED_NS)
+        {
+            progressNs = nowNs;
+            problem = "cannot append its outputs to market '" + marketName + "': " + (!lastError.isEmpty() ? lastError :
+                !connection.lastError().isEmpty() ? connection.lastError() : "the market does not respond; check 'belay status'");
+        }
+    }
+
+    private boolean isConnected()
+    {
+        final Market current = connection.market();
+        if (null == current || current == market)
+        {
+            return null != current;
+        }
+
+        firstUnused = current.nextSequence();
+        if (Market.TRY_LATER == firstUnused)
+        {
+            return false;
+        }
+
+        // The last sequence was sent only after the one that is a whole window earlier had become durable.
+        stored = Math.max(stored, firstUnused - 1 - WINDOW);
+        sent = stored;
+        hasFencedOthers = false;
+        isRetrying = false;
+        market = current;
+
+        return true;
+    }
+
+    private void send()
+    {
+        while (sent < outputs.last() && !isRetrying)
+        {
+            final long next = sent + 1;
+            final boolean isPipelined = hasFencedOthers && next == market.nextSequence();
+            if (!isPipelined && sent > stored)
+            {
+                break;
+            }
+
+            final int offset = outputs.offset(next);
+            final int length = outputs.length(next);
+            if (Market.TRY_LATER == (isPipelined ?
+                market.append(outputs.buffer(), offset, length) : market.retry(next, outputs.buffer(), offset, length)))
+            {
+                break;
+            }
+
+            sent = next;
+            isRetrying = !isPipelined;
+        }
+
+        connection.flush();
+    }
+
+    private void onOutcome(final Outcome outcome)
+    {
+        final long sequence = outcome.clientSequence();
+        final boolean isOtherContent = RefusalCode.OTHER_CONTENT == outcome.code();
+        final boolean isStored = outcome.isDurable() ||
+            (sequence < firstUnused && (isOtherContent || RefusalCode.TOO_OLD == outcome.code()));
+        if (!isStored || sequence != stored + 1)
+        {
+            lastError = hasFailed || null == market ? lastError : "an append has ended with " + outcome;
+            hasFailed = true;
+            return;
+        }
+
+        if (isOtherContent)
+        {
+            logger.accept("has found that an earlier primary stored other bytes as output " + sequence + " in market '" +
+                marketName + "'. The state machine is not deterministic");
+        }
+
+        stored = sequence;
+        isRetrying = false;
+        hasFencedOthers |= outcome.isDurable() && !outcome.isRepeated();
+    }
+
+    @Override
+    public void close()
+    {
+        market = null;
+        connection.close();
+    }
+}

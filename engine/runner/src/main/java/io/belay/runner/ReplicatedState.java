@@ -1,0 +1,112 @@
+package io.belay.runner;
+
+import io.belay.fanout.ReadPosition;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/** The runner's own part of the replicated state. It depends only on the log, and is stored in snapshots. */
+final class ReplicatedState
+{
+    /** The format of the frames and of the snapshots. */
+    static final int FORMAT = 1;
+
+    private static final int HLC_COUNTER_BITS = 16;
+    private static final long DIGEST_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+
+    final GatewayTable gateways = new GatewayTable();
+    final TimerQueue timers = new TimerQueue();
+    /** The outputs that are not yet known to be in the output market, numbered from 1. */
+    final RecordQueue outputs = new RecordQueue();
+    /** The last frame that was applied. */
+    long epoch;
+    long position;
+    long txid;
+    long hlc;
+    /** The timestamp of the first term, which distinguishes this state machine from one on a recreated market. */
+    long firstHlc;
+    /** The version of the application that applies from here on; 0 before the first term. */
+    int version;
+    /** The txid at which the last term began, or 0. */
+    long term;
+    long termEpoch;
+    long termInstance;
+    /** The last command that the primary has submitted itself in that term. */
+    long termSequence;
+    boolean isTermOpen;
+    boolean hasResigned;
+    long commandCount;
+    long foreignFrameCount;
+    /** A hash of all replies, outputs and timers. */
+    long digest;
+    /** The newest snapshot that is known to be stored. Without one, the txid is 0 and the time is that of the first term. */
+    long snapshotTxid;
+    long snapshotTimeMs;
+    long snapshotCommandCount;
+
+    long timeMs()
+    {
+        return hlc >>> HLC_COUNTER_BITS;
+    }
+
+    ReadPosition readPosition()
+    {
+        return new ReadPosition(epoch, position, txid, hlc);
+    }
+
+    void addToDigest(final long value)
+    {
+        digest = Long.rotateLeft((digest ^ value) * DIGEST_MULTIPLIER + 1, Integer.SIZE);
+    }
+
+    /** Records a stored snapshot, unless a newer one is known. */
+    void onSnapshot(final long ofTxid, final long ofTimeMs, final long ofCommandCount)
+    {
+        if (ofTxid > snapshotTxid && ofTxid <= txid)
+        {
+            snapshotTxid = ofTxid;
+            snapshotTimeMs = ofTimeMs;
+            snapshotCommandCount = ofCommandCount;
+        }
+    }
+
+    void write(final DataOutput out) throws IOException
+    {
+        out.writeInt(version);
+        for (final long value : new long[]{ epoch, position, txid, hlc, firstHlc, term, termEpoch, termInstance, termSequence,
+            commandCount, foreignFrameCount, digest })
+        {
+            out.writeLong(value);
+        }
+
+        out.writeBoolean(isTermOpen);
+        out.writeBoolean(hasResigned);
+        gateways.write(out);
+        timers.write(out);
+        outputs.write(out);
+    }
+
+    void read(final DataInput in) throws IOException
+    {
+        version = (int)SnapshotFormat.inRange(in.readInt(), 0, Integer.MAX_VALUE, "version");
+        epoch = SnapshotFormat.inRange(in.readLong(), 0, Long.MAX_VALUE, "epoch");
+        position = SnapshotFormat.inRange(in.readLong(), 0, Long.MAX_VALUE, "position");
+        txid = SnapshotFormat.inRange(in.readLong(), 0, position, "txid");
+        hlc = SnapshotFormat.inRange(in.readLong(), 0, Long.MAX_VALUE, "timestamp");
+        firstHlc = in.readLong();
+        term = in.readLong();
+        termEpoch = in.readLong();
+        termInstance = in.readLong();
+        termSequence = in.readLong();
+        commandCount = in.readLong();
+        foreignFrameCount = in.readLong();
+        digest = in.readLong();
+        isTermOpen = in.readBoolean();
+        hasResigned = in.readBoolean();
+        gateways.read(in);
+        timers.read(in);
+        outputs.read(in, Step.OUTPUT_LENGTH_MAX);
+        onSnapshot(txid, timeMs(), commandCount);
+    }
+}

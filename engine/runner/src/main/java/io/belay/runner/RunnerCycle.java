@@ -1,0 +1,430 @@
+package io.belay.runner;
+
+import io.belay.client.log.LogAppender;
+import io.belay.client.log.MarketConnection;
+import io.belay.fanout.FrameHandler;
+import io.belay.fanout.LogFollower;
+import io.belay.fanout.NodeFollower;
+import io.belay.fanout.ReadPosition;
+import io.belay.fanout.ReaderException;
+import io.belay.sbe.runner.MessageHeaderDecoder;
+import io.belay.sbe.runner.RunnerReplicaEncoder;
+import io.belay.sbe.runner.RunnerReplyDecoder;
+import org.agrona.DirectBuffer;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The duty cycle of a replica: it follows the log, applies it, decides on the role, and responds to gateways. It does not use
+ * Aeron or the system clocks and never sleeps, so the simulator runs it unchanged. Not thread-safe.
+ */
+final class RunnerCycle implements FrameApplier.Listener
+{
+    private static final int FRAMES_MAX = 256;
+    /** A standby's node does not wake its replica. */
+    private static final long STANDBY_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PERIODIC_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** How long a deposed primary waits for the log to show which of its own commands were applied. */
+    private static final long DOUBT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final String NO_NODE = "is waiting for its node: check 'belay status'";
+
+    private final Replica.Context config;
+    private final ReplicatedState state;
+    private final StateMachine machine;
+    private final LogAppender log;
+    private final Host host;
+    private final long instance;
+    private final FrameApplier applier;
+    private final FrameHandler onFrame;
+    private final LogFollower follower;
+    private final GatewayServer server;
+    private final PrimaryDuties duties;
+    /** The commands that this replica has submitted as the primary. */
+    private final CommandWindow commands;
+    private final SnapshotScheduler snapshots;
+    private final Takeover takeover;
+    private final Reply reply = new Reply();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final RunnerReplyDecoder replyDecoder = new RunnerReplyDecoder();
+    private volatile Role role = Role.RECOVERING;
+    private boolean isLogUsed;
+    private boolean isResigning;
+    private boolean isStopping;
+    private String readerProblem = "";
+    private long nowNs;
+    private long periodicTasksNs;
+    private long deposedNs;
+    private long applyNs;
+
+    /** Provides the streams, the clock and the background work of a replica. */
+    interface Host extends GatewayServer.Host, SnapshotScheduler.Host
+    {
+        /** @throws ReaderException if the log cannot be read now. */
+        NodeFollower openReader(ReadPosition from);
+
+        /** Returns the id of the node that the last reader has followed. */
+        int nodeId();
+
+        /** Passes the waiting hellos to the server, and returns their number. */
+        int pollHellos(GatewayServer server, long nowNs);
+
+        /** Wakes the gateways to which something was sent. */
+        void wakeGateways();
+
+        /** Closes the connection for appends, and discards what it would resend. The next append opens it again. */
+        void closeLog();
+
+        /** Returns a new connection to the output market, which resends its appends in order after a change of owner. */
+        MarketConnection connectOutputs(long clientId);
+
+        /** Moves the market to this replica's node in the background, provided that both of its nodes are healthy. */
+        CompletableFuture<Void> takeOver();
+
+        /** Receives the reply to a command that was passed to {@link RunnerCycle#offer}. */
+        void onReply(Reply reply);
+
+        /** Called before the state machine learns of a new role. */
+        void onRole(Role role);
+
+        long nanoTime();
+
+        /** Reports an event. The text follows the replica's name, so it begins with a verb. */
+        void log(String text);
+    }
+
+    /**
+     * @param state    the result of {@link SnapshotFormat#start}.
+     * @param instance a random number other than 0, which identifies this run of the replica.
+     */
+    RunnerCycle(
+        final Replica.Context config,
+        final ReplicatedState state,
+        final StateMachine machine,
+        final LogAppender log,
+        final Host host,
+        final long instance)
+    {
+        this.config = config;
+        this.state = state;
+        this.machine = machine;
+        this.log = log;
+        this.host = host;
+        this.instance = instance;
+        nowNs = host.nanoTime();
+        periodicTasksNs = nowNs;
+        applier = new FrameApplier(
+            state, machine, config.version, config.isReadOnly || null != config.outputMarket, config.skipList(), this);
+        onFrame = applier::apply;
+        follower = new LogFollower(() -> host.openReader(state.readPosition()), nowNs);
+        server = new GatewayServer(state, host, instance, nowNs);
+        duties = new PrimaryDuties(config, state, applier, log, instance);
+        commands = new CommandWindow(log);
+        snapshots = new SnapshotScheduler(config, state, machine, applier.divergence(), host);
+        takeover = new Takeover(config.takeoverAfter.toNanos(), host::takeOver, nowNs);
+    }
+
+    /** Thread-safe. */
+    Role role()
+    {
+        return role;
+    }
+
+    /**
+     * Runs one duty cycle, and returns the number of frames and messages that it has handled.
+     *
+     * @throws RunnerException if the replica must {@link #stop}.
+     */
+    int doWork(final long timeNs, final long nowMs)
+    {
+        nowNs = timeNs;
+        final int helloCount = host.pollHellos(server, nowNs);
+        final int frameCount = follow();
+        updateRole();
+        final int replyCount = server.respond(role, nowNs);
+        host.wakeGateways();
+        if (follower.isOwner() && !config.isReadOnly)
+        {
+            isLogUsed = true;
+            if (Role.PRIMARY == role)
+            {
+                commands.poll(nowNs);
+                duties.doWork(nowNs, nowMs);
+            }
+            else if (!isResigning)
+            {
+                duties.requestTerm(host.nodeId(), nowNs);
+            }
+
+            log.flush();
+        }
+
+        if (nowNs - periodicTasksNs >= 0)
+        {
+            periodicTasksNs = nowNs + PERIODIC_TASKS_NS;
+            runPeriodicTasks();
+        }
+
+        return helloCount + frameCount + replyCount;
+    }
+
+    /** Returns whether the next duty cycle should follow at once. A standby lets frames accumulate, to save CPU time. */
+    boolean isBusy(final int work)
+    {
+        return work >= FRAMES_MAX || (work > 0 && follower.isOwner());
+    }
+
+    /** Returns how long the thread may sleep if nothing wakes it. */
+    long sleepNs(final long nowMs)
+    {
+        final long sleepNs;
+        if (Role.PRIMARY == role)
+        {
+            sleepNs = Math.min(duties.sleepNs(nowNs, nowMs),
+                server.isBackPressured() || commands.hasUnsent() ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
+        }
+        else
+        {
+            sleepNs = follower.isOwner() || config.isReadOnly ? SHORT_SLEEP_NS : STANDBY_SLEEP_NS;
+        }
+
+        return Math.min(sleepNs, follower.maxSleepNs());
+    }
+
+    private int follow()
+    {
+        try
+        {
+            final long stepCount = applier.stepCount();
+            final int count = follower.poll(onFrame, FRAMES_MAX, nowNs);
+            applyNs += stepCount == applier.stepCount() ? 0 : host.nanoTime() - nowNs;
+            readerProblem = follower.isOpen() ? "" : readerProblem;
+
+            return count;
+        }
+        catch (final ReaderException ex)
+        {
+            switch (ex.code())
+            {
+                case NO_NODE, INTERRUPTED -> readerProblem = "is waiting for its node: " + ex.getMessage();
+                case REFUSED, REPLACED -> throw new RunnerException(RunnerException.Code.NAME_IN_USE, ex.getMessage(), ex);
+                default -> throw new RunnerException(RunnerException.Code.LOG, "the log cannot be read after txid " + state.txid +
+                    ". A restart of the replica loads the newest snapshot. The reason is: " + ex.getMessage(), ex);
+            }
+
+            follower.reopen(nowNs, 0);
+
+            return 0;
+        }
+        catch (final RuntimeException ex)
+        {
+            throw RunnerException.of(ex); // A frame may be half applied, so the caller must not try to continue.
+        }
+    }
+
+    private void updateRole()
+    {
+        if (!follower.isOwner())
+        {
+            stepDown();
+        }
+
+        if (Role.RECOVERING == role && follower.hasCaughtUp() && (config.isReadOnly || !follower.isOwner()))
+        {
+            announce(config.isReadOnly ? Role.READ_ONLY : Role.STANDBY);
+        }
+    }
+
+    /** Stops appending. A command that is not in the log by now is never sent again. */
+    private void stepDown()
+    {
+        if (isLogUsed)
+        {
+            isLogUsed = false;
+            duties.end();
+            host.closeLog();
+        }
+
+        if (Role.PRIMARY == role)
+        {
+            deposedNs = nowNs;
+            announce(isStopping ? Role.STOPPED : Role.STANDBY);
+        }
+    }
+
+    private void announce(final Role next)
+    {
+        role = next;
+        host.onRole(next);
+        try
+        {
+            machine.onRole(next);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            throw new RunnerException(RunnerException.Code.APPLICATION, "onRole(" + next + ") has thrown " + ex, ex);
+        }
+    }
+
+    @Override
+    public void onTermStarted()
+    {
+        takeover.onPrimaryFrame();
+        duties.onApplied();
+        if (instance == state.termInstance && follower.isOwner())
+        {
+            isLogUsed = true;
+            commands.start(-state.term, 1);
+            duties.begin(null == config.outputMarket ? null : new OutputWriter(state.outputs,
+                host.connectOutputs(OutputWriter.clientId(config.market, state.firstHlc)), config.outputMarket, host::log, nowNs),
+                nowNs);
+            announce(Role.PRIMARY);
+        }
+    }
+
+    @Override
+    public void onTermEnded()
+    {
+        if (Role.PRIMARY == role)
+        {
+            stepDown();
+        }
+
+        completeAll(Reply.Code.NOT_PRIMARY);
+    }
+
+    @Override
+    public void onTick()
+    {
+        takeover.onPrimaryFrame();
+        duties.onApplied();
+    }
+
+    @Override
+    public void onPrimaryReply(final DirectBuffer buffer, final int offset)
+    {
+        if (instance == state.termInstance && !commands.isEmpty() && state.termSequence == commands.answered() + 1)
+        {
+            commands.removeOldest();
+            host.onReply(reply.wrap(replyDecoder.wrapAndApplyHeader(buffer, offset, header)));
+        }
+    }
+
+    private void completeAll(final Reply.Code code)
+    {
+        while (!commands.isEmpty())
+        {
+            host.onReply(reply.empty(code, commands.removeOldest()));
+        }
+    }
+
+    /** Submits a command for the current term. Returns its sequence, or a negative constant of {@link Replica}. */
+    long offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return Role.PRIMARY == role && !isResigning ? commands.offer(buffer, offset, length) : Replica.NOT_PRIMARY;
+    }
+
+    private void runPeriodicTasks()
+    {
+        if (Role.PRIMARY != role && nowNs - deposedNs >= DOUBT_TIMEOUT_NS)
+        {
+            completeAll(Reply.Code.UNKNOWN);
+        }
+
+        if (!config.isReadOnly && !isResigning)
+        {
+            takeover.doWork(Role.STANDBY == role && follower.hasNode() && follower.hasCaughtUp() && !follower.isOwner() &&
+                follower.lagNs(nowNs) < PERIODIC_TASKS_NS * 10 && !applier.divergence().hasDiverged(), state.hasResigned, nowNs);
+            snapshots.doWork(role, nowNs);
+        }
+    }
+
+    void requestSnapshot(final CompletableFuture<Long> result)
+    {
+        snapshots.request(result);
+    }
+
+    /**
+     * Ends the term of a primary that is being closed, once its commands and outputs are stored. Call it between duty cycles
+     * until the role has changed.
+     */
+    void resign()
+    {
+        if (Role.PRIMARY == role && !isResigning && commands.isEmpty() && duties.hasStoredAllOutputs())
+        {
+            isResigning = duties.resign(nowNs);
+        }
+    }
+
+    /** Releases everything that depends on the media driver, because it is lost. Later duty cycles open it again. */
+    void detach(final String problem)
+    {
+        readerProblem = problem;
+        follower.reopen(nowNs, 0);
+        server.close();
+        stepDown();
+    }
+
+    /** Runs instead of {@link #doWork} while there is no media driver. */
+    void waitForDriver(final long timeNs)
+    {
+        nowNs = timeNs;
+        runPeriodicTasks();
+    }
+
+    /** Ends the replica. The commands that have no reply complete as UNKNOWN. */
+    void stop(final RunnerException reason)
+    {
+        isStopping = true;
+        follower.close();
+        server.close();
+        snapshots.stop(reason);
+        try
+        {
+            stepDown();
+            if (Role.STOPPED != role)
+            {
+                announce(Role.STOPPED);
+            }
+        }
+        finally
+        {
+            completeAll(Reply.Code.UNKNOWN);
+        }
+    }
+
+    /** Returns the most important problem, or an empty string. The text begins with a verb. */
+    String problem()
+    {
+        if (applier.divergence().hasDiverged())
+        {
+            return applier.divergence().problem();
+        }
+
+        if (!follower.hasNode())
+        {
+            return readerProblem.isEmpty() ? NO_NODE : readerProblem;
+        }
+
+        if (isLogUsed && !log.lastError().isEmpty())
+        {
+            return "cannot append: " + log.lastError();
+        }
+
+        return !duties.problem().isEmpty() ? duties.problem() :
+            !takeover.problem().isEmpty() ? takeover.problem() : snapshots.problem();
+    }
+
+    /** Encodes the fixed fields of the replica's status that do not depend on its process. */
+    void describe(final RunnerReplicaEncoder status, final long timeNs, final long nowMs)
+    {
+        status.txid(state.txid).lagNs(follower.isAtHead() ? 0 : follower.lagNs(timeNs)).applyCount(applier.stepCount())
+            .applyNs(applyNs).snapshotTxid(snapshots.newestTxid())
+            .snapshotAgeMs(0 == state.term ? 0 : Math.max(0, nowMs - snapshots.newestTimeMs()))
+            .snapshotIntervalMs(config.snapshotInterval.toMillis()).timerCount(state.timers.size())
+            .pendingOutputCount(state.outputs.size()).foreignFrameCount(state.foreignFrameCount)
+            .divergedFromTxid(applier.divergence().fromTxid()).divergedToTxid(applier.divergence().toTxid())
+            .gatewayCount(state.gateways.size()).applicationVersion(config.version).logVersion(state.version).role(role.code());
+    }
+}

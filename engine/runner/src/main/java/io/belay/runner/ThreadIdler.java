@@ -1,0 +1,98 @@
+package io.belay.runner;
+
+import io.belay.wake.Backoffs;
+import io.belay.wake.Sleeper;
+import io.belay.wake.WakeIdleStrategy;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.IdleStrategy;
+
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Lets a thread wait for messages from other processes, and for work from other threads of its own process. */
+final class ThreadIdler implements AutoCloseable
+{
+    private final IdleStrategy configured;
+    private Sleeper sleeper;
+    private WakeIdleStrategy strategy;
+    /** The thread while it may be waiting, and otherwise null. */
+    private volatile Thread waiting;
+
+    /** @param configured the application's idle strategy, or null to sleep if the media driver does. */
+    ThreadIdler(final IdleStrategy configured)
+    {
+        this.configured = configured;
+    }
+
+    /** Replaces and closes the sleeper. Without one, the thread parks. */
+    synchronized void use(final Sleeper next)
+    {
+        CloseHelper.quietClose(sleeper);
+        sleeper = next;
+        strategy = null == next ? null :
+            new WakeIdleStrategy(next, null == configured ? Backoffs.yieldLong() : configured, null == configured);
+    }
+
+    /** Wakes the readers of the thread's streams, after a duty cycle with work. */
+    void onBusy()
+    {
+        if (null != strategy)
+        {
+            strategy.idle(1);
+        }
+        else if (null != configured)
+        {
+            configured.reset();
+        }
+    }
+
+    /** Waits for at most the given time, unless another thread has just added work. May return early. */
+    void idle(final long sleepNs, final BooleanSupplier hasWork)
+    {
+        waiting = Thread.currentThread();
+        if (!hasWork.getAsBoolean())
+        {
+            if (null != strategy)
+            {
+                strategy.idle(sleepNs);
+            }
+            else if (null != configured)
+            {
+                configured.idle();
+            }
+            else
+            {
+                LockSupport.parkNanos(sleepNs);
+            }
+        }
+
+        waiting = null;
+    }
+
+    /** Ends the current wait. Call it after adding work. Thread-safe. */
+    void wake()
+    {
+        final Thread thread = waiting;
+        if (null != thread)
+        {
+            waiting = null;
+            signal();
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** Holds the lock, so that the sleeper is not closed meanwhile. */
+    private synchronized void signal()
+    {
+        if (null != sleeper)
+        {
+            sleeper.wake();
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        use(null);
+    }
+}
