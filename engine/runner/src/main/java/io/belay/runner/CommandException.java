@@ -10,7 +10,7 @@ public final class CommandException extends RuntimeException
     /** The command's sequence, or 0. */
     private final long sequence;
 
-    CommandException(final Reply reply, final RunnerException cause)
+    CommandException(final Reply reply, final StateMachineException cause)
     {
         super(reply + (null == cause ? "" : ": " + cause.getMessage()), cause);
         code = reply.code();

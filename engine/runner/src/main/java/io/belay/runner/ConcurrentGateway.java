@@ -26,7 +26,7 @@ public final class ConcurrentGateway implements AutoCloseable
     private final long firstSequence;
     private final Thread thread;
     private volatile boolean isCloseRequested;
-    private volatile RunnerException failure;
+    private volatile StateMachineException failure;
 
     private ConcurrentGateway(final Gateway.Context context)
     {
@@ -87,7 +87,7 @@ public final class ConcurrentGateway implements AutoCloseable
      *
      * @return the reason, or null while the gateway is usable.
      */
-    public RunnerException failure()
+    public StateMachineException failure()
     {
         return failure;
     }
@@ -107,7 +107,7 @@ public final class ConcurrentGateway implements AutoCloseable
     {
         final FutureCommands.Target target = gateway::offer;
         final BooleanSupplier hasWork = () -> isCloseRequested || futures.hasWork();
-        RunnerException reason = null;
+        StateMachineException reason = null;
         try (gateway)
         {
             while (!isCloseRequested && null == gateway.failure())
@@ -119,7 +119,7 @@ public final class ConcurrentGateway implements AutoCloseable
         }
         catch (final RuntimeException | Error ex)
         {
-            reason = RunnerException.of(ex);
+            reason = StateMachineException.of(ex);
         }
 
         failure = null == reason ? gateway.failure() : reason;

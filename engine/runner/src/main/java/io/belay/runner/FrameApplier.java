@@ -109,12 +109,12 @@ final class FrameApplier
         return state.outputs.bytes() >= OUTPUT_BYTES_MAX || state.outputs.size() >= OUTPUT_COUNT_MAX;
     }
 
-    /** @throws RunnerException if the replica must stop. */
+    /** @throws StateMachineException if the replica must stop. */
     void apply(final CommittedFrame frame)
     {
         if (frame.txid() != state.txid + 1)
         {
-            throw new RunnerException(RunnerException.Code.LOG, "market '" + frame.market() + "' continues at txid " +
+            throw new StateMachineException(StateMachineException.Code.LOG, "market '" + frame.market() + "' continues at txid " +
                 frame.txid() + ", but the replica needs txid " + (state.txid + 1) + ": retention has deleted the frames in " +
                 "between. Start the replica from a newer snapshot");
         }
@@ -161,13 +161,15 @@ final class FrameApplier
 
         if (term.format() > ReplicatedState.FORMAT)
         {
-            throw new RunnerException(RunnerException.Code.VERSION, "the log has format " + term.format() + " from txid " +
+            throw new StateMachineException(StateMachineException.Code.VERSION, "the log has format " + term.format() +
+                " from txid " +
                 frame.txid() + " on, which this version of Belay does not know: upgrade belay-runner");
         }
 
         if (term.applicationVersion() > version)
         {
-            throw new RunnerException(RunnerException.Code.VERSION, "version " + term.applicationVersion() + " of the " +
+            throw new StateMachineException(StateMachineException.Code.VERSION, "version " + term.applicationVersion() +
+                " of the " +
                 "application became the primary at txid " + frame.txid() + ", but this is version " + version +
                 ": upgrade the application");
         }
@@ -256,8 +258,8 @@ final class FrameApplier
         }
         catch (final RuntimeException | Error ex)
         {
-            throw new RunnerException(
-                RunnerException.Code.APPLICATION, "stateHash has thrown " + ex + " at txid " + state.txid, ex);
+            throw new StateMachineException(
+                StateMachineException.Code.APPLICATION, "stateHash has thrown " + ex + " at txid " + state.txid, ex);
         }
     }
 
@@ -363,9 +365,10 @@ final class FrameApplier
         return step.replyLength() > Reply.LENGTH_MAX ? ReplyCode.REPLY_TOO_LONG : ReplyCode.APPLIED;
     }
 
-    private RunnerException failure(final String subject, final String skipEntry, final Throwable cause)
+    private StateMachineException failure(final String subject, final String skipEntry, final Throwable cause)
     {
-        return new RunnerException(RunnerException.Code.APPLICATION, subject + " at txid " + state.txid + " has failed. " +
+        return new StateMachineException(StateMachineException.Code.APPLICATION, subject + " at txid " + state.txid +
+            " has failed. " +
             "Correct " +
             "the application, or restart all replicas with -D" + SkipList.PROPERTY + "=" + skipEntry + " to skip it. The " +
             "exception was " + cause, cause);

@@ -27,7 +27,7 @@ final class FutureCommands
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
     private final Runnable wake;
     private boolean isWindowFull;
-    private volatile RunnerException failure;
+    private volatile StateMachineException failure;
 
     /** The callback API. Returns a sequence, {@link Replica#TRY_LATER} or {@link Replica#NOT_PRIMARY}. */
     @FunctionalInterface
@@ -47,7 +47,7 @@ final class FutureCommands
             this.bytes = bytes;
         }
 
-        void fail(final Reply.Code code, final RunnerException cause)
+        void fail(final Reply.Code code, final StateMachineException cause)
         {
             future.completeExceptionally(new CommandException(new Reply().empty(code, 0), cause));
         }
@@ -66,7 +66,7 @@ final class FutureCommands
         if (queuedCount.incrementAndGet() > QUEUED_MAX)
         {
             queuedCount.decrementAndGet();
-            submission.fail(Reply.Code.NOT_SENT, new RunnerException(RunnerException.Code.QUEUE_FULL,
+            submission.fail(Reply.Code.NOT_SENT, new StateMachineException(StateMachineException.Code.QUEUE_FULL,
                 QUEUED_MAX + " commands are already waiting: wait for replies before submitting more"));
         }
         else
@@ -136,7 +136,7 @@ final class FutureCommands
      *
      * @param reason why the gateway or replica has ended, or null.
      */
-    boolean complete(final Reply reply, final RunnerException reason)
+    boolean complete(final Reply reply, final StateMachineException reason)
     {
         if (sent.isEmpty() || sent.peek().sequence != reply.sequence())
         {
@@ -157,7 +157,7 @@ final class FutureCommands
     }
 
     /** Fails the commands that are waiting now, but none that their dependent actions submit. */
-    void failQueued(final Reply.Code code, final RunnerException cause)
+    void failQueued(final Reply.Code code, final StateMachineException cause)
     {
         final List<Submission> waiting = new ArrayList<>();
         for (Submission next = queue.poll(); null != next; next = queue.poll())
@@ -170,7 +170,7 @@ final class FutureCommands
     }
 
     /** Fails the waiting commands, and all that are submitted later. */
-    void end(final RunnerException reason)
+    void end(final StateMachineException reason)
     {
         failure = reason;
         failQueued(Reply.Code.NOT_SENT, reason);

@@ -69,7 +69,6 @@ public final class Gateway implements AutoCloseable
     /** The outcomes of appends, and the search for a new owner, do not wake the thread. */
     private static final long BUSY_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long IDLE_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final BooleanSupplier NO_OTHER_WORK = () -> false;
 
     private final Context config;
     private final ThreadIdler idler;
@@ -91,7 +90,7 @@ public final class Gateway implements AutoCloseable
      *
      * @param context the settings, which are copied.
      * @return the gateway, which the caller must close.
-     * @throws RunnerException with the code {@code UNREACHABLE}, {@code TIMEOUT}, {@code UNKNOWN_SEQUENCE} or
+     * @throws StateMachineException with the code {@code UNREACHABLE}, {@code TIMEOUT}, {@code UNKNOWN_SEQUENCE} or
      *         {@code INTERRUPTED}.
      * @throws IllegalArgumentException if the settings are incomplete or contradict each other.
      */
@@ -107,7 +106,8 @@ public final class Gateway implements AutoCloseable
             gateway.close();
             if (Interrupts.isPending())
             {
-                throw new RunnerException(RunnerException.Code.INTERRUPTED, "the thread was interrupted while connecting", ex);
+                throw new StateMachineException(StateMachineException.Code.INTERRUPTED, "the thread was interrupted while " +
+                    "connecting", ex);
             }
 
             throw ex;
@@ -130,11 +130,12 @@ public final class Gateway implements AutoCloseable
 
             if (System.nanoTime() - startNs >= timeoutNs || Interrupts.isPending())
             {
-                throw new RunnerException(RunnerException.Code.TIMEOUT, "the gateway cannot connect to market '" + config.market +
+                throw new StateMachineException(StateMachineException.Code.TIMEOUT, "the gateway cannot connect to market '" +
+                    config.market +
                     "' within " + config.connectTimeout.toMillis() + " ms: " + cycle.describeWait());
             }
 
-            idler.idle(BUSY_SLEEP_NS, NO_OTHER_WORK);
+            idler.idle(BUSY_SLEEP_NS, () -> false);
             pollOnce();
         }
 
@@ -166,7 +167,7 @@ public final class Gateway implements AutoCloseable
         }
         catch (final IOException | RuntimeException ex)
         {
-            throw new RunnerException(RunnerException.Code.UNREACHABLE, !address.isEmpty() ?
+            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, !address.isEmpty() ?
                 "the replica at " + address + " cannot be reached: " + ex.getMessage() :
                 ex.getMessage() + (ex instanceof TransportException ? "; specify the directory of the driver that the node " +
                 "uses, or the addresses of the replicas if they run on other machines" : ""), ex);
@@ -194,7 +195,7 @@ public final class Gateway implements AutoCloseable
      * @param length its length in bytes, from 0 to {@link #commandLengthMax()}.
      * @return the command's sequence, or {@link #TRY_LATER}.
      * @throws IllegalArgumentException if the length is out of range.
-     * @throws RunnerException if the gateway has ended.
+     * @throws StateMachineException if the gateway has ended.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -230,7 +231,7 @@ public final class Gateway implements AutoCloseable
      */
     public int await(final long timeoutNs)
     {
-        return await(timeoutNs, NO_OTHER_WORK);
+        return await(timeoutNs, () -> false);
     }
 
     /** Like {@link #await(long)}, but also returns once the condition holds. Other threads must then call {@link #wake}. */
@@ -300,7 +301,7 @@ public final class Gateway implements AutoCloseable
 
     private void endWithoutDriver(final Throwable cause)
     {
-        cycle.end(new RunnerException(RunnerException.Code.DRIVER_LOST,
+        cycle.end(new StateMachineException(StateMachineException.Code.DRIVER_LOST,
             aeron.describeLoss("the media driver is lost") + "; close this gateway and connect again", cause));
     }
 
@@ -340,7 +341,7 @@ public final class Gateway implements AutoCloseable
      *
      * @return the reason, or null while the gateway is usable.
      */
-    public RunnerException failure()
+    public StateMachineException failure()
     {
         return cycle.failure();
     }
@@ -367,7 +368,7 @@ public final class Gateway implements AutoCloseable
                     cycle.sendClose();
                 }
 
-                cycle.end(new RunnerException(RunnerException.Code.CLOSED, "the gateway is closed"));
+                cycle.end(new StateMachineException(StateMachineException.Code.CLOSED, "the gateway is closed"));
                 cycle.poll(System.nanoTime());
             }
         }
@@ -435,8 +436,8 @@ public final class Gateway implements AutoCloseable
         }
 
         /**
-         * Sets the directory of this machine's media driver. With {@link #replicas}, the gateway launches an embedded driver if
-         * none is running.
+         * Sets the directory of this machine's media driver. Without this setting, a gateway with {@link #replicas} launches an
+         * embedded driver if none is running.
          *
          * @param directory a path such as {@code /dev/shm/belay}. The default is Aeron's default directory.
          * @return this context.

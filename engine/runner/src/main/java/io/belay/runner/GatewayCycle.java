@@ -71,7 +71,7 @@ final class GatewayCycle
     private long session;
     /** The newest epoch in which something of this session is known to have been committed. */
     private long committedEpoch;
-    private RunnerException failure;
+    private StateMachineException failure;
     private long nowNs;
     private long progressNs;
     private int replyCount;
@@ -171,7 +171,7 @@ final class GatewayCycle
     }
 
     /** Returns why the gateway has ended, or null. */
-    RunnerException failure()
+    StateMachineException failure()
     {
         return failure;
     }
@@ -197,7 +197,7 @@ final class GatewayCycle
     {
         if (null != failure)
         {
-            throw new RunnerException(failure.code(), failure.getMessage(), failure);
+            throw new StateMachineException(failure.code(), failure.getMessage(), failure);
         }
 
         return commands.offer(buffer, offset, length);
@@ -224,7 +224,8 @@ final class GatewayCycle
 
         if (null == failure && nowNs - progressNs >= timeoutNs)
         {
-            end(new RunnerException(RunnerException.Code.TIMEOUT, "no reply from market '" + config.market + "' for " +
+            end(new StateMachineException(StateMachineException.Code.TIMEOUT, "no reply from market '" + config.market +
+                "' for " +
                 config.timeout.toMillis() + " ms: " + describeWait()));
         }
 
@@ -313,7 +314,8 @@ final class GatewayCycle
         }
         else if (config.firstSequence > primary.lastSequence() + 1)
         {
-            end(new RunnerException(RunnerException.Code.UNKNOWN_SEQUENCE, "gateway '" + config.name + "' cannot start at " +
+            end(new StateMachineException(StateMachineException.Code.UNKNOWN_SEQUENCE, "gateway '" + config.name +
+                "' cannot start at " +
                 "sequence " + config.firstSequence + ", because the last one that market '" + config.market + "' has from it " +
                     "is " +
                 primary.lastSequence() + ". Check the gateway's name and firstSequence"));
@@ -326,13 +328,14 @@ final class GatewayCycle
         final boolean isLater = primary.epoch() > committedEpoch;
         if (primary.session() > session)
         {
-            end(new RunnerException(RunnerException.Code.REPLACED, "a later gateway with the name '" + config.name +
+            end(new StateMachineException(StateMachineException.Code.REPLACED, "a later gateway with the name '" + config.name +
                 "' has connected to market '" + config.market + "'. Give each gateway its own name"));
         }
         else if (instance != primary.instance() ? isLater || primary.txid() >= session :
             isLater && primary.received() < commands.answered())
         {
-            end(new RunnerException(RunnerException.Code.UNKNOWN_SEQUENCE, "market '" + config.market + "' no longer has this " +
+            end(new StateMachineException(StateMachineException.Code.UNKNOWN_SEQUENCE, "market '" + config.market +
+                "' no longer has this " +
                 "gateway's last commands: an operator has accepted the loss of frames, or too many other gateways have " +
                 "connected since. Connect again"));
         }
@@ -364,7 +367,7 @@ final class GatewayCycle
     }
 
     /** Ends the gateway, unless it has already ended. The next poll completes the commands that have no reply as UNKNOWN. */
-    void end(final RunnerException reason)
+    void end(final StateMachineException reason)
     {
         failure = null == failure ? reason : failure;
     }

@@ -86,7 +86,7 @@ final class OwnerTasks implements AutoCloseable
                 client.snapshot(config.market, summary.txid(), file, STORE_TIMEOUT_NS, SnapshotProgress.NONE);
             if (!outcome.isStored())
             {
-                throw new RunnerException(RunnerException.Code.SNAPSHOT, outcome.result() + " " + outcome.text());
+                throw new StateMachineException(StateMachineException.Code.SNAPSHOT, outcome.result() + " " + outcome.text());
             }
 
             announce(market, summary);
@@ -162,7 +162,8 @@ final class OwnerTasks implements AutoCloseable
             final Change change = client.operator().promote(config.market, false, HANDOVER_TIMEOUT_NS);
             if (!change.isDone())
             {
-                throw new RunnerException(RunnerException.Code.UNREACHABLE, "the hand-over has ended as " + change.ending() +
+                throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "the hand-over has ended as " +
+                    change.ending() +
                     ": " + change.text());
             }
         }
@@ -176,7 +177,8 @@ final class OwnerTasks implements AutoCloseable
         }
         catch (final BelayException ex)
         {
-            throw new RunnerException(RunnerException.Code.UNREACHABLE, "the market's owner cannot be reached. If it runs on " +
+            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "the market's owner cannot be reached. If " +
+                "it runs on " +
                 "another machine, set belay.node.NAME.clients for both nodes. The error was: " + ex.getMessage(), ex);
         }
     }

@@ -63,13 +63,13 @@ public final class Replica implements AutoCloseable
     private final ReplicaHost host;
     private final CallGuard guard = new CallGuard("Replica", this::resignAndStop);
     private final Queue<Task<?>> tasks = new ConcurrentLinkedQueue<>();
-    private final CompletableFuture<RunnerException> ended = new CompletableFuture<>();
+    private final CompletableFuture<StateMachineException> ended = new CompletableFuture<>();
     private final BooleanSupplier hasWork = this::hasWork;
     private final FutureCommands.Target target = this::offerToCycle;
     private RunnerCycle cycle;
     private Thread ownThread;
     private volatile boolean isCloseRequested;
-    private volatile RunnerException endReason;
+    private volatile StateMachineException endReason;
 
     /** Work for the replica's thread, which completes the future sooner or later. */
     private record Task<T>(CompletableFuture<T> result, Consumer<CompletableFuture<T>> action)
@@ -95,8 +95,8 @@ public final class Replica implements AutoCloseable
      * @param context the settings, which are copied.
      * @param machine the application.
      * @return the running replica, which the caller must close.
-     * @throws RunnerException if the node or the market is not found, the replica is already running, or the snapshot cannot be
-     *         loaded.
+     * @throws StateMachineException if the node or the market is not found, the replica is already running, or the snapshot
+     *         cannot be loaded.
      * @throws IllegalArgumentException if the settings are incomplete or contradict each other.
      */
     public static Replica start(final Context context, final StateMachine machine)
@@ -113,8 +113,9 @@ public final class Replica implements AutoCloseable
         }
         catch (final CompletionException ex)
         {
-            final RunnerException failure = RunnerException.of(ex.getCause());
-            throw new RunnerException(failure.code(), failure.getMessage(), failure.getCause()); // With the caller's stack trace.
+            final StateMachineException failure = StateMachineException.of(ex.getCause());
+            // With the caller's stack trace.
+            throw new StateMachineException(failure.code(), failure.getMessage(), failure.getCause());
         }
 
         return replica;
@@ -144,7 +145,7 @@ public final class Replica implements AutoCloseable
         }
         catch (final RuntimeException | Error ex)
         {
-            throw stop(RunnerException.of(ex));
+            throw stop(StateMachineException.of(ex));
         }
     }
 
@@ -164,7 +165,7 @@ public final class Replica implements AutoCloseable
         }
         catch (final RuntimeException | Error ex)
         {
-            final RunnerException failure = stop(RunnerException.of(ex));
+            final StateMachineException failure = stop(StateMachineException.of(ex));
             if (!started.completeExceptionally(failure))
             {
                 System.getLogger(Replica.class.getName())
@@ -178,7 +179,7 @@ public final class Replica implements AutoCloseable
      * to catch up, and while it reconnects to a media driver. Not thread-safe, but threads may take turns.
      *
      * @return the amount of work done; 0 if there was none.
-     * @throws RunnerException if the replica has failed or is closed.
+     * @throws StateMachineException if the replica has failed or is closed.
      * @throws IllegalStateException if the replica has its own thread, or if this is called from one of its callbacks.
      */
     public int poll()
@@ -206,7 +207,7 @@ public final class Replica implements AutoCloseable
         {
             if (null != endReason)
             {
-                throw new RunnerException(endReason.code(), endReason.getMessage(), endReason);
+                throw new StateMachineException(endReason.code(), endReason.getMessage(), endReason);
             }
 
             return awaitWork(timeoutNs);
@@ -237,7 +238,7 @@ public final class Replica implements AutoCloseable
         }
         catch (final RuntimeException | Error ex)
         {
-            throw stop(RunnerException.of(ex));
+            throw stop(StateMachineException.of(ex));
         }
     }
 
@@ -342,7 +343,7 @@ public final class Replica implements AutoCloseable
             // While the replica is stopping, the remaining commands must still get their replies.
             if (null == endReason)
             {
-                throw new RunnerException(RunnerException.Code.APPLICATION, "the reply handler has thrown " + ex, ex);
+                throw new StateMachineException(StateMachineException.Code.APPLICATION, "the reply handler has thrown " + ex, ex);
             }
 
             endReason.addSuppressed(ex);
@@ -363,7 +364,8 @@ public final class Replica implements AutoCloseable
      *
      * @param reader returns a copy of what it needs, and must not change the state.
      * @param <T>    the type of the result.
-     * @return the result. The future fails with the reader's exception, or with a {@link RunnerException} if the replica stops.
+     * @return the result. The future fails with the reader's exception, or with a {@link StateMachineException} if the replica
+     *         stops.
      */
     public <T> CompletableFuture<T> query(final Supplier<T> reader)
     {
@@ -385,7 +387,7 @@ public final class Replica implements AutoCloseable
     /**
      * Takes a snapshot at this replica as soon as it has caught up, even if it is the primary or has diverged.
      *
-     * @return the snapshot's txid, once the market's owner has stored it. The future fails with a {@link RunnerException}.
+     * @return the snapshot's txid, once the market's owner has stored it. The future fails with a {@link StateMachineException}.
      * @throws IllegalStateException if the replica is read-only.
      */
     public CompletableFuture<Long> snapshot()
@@ -442,22 +444,22 @@ public final class Replica implements AutoCloseable
     /**
      * Blocks until the replica has stopped.
      *
-     * @throws RunnerException if it has failed, rather than being closed.
+     * @throws StateMachineException if it has failed, rather than being closed.
      * @throws InterruptedException if the thread is interrupted.
      */
     public void join() throws InterruptedException
     {
         try
         {
-            final RunnerException reason = ended.get();
-            if (RunnerException.Code.CLOSED != reason.code())
+            final StateMachineException reason = ended.get();
+            if (StateMachineException.Code.CLOSED != reason.code())
             {
-                throw new RunnerException(reason.code(), reason.getMessage(), reason.getCause());
+                throw new StateMachineException(reason.code(), reason.getMessage(), reason.getCause());
             }
         }
         catch (final ExecutionException ex)
         {
-            throw RunnerException.of(ex.getCause());
+            throw StateMachineException.of(ex.getCause());
         }
     }
 
@@ -493,14 +495,15 @@ public final class Replica implements AutoCloseable
         }
         catch (final RuntimeException | Error ex)
         {
-            throw stop(RunnerException.of(ex));
+            throw stop(StateMachineException.of(ex));
         }
 
-        stop(new RunnerException(RunnerException.Code.CLOSED, "the replica of market '" + config.market + "' is closed"));
+        stop(new StateMachineException(StateMachineException.Code.CLOSED, "the replica of market '" + config.market +
+            "' is closed"));
     }
 
     /** Stops the replica unless it has stopped before, and returns the reason for which it did. */
-    private RunnerException stop(final RunnerException reason)
+    private StateMachineException stop(final StateMachineException reason)
     {
         if (null == endReason)
         {

@@ -101,18 +101,19 @@ final class ReplicaHost implements RunnerCycle.Host
         }
         catch (final BelayException | TransportException | IOException ex)
         {
-            throw cannotStart(RunnerException.Code.UNREACHABLE, ex);
+            throw cannotStart(StateMachineException.Code.UNREACHABLE, ex);
         }
         catch (final ReaderException ex)
         {
             throw cannotStart(
-                ReaderException.Code.DAMAGED == ex.code() ? RunnerException.Code.SNAPSHOT : RunnerException.Code.UNREACHABLE, ex);
+                ReaderException.Code.DAMAGED == ex.code() ? StateMachineException.Code.SNAPSHOT :
+                    StateMachineException.Code.UNREACHABLE, ex);
         }
     }
 
-    private RunnerException cannotStart(final RunnerException.Code code, final Exception cause)
+    private StateMachineException cannotStart(final StateMachineException.Code code, final Exception cause)
     {
-        return new RunnerException(Interrupts.isPending() ? RunnerException.Code.INTERRUPTED : code,
+        return new StateMachineException(Interrupts.isPending() ? StateMachineException.Code.INTERRUPTED : code,
             "the replica of market '" + config.market + "' cannot start: " +
             (cause instanceof IOException ? cause.toString() : cause.getMessage()), cause);
     }
@@ -148,7 +149,8 @@ final class ReplicaHost implements RunnerCycle.Host
         }
         catch (final RuntimeException ex)
         {
-            throw new RunnerException(RunnerException.Code.UNREACHABLE, "replica '" + name + "' cannot listen for gateways" +
+            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "replica '" + name + "' cannot listen for " +
+                "gateways" +
                 (null == config.address ? "" : " at " + config.address) + ": " + ex.getMessage(), ex);
         }
 
@@ -219,7 +221,7 @@ final class ReplicaHost implements RunnerCycle.Host
         }
         catch (final RuntimeException ex)
         {
-            if (ex instanceof RunnerException || null == driver || !driver.isLost())
+            if (ex instanceof StateMachineException || null == driver || !driver.isLost())
             {
                 throw ex;
             }
@@ -273,7 +275,7 @@ final class ReplicaHost implements RunnerCycle.Host
         {
             disconnect();
         }
-        catch (final RunnerException ex)
+        catch (final StateMachineException ex)
         {
             if (null == driver || !driver.isLost())
             {
@@ -426,7 +428,7 @@ final class ReplicaHost implements RunnerCycle.Host
     }
 
     /** Ends the replica and releases everything. The status file keeps the reason, unless the replica was closed. */
-    void stop(final RunnerException reason)
+    void stop(final StateMachineException reason)
     {
         try
         {
@@ -439,7 +441,8 @@ final class ReplicaHost implements RunnerCycle.Host
         {
             if (null != statusFile)
             {
-                statusFile.write(cycle, RunnerException.Code.CLOSED == reason.code() ? "" : "has stopped: " + reason.getMessage(),
+                statusFile.write(cycle, StateMachineException.Code.CLOSED == reason.code() ? "" : "has stopped: " +
+                    reason.getMessage(),
                     System.nanoTime(), System.currentTimeMillis());
             }
 

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,7 @@ final class ReplicaStatusFile implements AutoCloseable
     /** At three bytes per character, this leaves space for the other fields. */
     private static final int PROBLEM_CHARS_MAX = 1024;
     private static final int READ_ATTEMPTS_MAX = 5;
+    private static final long READ_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** Long enough for an observer to release the lock, and for a process that was just killed to exit. */
     private static final long LOCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -75,7 +77,7 @@ final class ReplicaStatusFile implements AutoCloseable
     /**
      * Takes the replica's lock and creates its file, unless both are still in place. A restarted driver has deleted them.
      *
-     * @throws RunnerException if another replica with this name is running.
+     * @throws StateMachineException if another replica with this name is running.
      */
     synchronized void publishIn(final Path driverDirectory) throws IOException
     {
@@ -90,7 +92,8 @@ final class ReplicaStatusFile implements AutoCloseable
         lock = LOCKS.tryLock(lockPath, LOCK_TIMEOUT_NS);
         if (null == lock)
         {
-            throw new RunnerException(RunnerException.Code.NAME_IN_USE, "replica '" + name + "' is already running on this " +
+            throw new StateMachineException(StateMachineException.Code.NAME_IN_USE, "replica '" + name + "' is already running " +
+                "on this " +
                 "machine: stop it first. Only one replica of a market runs beside each node; any others must be read-only, " +
                 "each with a name of its own");
         }
@@ -179,7 +182,7 @@ final class ReplicaStatusFile implements AutoCloseable
                     return ReplicaStatus.decode(bytes, MESSAGE_OFFSET, isAlive);
                 }
 
-                Thread.yield(); // The replica may be in the middle of a write.
+                LockSupport.parkNanos(READ_RETRY_NS); // The replica may be in the middle of a write.
             }
 
             return ReplicaStatus.unreadable(replica, isAlive, "has a corrupt status file, " + file);

@@ -134,7 +134,7 @@ final class RunnerCycle implements FrameApplier.Listener
     /**
      * Runs one duty cycle, and returns the number of frames and messages that it has handled.
      *
-     * @throws RunnerException if the replica must {@link #stop}.
+     * @throws StateMachineException if the replica must {@link #stop}.
      */
     int doWork(final long timeNs, final long nowMs)
     {
@@ -208,8 +208,10 @@ final class RunnerCycle implements FrameApplier.Listener
             switch (ex.code())
             {
                 case NO_NODE, INTERRUPTED -> readerProblem = "is waiting for its node: " + ex.getMessage();
-                case REFUSED, REPLACED -> throw new RunnerException(RunnerException.Code.NAME_IN_USE, ex.getMessage(), ex);
-                default -> throw new RunnerException(RunnerException.Code.LOG, "the log cannot be read after txid " + state.txid +
+                case REFUSED, REPLACED -> throw new StateMachineException(StateMachineException.Code.NAME_IN_USE, ex.getMessage(),
+                    ex);
+                default -> throw new StateMachineException(StateMachineException.Code.LOG, "the log cannot be read after txid " +
+                    state.txid +
                     ". A restart of the replica loads the newest snapshot. The reason is: " + ex.getMessage(), ex);
             }
 
@@ -219,7 +221,7 @@ final class RunnerCycle implements FrameApplier.Listener
         }
         catch (final RuntimeException ex)
         {
-            throw RunnerException.of(ex); // A frame may be half applied, so the caller must not try to continue.
+            throw StateMachineException.of(ex); // A frame may be half applied, so the caller must not try to continue.
         }
     }
 
@@ -263,7 +265,7 @@ final class RunnerCycle implements FrameApplier.Listener
         }
         catch (final RuntimeException | Error ex)
         {
-            throw new RunnerException(RunnerException.Code.APPLICATION, "onRole(" + next + ") has thrown " + ex, ex);
+            throw new StateMachineException(StateMachineException.Code.APPLICATION, "onRole(" + next + ") has thrown " + ex, ex);
         }
     }
 
@@ -374,7 +376,7 @@ final class RunnerCycle implements FrameApplier.Listener
     }
 
     /** Ends the replica. The commands that have no reply complete as UNKNOWN. */
-    void stop(final RunnerException reason)
+    void stop(final StateMachineException reason)
     {
         isStopping = true;
         follower.close();
@@ -404,7 +406,7 @@ final class RunnerCycle implements FrameApplier.Listener
 
         if (!follower.hasNode())
         {
-            return readerProblem.isEmpty() ? NO_NODE : readerProblem;
+            return follower.isOpen() ? NO_NODE : readerProblem;
         }
 
         if (isLogUsed && !log.lastError().isEmpty())

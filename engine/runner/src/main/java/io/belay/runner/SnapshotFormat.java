@@ -60,7 +60,7 @@ final class SnapshotFormat
             }
             catch (final IOException | RuntimeException | Error ex)
             {
-                throw new RunnerException(RunnerException.Code.APPLICATION, "onStart has thrown " + ex, ex);
+                throw new StateMachineException(StateMachineException.Code.APPLICATION, "onStart has thrown " + ex, ex);
             }
         }
 
@@ -76,7 +76,8 @@ final class SnapshotFormat
         final String subject = "the snapshot of market '" + market + "' as of txid " + state.txid;
         if (state.version > version)
         {
-            throw new RunnerException(RunnerException.Code.VERSION, subject + " was written by version " + state.version +
+            throw new StateMachineException(StateMachineException.Code.VERSION, subject + " was written by version " +
+                state.version +
                 " of the application, but this is version " + version + ": upgrade the application");
         }
 
@@ -88,13 +89,14 @@ final class SnapshotFormat
         }
         catch (final IOException | RuntimeException | Error ex)
         {
-            throw new RunnerException(RunnerException.Code.SNAPSHOT, "the application cannot read " + subject +
+            throw new StateMachineException(StateMachineException.Code.SNAPSHOT, "the application cannot read " + subject +
                 ", which its version " + state.version + " has written: " + ex + REMEDY, ex);
         }
 
         if (unread > 0)
         {
-            throw new RunnerException(RunnerException.Code.SNAPSHOT, "the application has not read the last " + unread +
+            throw new StateMachineException(StateMachineException.Code.SNAPSHOT, "the application has not read the last " +
+                unread +
                 " bytes of " + subject + ", which its version " + state.version + " has written" + REMEDY);
         }
 
@@ -113,7 +115,8 @@ final class SnapshotFormat
             final int format = in.readInt();
             if (format > ReplicatedState.FORMAT)
             {
-                throw new RunnerException(RunnerException.Code.VERSION, "the snapshot of market '" + market + "' has format " +
+                throw new StateMachineException(StateMachineException.Code.VERSION, "the snapshot of market '" + market +
+                    "' has format " +
                     format + ", which this version of Belay does not know: upgrade belay-runner");
             }
 
@@ -127,7 +130,8 @@ final class SnapshotFormat
         }
         catch (final IOException ex)
         {
-            throw new RunnerException(RunnerException.Code.SNAPSHOT, "the snapshot of market '" + market + "' cannot be used: " +
+            throw new StateMachineException(StateMachineException.Code.SNAPSHOT, "the snapshot of market '" + market +
+                "' cannot be used: " +
                 (ex instanceof EOFException ? "it is too short" : ex.getMessage()) + ". A state machine needs a market of its " +
                 "own. To replay the log from its beginning instead, set Replica.Context.ignoreSnapshots", ex);
         }

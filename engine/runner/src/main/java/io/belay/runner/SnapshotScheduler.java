@@ -82,7 +82,7 @@ final class SnapshotScheduler
         if (config.version != state.version)
         {
             // The older version could not read this one's snapshot, and may still have to restart.
-            failRequests(requests, new RunnerException(RunnerException.Code.VERSION, "version " + config.version +
+            failRequests(requests, new StateMachineException(StateMachineException.Code.VERSION, "version " + config.version +
                 " of the application takes no snapshot until it has been the primary; the log has version " + state.version));
         }
         else if (!requests.isEmpty() || (isDue(role) && (problem.isEmpty() || nowNs - retryNs >= 0)))
@@ -139,12 +139,12 @@ final class SnapshotScheduler
 
         final Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         problem = "cannot store a snapshot, which blocks retention: " +
-            (cause instanceof RunnerException ? cause.getMessage() : cause.toString());
+            (cause instanceof StateMachineException ? cause.getMessage() : cause.toString());
         retryNs = nowNs + Math.min(RETRY_NS_MAX, config.snapshotInterval.toNanos());
-        failRequests(served, new RunnerException(RunnerException.Code.SNAPSHOT, "the replica " + problem, cause));
+        failRequests(served, new StateMachineException(StateMachineException.Code.SNAPSHOT, "the replica " + problem, cause));
     }
 
-    private static void failRequests(final List<CompletableFuture<Long>> waiting, final RunnerException failure)
+    private static void failRequests(final List<CompletableFuture<Long>> waiting, final StateMachineException failure)
     {
         while (!waiting.isEmpty())
         {
@@ -168,7 +168,7 @@ final class SnapshotScheduler
         return problem;
     }
 
-    void stop(final RunnerException reason)
+    void stop(final StateMachineException reason)
     {
         failRequests(served, reason);
         failRequests(requests, reason);

@@ -1,7 +1,7 @@
 package io.belay.runner;
 
 /** The reason why a {@link Replica} or a gateway cannot start, or has ended. */
-public final class RunnerException extends RuntimeException
+public final class StateMachineException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
 
@@ -41,22 +41,22 @@ public final class RunnerException extends RuntimeException
         INTERNAL
     }
 
-    RunnerException(final Code code, final String message)
+    StateMachineException(final Code code, final String message)
     {
         this(code, message, null);
     }
 
-    RunnerException(final Code code, final String message, final Throwable cause)
+    StateMachineException(final Code code, final String message, final Throwable cause)
     {
         super(message, cause);
         this.code = code;
     }
 
     /** Returns the error itself if it is of this class, and otherwise wraps it. */
-    static RunnerException of(final Throwable error)
+    static StateMachineException of(final Throwable error)
     {
-        return error instanceof RunnerException known ? known :
-            new RunnerException(Code.INTERNAL, "unexpected error: " + error, error);
+        return error instanceof StateMachineException known ? known :
+            new StateMachineException(Code.INTERNAL, "unexpected error: " + error, error);
     }
 
     /**
