@@ -9,6 +9,7 @@ import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.ServiceStreams;
 import io.belay.transport.TransportException;
@@ -118,7 +119,7 @@ public final class Gateway implements AutoCloseable
     {
         final long startNs = System.nanoTime();
         final long timeoutNs = config.connectTimeout.toNanos();
-        cycle = new GatewayCycle(config, openStreams(timeoutNs), log, config.replyHandler,
+        cycle = new GatewayCycle(config, openStreams(Math.min(timeoutNs, Connector.TIMEOUT_NS)), log, config.replyHandler,
             1 + (new SecureRandom().nextLong() >>> 2), System.nanoTime());
         pollOnce();
         while (!cycle.isOpened())
@@ -392,7 +393,7 @@ public final class Gateway implements AutoCloseable
         LinkConfig link;
         ReplyHandler replyHandler = (reply) -> { };
         Duration timeout = Duration.ofMinutes(2);
-        Duration connectTimeout = Duration.ofSeconds(10);
+        Duration connectTimeout = Duration.ofSeconds(30);
         IdleStrategy idleStrategy;
 
         /**
@@ -504,9 +505,9 @@ public final class Gateway implements AutoCloseable
         }
 
         /**
-         * Sets how long connecting waits for the media driver and for a primary.
+         * Sets how long connecting waits for a primary. It waits at most 5 seconds for the media driver.
          *
-         * @param value a positive duration. The default is 10 seconds.
+         * @param value a positive duration. The default is 30 seconds.
          * @return this context.
          */
         public Context connectTimeout(final Duration value)
