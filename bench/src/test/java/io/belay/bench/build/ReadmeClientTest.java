@@ -93,7 +93,7 @@ class ReadmeClientTest
     @Test
     void shouldPrintNoJarOfTheCommandsOrOfLmdbForAnyLibrary() throws IOException
     {
-        for (final String library : List.of("client", "reader", "store"))
+        for (final String library : List.of("client", "reader", "store", "runner"))
         {
             final String printed = printedClassPath(library);
 
@@ -117,7 +117,7 @@ class ReadmeClientTest
     private static Path program(final Path folder) throws IOException
     {
         final Matcher program = PROGRAM.matcher(readme());
-        assertTrue(program.find(), "README has a program");
+        assertTrue(program.find(readme().indexOf("`" + command().group(3) + ".java`")), "README has the client's program");
 
         return Files.writeString(folder.resolve(command().group(3) + ".java"), program.group(1));
     }
