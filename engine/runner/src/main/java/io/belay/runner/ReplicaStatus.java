@@ -7,9 +7,12 @@ import org.agrona.DirectBuffer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The status of a {@link Replica}, which it updates ten times a second and at every change of its role. Immutable.
+ * <p>
+ * Check {@link #isReadable}, {@link #hasStarted} and {@link #isStalled} before you rely on the role and the numbers.
  *
  * @param market             the market that is the state machine's log.
  * @param name               the replica's name, which is also that of its reader; empty for an anonymous read-only replica.
@@ -59,6 +62,8 @@ public record ReplicaStatus(
     String problem)
 {
     private static final String DIED = "has exited without being closed";
+    /** Twenty missed updates. */
+    private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(2);
 
     /**
      * Lists the replicas on this machine.
@@ -70,6 +75,19 @@ public record ReplicaStatus(
     public static List<ReplicaStatus> in(final Path driverDirectory) throws IOException
     {
         return ReplicaStatusFile.readAll(driverDirectory);
+    }
+
+    /**
+     * Removes a stopped replica from the result of {@link #in}. Its reader is not affected.
+     *
+     * @param driverDirectory the directory of the media driver.
+     * @param name            the replica's name.
+     * @return false if the replica is running, in which case nothing is removed.
+     * @throws IOException if its files cannot be deleted.
+     */
+    public static boolean forget(final Path driverDirectory, final String name) throws IOException
+    {
+        return ReplicaStatusFile.forget(driverDirectory, name);
     }
 
     /** Decodes a valid RunnerReplica message. */
@@ -92,8 +110,40 @@ public record ReplicaStatus(
     /** Returns the status of a replica of which only the name is known. */
     static ReplicaStatus unreadable(final String name, final boolean isAlive, final String problem)
     {
-        return new ReplicaStatus("", name, "", 0, isAlive ? Role.RECOVERING : Role.STOPPED, Long.MAX_VALUE,
-            0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, problem);
+        final int at = name.indexOf('@'); // The name of a read-only replica says neither its market nor its node.
+
+        return new ReplicaStatus(at < 0 ? "" : name.substring(0, at), name, at < 0 ? "" : name.substring(at + 1), 0,
+            isAlive ? Role.RECOVERING : Role.STOPPED, Long.MAX_VALUE, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, problem);
+    }
+
+    /**
+     * Returns whether the replica's status file could be read.
+     *
+     * @return false if only the name and the problem are known. The role then tells only whether the replica has stopped.
+     */
+    public boolean isReadable()
+    {
+        return 0 != pid;
+    }
+
+    /**
+     * Returns whether the replica has loaded its snapshot, or has started without one.
+     *
+     * @return false if the versions, txids, durations and counts are unknown, and therefore 0.
+     */
+    public boolean hasStarted()
+    {
+        return 0 != snapshotIntervalMs;
+    }
+
+    /**
+     * Returns whether the replica's thread is blocked or its process is suspended. Loading a snapshot does not count.
+     *
+     * @return true if a running replica has not updated its status for two seconds, so that the role and the numbers are stale.
+     */
+    public boolean isStalled()
+    {
+        return hasStarted() && Role.STOPPED != role && silentNs >= STALLED_NS;
     }
 
     /**

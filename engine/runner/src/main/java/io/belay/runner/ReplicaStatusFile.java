@@ -87,15 +87,14 @@ final class ReplicaStatusFile implements AutoCloseable
         }
 
         close();
-        final String file = PREFIX + name.replace('/', '+');
+        final String file = baseNameOf(name);
         lockPath = driverDirectory.resolve(file + LOCK_SUFFIX);
         lock = LOCKS.tryLock(lockPath, LOCK_TIMEOUT_NS);
         if (null == lock)
         {
             throw new StateMachineException(StateMachineException.Code.NAME_IN_USE, "replica '" + name + "' is already running " +
-                "on this " +
-                "machine: stop it first. Only one replica of a market runs beside each node; any others must be read-only, " +
-                "each with a name of its own");
+                "on this machine: stop it first. Only one replica of a market runs beside each node; any others must be " +
+                "read-only, each with a name of its own");
         }
 
         try
@@ -150,6 +149,27 @@ final class ReplicaStatusFile implements AutoCloseable
         return ReplicaStatus.decode(content, MESSAGE_OFFSET, true);
     }
 
+    private static String baseNameOf(final String replica)
+    {
+        return PREFIX + replica.replace('/', '+');
+    }
+
+    /** Deletes a replica's files. Returns false, and deletes nothing, if the replica is running. */
+    static boolean forget(final Path driverDirectory, final String replica) throws IOException
+    {
+        final Path lockFile = driverDirectory.resolve(baseNameOf(replica) + LOCK_SUFFIX);
+        try (LivenessLocks.LockedFile held = LOCKS.tryLock(lockFile, LOCK_TIMEOUT_NS))
+        {
+            if (null != held)
+            {
+                Files.deleteIfExists(driverDirectory.resolve(baseNameOf(replica) + SUFFIX));
+                Files.deleteIfExists(lockFile);
+            }
+
+            return null != held;
+        }
+    }
+
     static List<ReplicaStatus> readAll(final Path driverDirectory) throws IOException
     {
         try (Stream<Path> files = Files.list(driverDirectory))
@@ -191,7 +211,7 @@ final class ReplicaStatusFile implements AutoCloseable
         {
             return null;
         }
-        catch (final IOException ex)
+        catch (final IOException | IllegalArgumentException ex) // The decoder throws the latter for an unknown role.
         {
             return ReplicaStatus.unreadable(replica, isAlive, "has a status file that cannot be read: " + ex);
         }
