@@ -77,7 +77,8 @@ class MetricsPageTest
     void shouldListEachMetricThatTheExporterWrites() throws IOException
     {
         final Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
-            .with("belay.markets", BTC + ",limits,spare").with("belay.kv.limits.markets", "limits,spare");
+            .with("belay.markets", BTC + ",limits,spare," + CountingMachine.MARKET)
+            .with("belay.kv.limits.markets", "limits,spare");
         closeables.push(cluster);
         final RunningNode owner = cluster.start(ALPHA);
         final RunningNode standby = cluster.start(BETA);
@@ -87,6 +88,7 @@ class MetricsPageTest
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name("risk")));
         closeables.push(KvSite.serve(cluster.properties(ALPHA), (message) -> { }));
         closeables.push(stores);
+        closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, ALPHA)));
         reportOldBackup(owner.directory());
         imitateDownloader(owner.directory().resolve("files"));
 

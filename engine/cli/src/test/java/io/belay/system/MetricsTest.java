@@ -139,12 +139,14 @@ class MetricsTest
     @Test
     void shouldServeAllThatRulesAndPanelsNameAndTellOfADeath() throws IOException, InterruptedException
     {
-        // Beta owns the store's markets, so that alpha acknowledges only the ten appends.
+        // Beta owns the markets of the store and the state machine, so that alpha acknowledges only the ten appends.
         startPair(KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
-            .with("belay.markets", BTC + ",limits,spare").with("belay.kv.limits.markets", "limits,spare")
+            .with("belay.markets", BTC + ",limits,spare,ORDERS").with("belay.kv.limits.markets", "limits,spare")
+            .with("belay.market.ORDERS.owner", BETA).with("belay.market.ORDERS.standby", ALPHA)
             .with("belay.market.spare.owner", BETA).with("belay.market.spare.standby", ALPHA)
             .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
         closeables.push(KvSite.serve(cluster.properties(BETA), (message) -> { }));
+        closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, BETA)));
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
         final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory(), "--coordinator", directory + "/c1");
         cluster.withCoordinators(1).startCoordinator("c1");

@@ -151,8 +151,8 @@ class PrometheusTest
     void shouldNeverShowDeadMachinesAsHealthyNorALostExporterAsAnOutage() throws IOException
     {
         Programs.assumeInstalled("prometheus");
-        final Cluster cluster = closedLater(
-            Cluster.withDriver(directory).with("belay.kv.limits.markets", BTC).with("belay.kv.limits.size", "64m"));
+        final Cluster cluster = closedLater(Cluster.withDriver(directory).with("belay.markets", BTC + ",ORDERS")
+            .with("belay.kv.limits.markets", BTC).with("belay.kv.limits.size", "64m"));
         final Child[] exporters = Stream.of(ALPHA, BETA).map((node) -> closedLater(
             Child.belay("metrics", "--listen", "127.0.0.1:0", "--config", cluster.file(node).toString()))).toArray(Child[]::new);
         startPrometheus(exporters);
@@ -160,6 +160,7 @@ class PrometheusTest
         final RunningNode beta = cluster.start(BETA);
         alpha.awaitOwner(BTC, 2);
         closedLater(KvSite.serve(cluster.properties(ALPHA), (message) -> { }));
+        closedLater(CountingMachine.startPrimary(CountingMachine.at(cluster, ALPHA)));
         closedLater(
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name("risk")));
         closedLater(new BackupReporter(alpha.directory()))
@@ -171,10 +172,10 @@ class PrometheusTest
         awaitState("1 0 ? 0 1", "BelayMetricsDown");
 
         alpha.crash();
-        awaitState("1 1 ? 0 1", "BelayMarketsDown BelayMetricsDown");
+        awaitState("1 2 ? 0 1", "BelayMarketsDown BelayMetricsDown");
 
         beta.crash();
-        awaitState("2 1 ? ? 1", "BelayMetricsDown BelayNodeDown");
+        awaitState("2 2 ? ? 1", "BelayMetricsDown BelayNodeDown");
 
         exporters[1].kill();
         awaitState("2 ? ? ? 2", "BelayMetricsDown");

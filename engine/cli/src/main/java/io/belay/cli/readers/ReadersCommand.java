@@ -13,6 +13,7 @@ import io.belay.cli.common.UnreachableException;
 import io.belay.cli.status.StatusText;
 import io.belay.fanout.ObservedReader;
 import io.belay.node.cli.ExitCodes;
+import io.belay.runner.ReplicaStatus;
 import io.belay.transport.DriverNodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -70,7 +71,7 @@ public final class ReadersCommand
         }
     }
 
-    /** {@code belay readers forget}: deletes the status file of a stopped reader. */
+    /** {@code belay readers forget}: deletes the status files of a stopped reader or state machine replica. */
     @Command(
         name = "forget",
         header = "Stops retaining journal files for a stopped reader.",
@@ -103,13 +104,24 @@ public final class ReadersCommand
             final List<ObservedReader> named = ObservedReader.in(directory).stream().filter((seen) -> !seen.name().isEmpty())
                 .toList();
             final ObservedReader reader = named.stream().filter((seen) -> name.equals(seen.name())).findAny().orElse(null);
-            if (null == reader)
+            // A state machine's replica may have no reader: it opens one only after loading its snapshot.
+            final ReplicaStatus replica =
+                ReplicaStatus.in(directory).stream().filter((seen) -> name.equals(seen.name())).findAny().orElse(null);
+            if (null == reader && null == replica)
             {
                 throw new IOException("no reader in " + directory + " has the name '" + name + "': 'belay readers' lists them. " +
                     "A reader that is listed by its pid has no name, and no files are retained for it");
             }
 
-            if (!ObservedReader.forget(directory, name))
+            if (null != replica && !ReplicaStatus.forget(directory, name))
+            {
+                FilesAction.warn(spec.commandLine().getErr(), "replica '" + name + "' is still running" +
+                    (replica.isReadable() ? ", in process " + replica.pid() : "") + ": stop the replica first");
+
+                return ExitCodes.NEGATIVE;
+            }
+
+            if (null != reader && !ObservedReader.forget(directory, name))
             {
                 FilesAction.warn(spec.commandLine().getErr(), "reader '" + name + "' is still running, in process " +
                     reader.pid() +

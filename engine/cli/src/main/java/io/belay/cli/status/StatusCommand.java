@@ -19,6 +19,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
+import io.belay.node.status.ObservedReplica;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -196,15 +197,16 @@ public final class StatusCommand implements Callable<Integer>
     {
         final List<NodeStatus.Market> markets = selection.select(status, StatusRates.UNKNOWN);
         final int exitStatus = exitStatusOf(status, markets);
+        final List<ObservedReplica> replicas = ReplicaTable.read(status, markets);
         final PrintWriter out = spec.commandLine().getOut();
         if (Format.JSON == format)
         {
-            out.println(StatusJson.of(status, markets, null));
+            out.println(StatusJson.of(status, markets, replicas, null));
         }
         else
         {
-            StatusText.print(status, markets, ExitCodes.OK == exitStatus, includesOldErrors, Terminal.widthOfStandardOutput(),
-                out);
+            StatusText.print(status, markets, replicas, ExitCodes.OK == exitStatus, includesOldErrors,
+                Terminal.widthOfStandardOutput(), out);
         }
 
         out.flush();

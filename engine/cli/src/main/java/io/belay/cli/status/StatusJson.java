@@ -10,6 +10,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
 import io.belay.node.runtime.BatchStorage;
 import io.belay.node.status.LinkStatus;
+import io.belay.node.status.ObservedReplica;
 import io.belay.support.text.JsonLine;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
@@ -38,12 +39,23 @@ public final class StatusJson
      */
     public static String of(final NodeStatus status, final List<NodeStatus.Market> markets, final StatusRates rates)
     {
+        return of(status, markets, List.of(), rates);
+    }
+
+    /** Returns the JSON for a node's status and its replicas of state machines. */
+    public static String of(
+        final NodeStatus status,
+        final List<NodeStatus.Market> markets,
+        final List<ObservedReplica> replicas,
+        final StatusRates rates)
+    {
         final StatusJson json = new StatusJson(status, rates);
         json.node();
         json.line.objects("markets", markets, json::market);
         json.metric(MetricDefinition.of(NodeField.ERRORS), status);
         json.line.objects("errors", status.errors(), json::error);
         json.line.objects("readers", status.readers(), (reader) -> reader(json.line, reader));
+        ObservedReplica.writeAll(replicas, json.line);
 
         return json.line.take();
     }

@@ -17,6 +17,7 @@ import io.belay.node.MarketBackup;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.status.LinkStatus;
+import io.belay.node.status.ObservedReplica;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 
@@ -53,17 +54,19 @@ final class StatusScreen
     /**
      * Renders one update.
      *
-     * @param status  the status of the node.
-     * @param markets the markets to show, in order.
-     * @param rates   the node's rates.
-     * @param order   the sort order of the markets, which is mentioned if some markets are omitted.
-     * @param columns the maximum line length; below 79, the market table is truncated.
-     * @param rows    the maximum number of lines, which is exceeded if necessary to show a minimum number of markets.
+     * @param status   the status of the node.
+     * @param markets  the markets to show, in order.
+     * @param replicas the node's replicas of state machines.
+     * @param rates    the node's rates.
+     * @param order    the sort order of the markets, which is mentioned if some markets are omitted.
+     * @param columns  the maximum line length; below 79, the market table is truncated.
+     * @param rows     the maximum number of lines, which is exceeded if necessary to show a minimum number of markets.
      * @return the lines to display.
      */
     static List<String> of(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
+        final List<ObservedReplica> replicas,
         final StatusRates rates,
         final MarketOrder order,
         final int columns,
@@ -74,8 +77,10 @@ final class StatusScreen
         screen.metrics();
         screen.failoverCandidates(markets);
         screen.backups(status.backups().select(markets));
-        screen.markets(markets, order);
+        final List<String> replicaLines = ReplicaTable.screenLines(replicas);
+        screen.markets(markets, order, replicaLines.size());
         screen.readers();
+        replicaLines.forEach(screen::line);
         screen.errors();
 
         return screen.lines;
@@ -171,7 +176,7 @@ final class StatusScreen
         return CompactNumbers.time(status.value(field));
     }
 
-    private void markets(final List<NodeStatus.Market> markets, final MarketOrder order)
+    private void markets(final List<NodeStatus.Market> markets, final MarketOrder order, final int replicaLines)
     {
         if (markets.isEmpty())
         {
@@ -180,7 +185,8 @@ final class StatusScreen
 
         final int longest = markets.stream().mapToInt((market) -> market.name().length()).max().orElse(0);
         final int nameLength = Math.max(NAME_LENGTH, Math.min(longest, columns - ROW_LENGTH_WITHOUT_NAME));
-        final int availableRows = rows - lines.size() - 4 - Math.min(ERRORS_MAX, status.errors().size()) - readerLines();
+        final int availableRows =
+            rows - lines.size() - 4 - Math.min(ERRORS_MAX, status.errors().size()) - readerLines() - replicaLines;
         final int visibleCount = Math.min(markets.size(), Math.max(ROWS_MIN, availableRows));
         line(String.format("%-" + (nameLength + 18) + "s|-- own journal -|---- standby ----|--- acks --",
             status.alive() ? "" : "AS LAST SEEN"));
@@ -286,7 +292,7 @@ final class StatusScreen
         lines.add(abbreviate(text.stripTrailing(), columns));
     }
 
-    private static String abbreviate(final String text, final int length)
+    static String abbreviate(final String text, final int length)
     {
         return text.length() <= length ? text : text.substring(0, length - 1) + "~";
     }

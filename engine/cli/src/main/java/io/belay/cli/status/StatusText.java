@@ -24,6 +24,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
 import io.belay.node.runtime.BatchStorage;
 import io.belay.node.status.LinkStatus;
+import io.belay.node.status.ObservedReplica;
 import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
@@ -49,26 +50,28 @@ public final class StatusText
         final boolean includesOldErrors,
         final PrintWriter out)
     {
-        print(status, markets, isHealthy, includesOldErrors, Terminal.NONE.columns(), out);
+        print(status, markets, List.of(), isHealthy, includesOldErrors, Terminal.NONE.columns(), out);
     }
 
     /** Prints the status in lines of at most the given width. */
     static void print(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
+        final List<ObservedReplica> replicas,
         final boolean isHealthy,
         final boolean includesOldErrors,
         final int width,
         final PrintWriter out)
     {
         final StringWriter text = new StringWriter();
-        printUnwrapped(status, markets, isHealthy, includesOldErrors, width, new PrintWriter(text));
+        printUnwrapped(status, markets, replicas, isHealthy, includesOldErrors, width, new PrintWriter(text));
         text.toString().lines().flatMap((line) -> Paragraph.fold(line, width).stream()).forEach(out::println);
     }
 
     private static void printUnwrapped(
         final NodeStatus status,
         final List<NodeStatus.Market> markets,
+        final List<ObservedReplica> replicas,
         final boolean isHealthy,
         final boolean includesOldErrors,
         final int width,
@@ -117,6 +120,7 @@ public final class StatusText
         markets(status, markets, width, out);
         backups(status.backups().select(markets), width, out);
         readers(status, width, out);
+        ReplicaTable.of(replicas).print(width, out);
         errors(status, isHealthy, includesOldErrors || !status.alive() ? 0 : System.currentTimeMillis() - RECENT_MS, out);
     }
 

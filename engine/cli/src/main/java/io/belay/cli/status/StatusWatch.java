@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import io.belay.cli.common.Terminal;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
+import io.belay.node.status.ObservedReplica;
 import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.thread.Interrupts;
 
@@ -123,16 +124,17 @@ public final class StatusWatch
         final String failure = sample();
         final StatusRates rates =
             null == failure ? StatusRates.between(before, last, lastNs - beforeNs) : StatusRates.UNKNOWN;
+        final List<NodeStatus.Market> markets = null == failure ? selection.select(last, rates) : List.of();
+        final List<ObservedReplica> replicas = null == failure ? ReplicaTable.read(last, markets) : List.of();
         if (isJson)
         {
-            out.println(null == failure ?
-                StatusJson.of(last, selection.select(last, rates), rates) : StatusJson.unavailable(failure));
+            out.println(null == failure ? StatusJson.of(last, markets, replicas, rates) : StatusJson.unavailable(failure));
         }
         else
         {
             final int rows = rowsMax > 0 ? rowsMax : screen.rows();
             screen.draw(out, null == failure ?
-                StatusScreen.of(last, selection.select(last, rates), rates, selection.order(), screen.columns(), rows) :
+                StatusScreen.of(last, markets, replicas, rates, selection.order(), screen.columns(), rows) :
                 List.of("waiting for the node: " + failure));
         }
 

@@ -158,6 +158,8 @@ public record ClusterView(
             {
                 line.number(MetricDefinition.of(field).name().replace("journal.", ""), node.report().value(field));
             }
+
+            ReportedReplicas.write(node.report().replicas(), line);
         }
     }
 

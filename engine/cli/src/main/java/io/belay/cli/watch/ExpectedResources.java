@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
+import io.belay.node.status.ObservedReplica;
 
 /**
  * Exports the nodes, markets and readers that the cluster is expected to have, so that alerts can detect a missing one. The names
@@ -33,6 +34,8 @@ public final class ExpectedResources
      * them.
      */
     private final Map<String, Observation> observedReaders = new TreeMap<>();
+    /** The market of each state machine replica that was observed, by node and then by the replica's name. */
+    private final Map<String, Map<String, String>> observedReplicas = new TreeMap<>();
 
     private record Observation(String node, long driverStartMs, int misses)
     {
@@ -83,6 +86,31 @@ public final class ExpectedResources
         node.readers().stream().filter((reader) -> !reader.name().equals(Long.toString(reader.pid())))
             .forEach((reader) -> observedReaders.put(reader.name(), new Observation(node.nodeName(), driver.startMs(), 0)));
         observedReaders.values().removeIf((last) -> last.misses >= MISSES_TO_FORGET);
+    }
+
+    /**
+     * Reads the state machine replicas of each node. A replica whose status a restart of the media driver has erased remains in
+     * the result, as unknown, for as long as its reader is expected.
+     */
+    synchronized Map<String, List<ObservedReplica>> sampleReplicas(final List<MonitoredNodes.NodeSample> sample)
+    {
+        final Map<String, List<ObservedReplica>> byNode = new TreeMap<>();
+        for (final MonitoredNodes.NodeSample node : sample)
+        {
+            final Map<String, String> observed = observedReplicas.computeIfAbsent(node.name(), (name) -> new TreeMap<>());
+            observed.keySet().removeIf((name) -> !readers.contains(name) && !observedReaders.containsKey(name));
+            final Map<String, ObservedReplica> replicas = new TreeMap<>();
+            observed.forEach((name, market) -> replicas.put(name, ObservedReplica.unknown(market, name, "has no status")));
+            if (null != node.status())
+            {
+                ObservedReplica.of(node.status()).forEach((replica) -> replicas.put(replica.name(), replica));
+            }
+
+            replicas.forEach((name, replica) -> observed.put(name, replica.status().market()));
+            byNode.put(node.name(), List.copyOf(replicas.values()));
+        }
+
+        return byNode;
     }
 
     private static void family(final String label, final String help, final Set<String> names, final MetricWriter out)

@@ -109,6 +109,7 @@ public final class Metrics
         BackupMetrics.write(running, metrics.out);
         PullerMetrics.write(nodes, metrics.out);
         StoreMetrics.write(stores, metrics.out);
+        RunnerMetrics.write(expected.sampleReplicas(nodes), metrics.out);
 
         return metrics.out.end();
     }

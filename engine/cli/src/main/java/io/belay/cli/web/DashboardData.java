@@ -9,6 +9,7 @@ import io.belay.node.Settings;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.history.Event;
 import io.belay.node.history.EventFile;
+import io.belay.node.status.ObservedReplica;
 import io.belay.support.text.JsonLine;
 import org.agrona.CloseHelper;
 
@@ -58,7 +59,7 @@ final class DashboardData implements AutoCloseable
             final List<MonitoredNodes.NodeSample> sample = nodes.sample();
             for (final MonitoredNodes.NodeSample node : sample.stream().filter((each) -> null != each.status()).toList())
             {
-                statuses.add(StatusJson.of(node.status(), node.status().markets(), null));
+                statuses.add(StatusJson.of(node.status(), node.status().markets(), ObservedReplica.of(node.status()), null));
                 files.add(files(node));
                 events.addAll(new EventFile(node.directory()).newest());
             }

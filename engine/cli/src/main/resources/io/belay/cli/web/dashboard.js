@@ -214,6 +214,32 @@ function drawBackups({ cluster }) {
   ]);
 }
 
+// A node's own status takes precedence over its report, because it lists the replicas even while the node is down.
+function drawReplicas({ cluster, statuses }) {
+  const remote = cluster.nodes.filter((node) => !statuses.some((status) => status.node === node.node));
+  const replicas = [...statuses, ...remote]
+    .flatMap((node) => (node.stateMachineReplicas ?? []).map((replica) => ({ ...replica, node: node.node })));
+  const silent = remote.filter((node) => node.startMs === undefined)
+    .map((node) => ({ node: node.node, role: 'UNKNOWN', problem: 'the node does not report its replicas' }));
+  const verdict = (replica) => replica.healthy ? 'well' :
+    ['FAILED', 'STALLED'].includes(replica.role) || replica.divergedToTxid ? 'down' : 'at-risk';
+  const rank = (replica) => ['down', 'at-risk', 'well'].indexOf(verdict(replica));
+  const span = (value, unitNs) => !Number.isFinite(value) ? '?' : value === 0 ? '0 s' : time(value * unitNs);
+  $('#replicas').hidden = !replicas.length;
+  table('#replicas', replicas.length ? [...replicas, ...silent].sort((one, other) => rank(one) - rank(other)) : [], 'None.', [
+    ['replica', (replica) => replica.replica ?? '?', 'short'], ['market', (replica) => replica.market ?? '?', 'short'],
+    ['node', (replica) => replica.node, 'short'],
+    ['role', (replica) => element('span', verdict(replica), replica.role), 'short'],
+    ['txid', (replica) => replica.txid ?? '?', 'number'], ['behind for', (replica) => span(replica.lagNs, 1), 'number'],
+    ['apply time', (replica) => replica.applyCount === 0 ? '-' : span(replica.meanApplyNs, 1), 'number'],
+    ['snapshot age', (replica) => replica.snapshotTxid === 0 && replica.role !== 'RECOVERING' ? 'none' :
+      span(replica.snapshotAgeMs, 1e6), 'number'],
+    ['version', (replica) => (replica.version ?? '?') +
+      (replica.logVersion && replica.logVersion !== replica.version ? `, log ${replica.logVersion}` : ''), 'number'],
+    ['problem', (replica) => replica.problem ?? '', 'wide'],
+  ]);
+}
+
 function drawStores({ stores = [] }) {
   const verdict = (replica) => replica.healthy ? 'well' : replica.state === 'absent' ? '' :
     ['silent', 'waits'].includes(replica.state) ? 'down' : 'at-risk';
@@ -291,6 +317,7 @@ function draw(isSaved) {
   drawNodes(shown);
   drawMarkets(shown);
   drawBackups(shown);
+  drawReplicas(shown);
   drawStores(shown);
   drawMachine(shown);
 }

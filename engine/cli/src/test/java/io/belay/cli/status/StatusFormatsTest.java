@@ -108,7 +108,7 @@ class StatusFormatsTest
             final StatusRates rates = StatusRates.between(node(isAlive, 1), status, 2 * SECOND_NS);
             StatusText.print(status, status.markets(), isAlive, true, out);
             out.println();
-            StatusScreen.of(status, status.markets(), rates, MarketOrder.NAME, 200, 40).stream()
+            StatusScreen.of(status, status.markets(), List.of(), rates, MarketOrder.NAME, 200, 40).stream()
                 .skip(1) // It has the time of day.
                 .forEach(out::println);
             out.println();
@@ -165,7 +165,7 @@ class StatusFormatsTest
     private static String text(final NodeStatus status, final int width)
     {
         final StringWriter text = new StringWriter();
-        StatusText.print(status, status.markets(), true, true, width, new PrintWriter(text));
+        StatusText.print(status, status.markets(), List.of(), true, true, width, new PrintWriter(text));
 
         return text.toString();
     }

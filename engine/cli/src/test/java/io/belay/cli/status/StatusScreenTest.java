@@ -129,7 +129,7 @@ class StatusScreenTest
         for (final int columns : new int[]{79, 80, 120, 400})
         {
             final List<String> lines =
-                StatusScreen.of(status, markets, StatusRates.UNKNOWN, MarketOrder.LAG, columns, 24);
+                StatusScreen.of(status, markets, List.of(), StatusRates.UNKNOWN, MarketOrder.LAG, columns, 24);
             assertEquals(23, lines.size(), () -> String.join("\n", lines));
             lines.forEach((line) -> assertTrue(line.length() <= columns, line));
             final long shown = lines.stream().filter((line) -> line.startsWith("MARKET-WITH")).count();

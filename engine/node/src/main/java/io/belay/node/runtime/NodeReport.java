@@ -23,16 +23,23 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * The counter with the code -1 gives the offset of a section after the table: int64 Unix time of the node in ms, int32 code of a
  * {@link ColdTierFile.Kind}, and the int32 length and UTF-8 bytes of that file's text. Releases up to 4599dc31 neither send nor
- * read this section.
+ * read this section, nor the one at the offset in counter -2: the int32 length and UTF-8 bytes of a JSON object that lists the
+ * replicas of state machines.
  *
  * @param startMs  the start time of the node, in milliseconds since the Unix epoch.
  * @param silentMs see {@link NodeStatus#silentMs}.
  * @param values   the node's counters, by field.
  * @param markets  the markets, sorted by name.
  * @param backups  the status of the markets' backups.
+ * @param replicas the unparsed JSON object that lists the replicas of state machines.
  */
 public record NodeReport(
-    long startMs, long silentMs, Map<NodeField, Long> values, List<NodeStatus.Market> markets, NodeBackups backups)
+    long startMs,
+    long silentMs,
+    Map<NodeField, Long> values,
+    List<NodeStatus.Market> markets,
+    NodeBackups backups,
+    String replicas)
 {
     /** The stream for requests, at the node's endpoint. The protocol is the same as for a coordinator's status. */
     public static final int REQUEST_STREAM_ID = 1007;
@@ -46,8 +53,21 @@ public record NodeReport(
     private static final int FIELD_LENGTH = Integer.BYTES + Long.BYTES;
     private static final NodeField[] FIELDS = NodeField.values();
     private static final int COLD_TIER_CODE = -1;
+    private static final int REPLICAS_CODE = -2;
+    private static final String NO_REPLICAS = "{}";
     private static final int KIND_OFFSET = Long.BYTES;
     private static final int TEXT_OFFSET = KIND_OFFSET + Integer.BYTES;
+
+    /** Creates the report of a node without replicas of state machines. */
+    public NodeReport(
+        final long startMs,
+        final long silentMs,
+        final Map<NodeField, Long> values,
+        final List<NodeStatus.Market> markets,
+        final NodeBackups backups)
+    {
+        this(startMs, silentMs, values, markets, backups, NO_REPLICAS);
+    }
 
     /** Encodes a report at offset 0 of the target, and returns its length in bytes. */
     static int encode(
@@ -55,11 +75,12 @@ public record NodeReport(
         final NodeMarkFile mark,
         final NodeGauges gauges,
         final MarketTable table,
-        final ColdTierFile coldTier)
+        final ColdTierFile coldTier,
+        final String replicas)
     {
         target.putLong(0, mark.startMs(), LITTLE_ENDIAN);
         target.putLong(Long.BYTES, mark.silentMs(), LITTLE_ENDIAN);
-        target.putInt(COUNT_OFFSET, FIELDS.length + 1, LITTLE_ENDIAN);
+        target.putInt(COUNT_OFFSET, FIELDS.length + 2, LITTLE_ENDIAN);
         int offset = FIELDS_OFFSET;
         for (final NodeField field : FIELDS)
         {
@@ -68,13 +89,17 @@ public record NodeReport(
             offset += FIELD_LENGTH;
         }
 
-        final int tableEnd = offset + FIELD_LENGTH + table.copyTo(target, offset + FIELD_LENGTH);
+        final int tableEnd = offset + 2 * FIELD_LENGTH + table.copyTo(target, offset + 2 * FIELD_LENGTH);
         target.putInt(offset, COLD_TIER_CODE, LITTLE_ENDIAN);
         target.putLong(offset + Integer.BYTES, tableEnd, LITTLE_ENDIAN);
         target.putLong(tableEnd, System.currentTimeMillis(), LITTLE_ENDIAN);
         target.putInt(tableEnd + KIND_OFFSET, coldTier.kind().code, LITTLE_ENDIAN);
+        final int coldTierEnd =
+            tableEnd + TEXT_OFFSET + target.putStringUtf8(tableEnd + TEXT_OFFSET, coldTier.text(), LITTLE_ENDIAN);
+        target.putInt(offset + FIELD_LENGTH, REPLICAS_CODE, LITTLE_ENDIAN);
+        target.putLong(offset + FIELD_LENGTH + Integer.BYTES, coldTierEnd, LITTLE_ENDIAN);
 
-        return tableEnd + TEXT_OFFSET + target.putStringUtf8(tableEnd + TEXT_OFFSET, coldTier.text(), LITTLE_ENDIAN);
+        return coldTierEnd + target.putStringUtf8(coldTierEnd, replicas, LITTLE_ENDIAN);
     }
 
     /**
@@ -92,6 +117,7 @@ public record NodeReport(
             final Map<NodeField, Long> values = new EnumMap<>(NodeField.class);
             int offset = FIELDS_OFFSET;
             int coldTierOffset = 0;
+            int replicasOffset = 0;
             for (int left = buffer.getInt(COUNT_OFFSET, LITTLE_ENDIAN); left > 0; left--, offset += FIELD_LENGTH)
             {
                 final int code = buffer.getInt(offset, LITTLE_ENDIAN);
@@ -105,12 +131,17 @@ public record NodeReport(
                 {
                     coldTierOffset = (int)value;
                 }
+                else if (REPLICAS_CODE == code)
+                {
+                    replicasOffset = (int)value;
+                }
             }
 
             final List<NodeStatus.Market> markets = MarketTable.decode(Arrays.copyOfRange(bytes, offset, length)).markets();
 
             return new NodeReport(buffer.getLong(0, LITTLE_ENDIAN), buffer.getLong(Long.BYTES, LITTLE_ENDIAN), values, markets,
-                0 == coldTierOffset ? NodeBackups.NONE : decodeBackups(buffer, coldTierOffset, values, markets));
+                0 == coldTierOffset ? NodeBackups.NONE : decodeBackups(buffer, coldTierOffset, values, markets),
+                0 == replicasOffset ? NO_REPLICAS : buffer.getStringUtf8(replicasOffset, LITTLE_ENDIAN));
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException ex)
         {

@@ -40,6 +40,7 @@ import io.belay.node.status.NodeMarkFile;
 import io.belay.node.status.NodeTotals;
 import io.belay.node.status.OwnerTotals;
 import io.belay.node.status.ReaderRetentionFile;
+import io.belay.node.status.ReplicaListCache;
 import io.belay.node.status.SecondTimer;
 import io.belay.node.status.StatusFileMapper;
 import io.belay.replication.JournalFrameSink;
@@ -267,9 +268,11 @@ public final class NodeWiring implements AutoCloseable
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
+        final ReplicaListCache replicas =
+            new ReplicaListCache(Path.of(aeronStreams.directoryName()), config.self().name(), nanoClock);
         final CommandRegistry commands = wireCommands(eventLog);
         startAll(new NodeReportAgent(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
-            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get())), eventLog);
+            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get(), replicas.json())), eventLog);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
             this::warn));
