@@ -175,6 +175,46 @@ groups:
           summary: "A lock has blocked keys of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
             for {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-lock-old.md"
+      # If no exporter reports the owner of the market, BelayMarketsDown or BelayMetricsDown fires instead.
+      - alert: BelayStateMachineDown
+        expr: |-
+          max by (job, market) (belay_expected_state_machine)
+          and on (job, market) belay_market_info{role="owner"}
+          unless on (job, market) belay_runner_primary == 1
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          summary: "The state machine of market {{ $labels.market }} has no primary."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#there-is-no-primary"
+      # count_values turns the first txid of the range into a label, for the summary.
+      - alert: BelayStateMachineDiverged
+        expr: |-
+          max by (job, node, market, replica) (belay_runner_diverged_to_txid > 0)
+          * on (job, node, market, replica) group_left (from_txid) count_values without () ("from_txid",
+            max by (job, node, market, replica) (belay_runner_diverged_from_txid))
+        for: 0s
+        labels:
+          severity: page
+        annotations:
+          summary: "Replica {{ $labels.replica }} has diverged from the primary
+            between txid {{ $labels.from_txid }} and txid {{ $value | printf \"%.0f\" }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#a-replica-has-diverged"
+      # A busy primary always has some pending outputs. One that cannot store them also reports a problem, and their number
+      # never falls. The second condition covers an output market that is only too slow.
+      - alert: BelayStateMachineOutputsStuck
+        expr: |-
+          max by (job, market) (
+            (belay_runner_pending_outputs > 0 and resets(belay_runner_pending_outputs[1m]) == 0 and belay_runner_healthy == 0
+              or belay_runner_pending_outputs > 500000
+            ) and belay_runner_primary == 1)
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The state machine of market {{ $labels.market }} has {{ $value | printf \"%.0f\" }} outputs
+            that are not yet in its output market."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#outputs-are-stuck"
   - name: belay-ticket
     rules:
       # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
@@ -259,13 +299,14 @@ groups:
           summary: "Node {{ $labels.node }} keeps refusing appends: {{ $labels.code }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#appends-are-refused"
       # A reader that has moved leaves a stale record on its previous machine. If a reader was running when its exporter went
-      # down, only BelayMetricsDown fires during the first hour.
+      # down, only BelayMetricsDown fires during the first hour. The reader of a state machine's replica has the replica's alerts.
       - alert: BelayReaderBehind
         expr: |-
-          max by (job, reader) (belay_reader_lag_seconds > 60 and belay_reader_up == 1)
+          (max by (job, reader) (belay_reader_lag_seconds > 60 and belay_reader_up == 1)
           or max by (job, reader) (belay_expected_reader or belay_reader_up)
             unless on (job, reader) belay_reader_up == 1
             unless on (job, reader) (last_over_time(belay_reader_up[1h]) == 1 and on (job, instance) up == 0)
+          ) unless on (job, reader) label_replace(belay_runner_up, "reader", "$1", "replica", "(.+)")
         for: 5m
         labels:
           severity: ticket
@@ -371,6 +412,47 @@ groups:
         annotations:
           summary: "A change of the shards of store {{ $labels.store }} makes no progress."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-move-stuck.md"
+      # The range keeps a replica that fails soon after each start from resetting "for".
+      - alert: BelayStateMachineReplicaDown
+        expr: belay_runner_ready == 0 or avg_over_time(belay_runner_ready[2m]) < 0.8 and belay_runner_ready
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Replica {{ $labels.replica }} on {{ $labels.node }} has stopped, hangs, or is still recovering."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#a-replica-is-down"
+      # A replica that has run and stopped fires BelayStateMachineReplicaDown instead. Read-only ones have no "@" in their name.
+      - alert: BelayStateMachineStandbyMissing
+        expr: |-
+          max by (job, node, market) (belay_market_info{role="standby",state="FOLLOWING"})
+          and on (job, market) belay_expected_state_machine
+          unless on (job, node, market) belay_runner_up{replica=~".+@.+"}
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The state machine of market {{ $labels.market }} has no replica beside the standby node {{ $labels.node }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#the-standby-is-missing"
+      # A replica whose node is down cannot read; BelayNodeDown covers that.
+      - alert: BelayStateMachineReplicaLags
+        expr: belay_runner_lag_seconds > 10 and belay_runner_ready == 1 and on (job, node) belay_node_up == 1
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Replica {{ $labels.replica }} on {{ $labels.node }} has been behind for {{ $value | humanizeDuration }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#a-replica-lags"
+      # A standby that is behind has not yet read about the newest snapshot, so only the primary counts.
+      - alert: BelayStateMachineSnapshotOld
+        expr: |-
+          max by (job, market) (belay_runner_snapshot_age_seconds > 3 * belay_runner_snapshot_interval_seconds
+            and belay_runner_snapshot_age_seconds > 300 and belay_runner_primary == 1)
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The state machine of market {{ $labels.market }} has stored no snapshot for {{ $value | humanizeDuration }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#the-snapshot-is-old"
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0

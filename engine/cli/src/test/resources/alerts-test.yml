@@ -1090,3 +1090,163 @@ tests:
         exp_samples: [{ value: 1 }]
       - expr: count(ALERTS{alertname="BelayStoreMoveStuck",alertstate="firing"})
         eval_time: 34m
+  - name: The primary fails and the standby takes over; then that fails too, and later its node is no longer reported
+    interval: 15s
+    input_series:
+      - { series: 'belay_expected_state_machine{job="belay",instance="a",market="ORDERS"}', values: 1x56 }
+      - { series: 'belay_market_info{job="belay",instance="a",node="alpha",market="ORDERS",role="owner"}', values: 1x7 stale }
+      - { series: 'belay_market_info{job="belay",instance="b",node="beta",market="ORDERS",role="owner"}', values: _x8 1x31 stale }
+      - series: belay_runner_primary{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x7 0x48
+      - series: belay_runner_primary{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 0x8 1x18 0x11 stale
+      - series: belay_runner_up{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x7 0x48
+      - series: belay_runner_ready{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x7 0x48
+      - { series: 'belay_reader_up{job="belay",instance="a",node="alpha",reader="ORDERS@alpha"}', values: 1x7 0x48 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineDown",alertstate="firing"})
+        eval_time: 3m
+      - expr: count(ALERTS{alertname="BelayStateMachineDown",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayStateMachineDown",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStateMachineDown",alertstate="firing"})
+        eval_time: 11m
+      - expr: count(ALERTS{alertname="BelayStateMachineReplicaDown",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayStateMachineReplicaDown",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 9m
+  - name: A standby diverges, and is restarted
+    interval: 15s
+    input_series:
+      - series: belay_runner_diverged_from_txid{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 0x20
+      - series: belay_runner_diverged_to_txid{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 0x20
+      - series: belay_runner_diverged_from_txid{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 0x7 12345678901x7 0x4
+      - series: belay_runner_diverged_to_txid{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 0x7 12345679000x7 0x4
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineDiverged",alertstate="firing"})
+        eval_time: 1m
+      - expr: count(ALERTS{alertname="BelayStateMachineDiverged",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStateMachineDiverged",alertstate="firing"})
+        eval_time: 4m
+    alert_rule_test:
+      - alertname: BelayStateMachineDiverged
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: belay, node: beta, market: ORDERS, replica: ORDERS@beta, from_txid: "12345678901", severity: page }
+            exp_annotations:
+              summary: "Replica ORDERS@beta has diverged from the primary between txid 12345678901 and txid 12345679000."
+              runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#a-replica-has-diverged"
+  - name: A healthy primary has pending outputs, then cannot store them, recovers, and then outruns its output market
+    interval: 15s
+    input_series:
+      - series: belay_runner_primary{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x56
+      - series: belay_runner_healthy{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x15 0x15 1x24
+      - series: belay_runner_pending_outputs{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 3x15 100+100x15 0x7 600000x16
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineOutputsStuck",alertstate="firing"})
+        eval_time: 3m
+      - expr: count(ALERTS{alertname="BelayStateMachineOutputsStuck",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStateMachineOutputsStuck",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayStateMachineOutputsStuck",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ value: 1 }]
+    alert_rule_test:
+      - alertname: BelayStateMachineOutputsStuck
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { job: belay, market: ORDERS, severity: page }
+            exp_annotations:
+              summary: "The state machine of market ORDERS has 900 outputs that are not yet in its output market."
+              runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#outputs-are-stuck"
+  - name: A primary that has another problem stores its outputs
+    interval: 15s
+    input_series:
+      - series: belay_runner_primary{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x16
+      - series: belay_runner_healthy{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 0x16
+      - series: belay_runner_pending_outputs{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 9 5 8 4 9 5 8 4 9 5 8 4 9 5 8 4 9
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineOutputsStuck",alertstate="firing"})
+        eval_time: 4m
+  - name: The standby node has only a read-only replica at first, and another market has no state machine
+    interval: 15s
+    input_series:
+      - { series: 'belay_expected_state_machine{job="belay",instance="a",market="ORDERS"}', values: 1x32 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="ORDERS",role="standby",state="FOLLOWING"}
+        values: 1x32
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="BTC",role="standby",state="FOLLOWING"}
+        values: 1x32
+      - { series: 'belay_runner_up{job="belay",instance="b",node="beta",market="ORDERS",replica="view"}', values: 1x32 }
+      - series: belay_runner_up{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: _x26 1x6
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineStandbyMissing",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStateMachineStandbyMissing",alertstate="firing"})
+        eval_time: 7m
+  - name: A standby falls behind, while another replica waits for its node
+    interval: 15s
+    input_series:
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 0x36 }
+      - series: belay_runner_ready{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x36
+      - series: belay_runner_lag_seconds{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 15+15x36
+      - { series: 'belay_node_up{job="belay",instance="b",node="beta"}', values: 1x36 }
+      - { series: 'belay_runner_ready{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}', values: 1x36 }
+      - series: belay_runner_lag_seconds{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 0x7 15+15x28
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineReplicaLags",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayStateMachineReplicaLags",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+  - name: Snapshots stop; only the market with the shorter interval is overdue
+    interval: 15s
+    input_series:
+      - series: belay_runner_primary{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1x36
+      - series: belay_runner_snapshot_interval_seconds{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 600x36
+      - series: belay_runner_snapshot_age_seconds{job="belay",instance="a",node="alpha",market="ORDERS",replica="ORDERS@alpha"}
+        values: 1700+15x36
+      - series: belay_runner_primary{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 0x36
+      - series: belay_runner_snapshot_interval_seconds{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 600x36
+      - series: belay_runner_snapshot_age_seconds{job="belay",instance="b",node="beta",market="ORDERS",replica="ORDERS@beta"}
+        values: 9000x36
+      - { series: 'belay_runner_primary{job="belay",instance="a",node="alpha",market="RISK",replica="RISK@alpha"}', values: 1x36 }
+      - series: belay_runner_snapshot_interval_seconds{job="belay",instance="a",node="alpha",market="RISK",replica="RISK@alpha"}
+        values: 3600x36
+      - series: belay_runner_snapshot_age_seconds{job="belay",instance="a",node="alpha",market="RISK",replica="RISK@alpha"}
+        values: 4000x36
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineSnapshotOld",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayStateMachineSnapshotOld",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
