@@ -22,6 +22,10 @@
       <type name="length" primitiveType="uint32" maxValue="1073741824"/>
       <type name="varData" primitiveType="uint8" length="0"/>
     </composite>
+    <composite name="bytesEncoding">
+      <type name="length" primitiveType="uint32" maxValue="1073741824"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="F">0</validValue>
       <validValue name="T">1</validValue>
@@ -87,5 +91,43 @@
     </group>
     <data name="name" id="30" type="textEncoding"/>
     <data name="markets" id="31" type="namesEncoding"/>
+  </sbe:message>
+  <!-- 0xA065 -->
+  <sbe:message name="ReadFeatures" id="41061" description="Server to reader: the response to a probe">
+    <field name="session" id="1" type="uint64"/>
+    <field name="features" id="2" type="uint64" description="Bit set of the protocol features that the server supports"/>
+  </sbe:message>
+  <!-- 0xA066 -->
+  <sbe:message name="ReadLagRequest" id="41062" description="Reader to server: requests one ReadLag">
+    <field name="session" id="1" type="uint64"/>
+    <field name="requestTimeNs" id="2" type="int64" description="The reader's monotonic clock"/>
+  </sbe:message>
+  <!-- 0xA067 -->
+  <sbe:message name="ReadLag" id="41063" description="Server to reader: how many committed frames follow this message">
+    <field name="session" id="1" type="uint64"/>
+    <field name="requestTimeNs" id="2" type="int64" description="Copied from the latest ReadLagRequest"/>
+    <field name="frames" id="3" type="uint64" description="Number of frames that the server has sent in this session"/>
+    <field name="lagFrames" id="4" type="int64" description="Number of committed frames that it has not sent yet; -1: unknown"/>
+  </sbe:message>
+  <!-- 0xA068 -->
+  <sbe:message name="ReadSnapshotRequest" id="41064" description="Reader to server: requests a market's newest snapshot instead of further frames">
+    <field name="session" id="1" type="uint64"/>
+    <data name="market" id="30" type="textEncoding"/>
+  </sbe:message>
+  <!-- 0xA069 -->
+  <sbe:message name="ReadSnapshotStart" id="41065" description="Server to reader: describes the snapshot whose chunks follow">
+    <field name="session" id="1" type="uint64"/>
+    <field name="epoch" id="2" type="uint64"/>
+    <field name="position" id="3" type="uint64"/>
+    <field name="txid" id="4" type="uint64"/>
+    <field name="contentLength" id="5" type="uint64"/>
+    <field name="found" id="6" type="BooleanType" description="Whether the node has a snapshot of the market"/>
+    <data name="sha256" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA06A -->
+  <sbe:message name="ReadSnapshotChunk" id="41066" description="Server to reader: the next part of the snapshot's content">
+    <field name="session" id="1" type="uint64"/>
+    <field name="chunkOffset" id="2" type="uint64"/>
+    <data name="bytes" id="30" type="bytesEncoding"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -74,7 +74,8 @@ public final class SnapshotFiles
             }
         }
 
-        return null;
+        // The node may have replaced every listed snapshot with a newer one.
+        return files.isEmpty() || files.equals(files(marketId)) ? null : newest(marketId);
     }
 
     private static SnapshotException corruptionError(final long marketId, final Path file, final List<Path> older)

@@ -1,8 +1,8 @@
 package io.belay.wire;
 
 /**
- * The protocol features that peers announce as a bit set, in FeatureHeartbeat and SessionFeatures. A receiver ignores bits that
- * it does not know. See "Features" in engine/docs/reference/wire-protocol.md.
+ * The protocol features that peers announce as a bit set, in FeatureHeartbeat, SessionFeatures and ReadFeatures. A receiver
+ * ignores bits that it does not know. See "Features" in engine/docs/reference/wire-protocol.md.
  */
 public final class Features
 {
@@ -13,6 +13,11 @@ public final class Features
 
     /** ReadLeaseRequest and ReadLeaseGrant, between owner and replica. */
     public static final long READ_LEASE = 1L << 2;
+
+    /** ReadLagRequest and ReadLag, between remote reader and server. */
+    public static final long READ_LAG = 1L << 3;
+    /** ReadSnapshotRequest, ReadSnapshotStart and ReadSnapshotChunk, between remote reader and server. */
+    public static final long READ_SNAPSHOT = 1L << 4;
 
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;

@@ -5,8 +5,14 @@ import io.belay.sbe.reader.MessageHeaderEncoder;
 import io.belay.sbe.reader.ReadAliveEncoder;
 import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.reader.ReadEndEncoder;
+import io.belay.sbe.reader.ReadFeaturesEncoder;
+import io.belay.sbe.reader.ReadLagEncoder;
+import io.belay.sbe.reader.ReadLagRequestEncoder;
 import io.belay.sbe.reader.ReadPlacesEncoder;
 import io.belay.sbe.reader.ReadRequestEncoder;
+import io.belay.sbe.reader.ReadSnapshotChunkEncoder;
+import io.belay.sbe.reader.ReadSnapshotRequestEncoder;
+import io.belay.sbe.reader.ReadSnapshotStartEncoder;
 import io.belay.sbe.reader.ReadStartEncoder;
 import org.agrona.MutableDirectBuffer;
 
@@ -30,6 +36,12 @@ final class ReaderSamples
         samples.add("reader/ReadEnd", this::readEnd);
         samples.add("reader/ReadAlive", this::readAlive);
         samples.add("reader/ReadPlaces", this::readPlaces);
+        samples.add("reader/ReadFeatures", this::readFeatures);
+        samples.add("reader/ReadLagRequest", this::readLagRequest);
+        samples.add("reader/ReadLag", this::readLag);
+        samples.add("reader/ReadSnapshotRequest", this::readSnapshotRequest);
+        samples.add("reader/ReadSnapshotStart", this::readSnapshotStart);
+        samples.add("reader/ReadSnapshotChunk", this::readSnapshotChunk);
     }
 
     private int readRequest(final MutableDirectBuffer buffer)
@@ -92,6 +104,60 @@ final class ReaderSamples
         encoder.session(samples.nextLong());
         encoder.placesCount(1).next().position(samples.nextLong()).txid(samples.nextLong()).hlc(samples.nextLong());
         encoder.putName(name, 0, name.length).putMarkets(markets, 0, markets.length);
+
+        return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int readFeatures(final MutableDirectBuffer buffer)
+    {
+        final ReadFeaturesEncoder encoder = new ReadFeaturesEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.session(samples.nextLong()).features(samples.nextLong());
+
+        return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int readLagRequest(final MutableDirectBuffer buffer)
+    {
+        final ReadLagRequestEncoder encoder = new ReadLagRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.session(samples.nextLong()).requestTimeNs(samples.nextLong());
+
+        return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int readLag(final MutableDirectBuffer buffer)
+    {
+        final ReadLagEncoder encoder = new ReadLagEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.session(samples.nextLong()).requestTimeNs(samples.nextLong())
+            .frames(samples.nextLong()).lagFrames(samples.nextLong());
+
+        return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int readSnapshotRequest(final MutableDirectBuffer buffer)
+    {
+        final byte[] bytes = SampleMessages.text("BTC-USD");
+        final ReadSnapshotRequestEncoder encoder = new ReadSnapshotRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.session(samples.nextLong()).putMarket(bytes, 0, bytes.length);
+
+        return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int readSnapshotStart(final MutableDirectBuffer buffer)
+    {
+        final byte[] bytes = SampleMessages.text("0123456789abcdef0123456789abcdef");
+        final ReadSnapshotStartEncoder encoder = new ReadSnapshotStartEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.session(samples.nextLong()).epoch(samples.nextLong()).position(samples.nextLong())
+            .txid(samples.nextLong()).contentLength(samples.nextLong()).found(BooleanType.T)
+            .putSha256(bytes, 0, bytes.length);
+
+        return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int readSnapshotChunk(final MutableDirectBuffer buffer)
+    {
+        final byte[] bytes = SampleMessages.text("order book");
+        final ReadSnapshotChunkEncoder encoder = new ReadSnapshotChunkEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.session(samples.nextLong()).chunkOffset(samples.nextLong()).putBytes(bytes, 0, bytes.length);
 
         return HEADER_LENGTH + encoder.encodedLength();
     }

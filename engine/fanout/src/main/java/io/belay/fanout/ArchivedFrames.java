@@ -176,6 +176,18 @@ final class ArchivedFrames implements FrameSource
     }
 
     @Override
+    public boolean isAtHead()
+    {
+        return null != node && node.isAtHead();
+    }
+
+    @Override
+    public long lagFrames()
+    {
+        return null == node ? BelayReader.UNKNOWN_LAG : node.lagFrames();
+    }
+
+    @Override
     public Map<String, ReadPosition> positions()
     {
         positions.putAll(null != node ? node.positions() : null != archived ? archived.positions() : Map.of());

@@ -77,6 +77,9 @@ import org.agrona.CloseHelper;
  */
 public final class BelayReader implements AutoCloseable
 {
+    /** Returned by {@link #lagFrames} if the lag is not known. */
+    public static final long UNKNOWN_LAG = -1;
+
     private static final int HLC_COUNTER_BITS = 16;
 
     private final FrameSource source;
@@ -86,6 +89,8 @@ public final class BelayReader implements AutoCloseable
     private final CallGuard guard = new CallGuard("BelayReader", this::release);
     private final ClosableHandler closable = new ClosableHandler(guard);
     private boolean isCloseReported;
+    /** False before the first poll, during a poll, and after one that has thrown. */
+    private boolean isPollComplete;
 
     private BelayReader(
         final FrameSource source, final AtomicLong jumpCount, final ReaderDirectory directory, final BelayDriver driver)
@@ -186,15 +191,35 @@ public final class BelayReader implements AutoCloseable
 
     /**
      * Opens the newest snapshot of a market. Blocks while it verifies the content. Thread-safe.
+     * <p>
+     * With {@link Context#from}, the snapshot is first downloaded to a {@linkplain Context#temporaryDirectory temporary file}.
+     * The servers are tried in order, and one that sends nothing for 5 seconds is skipped.
      *
-     * @param context selects the media driver and the node. Its other settings are ignored.
+     * @param context selects the media driver, and the node or the servers. The settings for reading frames are ignored.
      * @param market  the market's name.
      * @return the snapshot, which the caller must close; null if the market has none.
-     * @throws ReaderException if there is no such node or market, the snapshot is corrupt, or the thread is interrupted.
+     * @throws ReaderException if there is no such node, server or market, the server is too old to send snapshots, the snapshot
+     *         is corrupt or cannot be stored, or the thread is interrupted.
+     * @throws IllegalArgumentException if the market's name is invalid.
      */
     public static MarketSnapshot newestSnapshot(final Context context, final String market)
     {
-        return interruptibly(() -> MarketSnapshot.atLocalNode(context, market));
+        final Context copy = new Context(context).markets(market);
+
+        return interruptibly(() -> null == copy.server ? MarketSnapshot.atLocalNode(copy, market) : download(copy, market));
+    }
+
+    private static MarketSnapshot download(final Context context, final String market)
+    {
+        final BelayDriver driver = launchDriverIfNeeded(context);
+        try
+        {
+            return RemoteLink.newestSnapshot(context, market);
+        }
+        finally
+        {
+            CloseHelper.quietClose(driver);
+        }
     }
 
     /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
@@ -249,7 +274,9 @@ public final class BelayReader implements AutoCloseable
 
     private int pollOnce(final FrameHandler handler, final int limit)
     {
+        isPollComplete = false;
         final int count = source.poll(closable.around(handler), limit);
+        isPollComplete = true;
         if (null != directory)
         {
             directory.doHousekeeping();
@@ -377,13 +404,32 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
-     * Returns whether the last poll has delivered every frame that the node knew to be committed.
+     * Returns whether the last poll has delivered every frame that the node knew to be committed. Allocates nothing.
+     * <p>
+     * A remote reader asks its server for the end of the log ten times a second, while it is polled. It is caught up if it has
+     * reached an end that it asked for less than two seconds ago, and has delivered every frame that it has received.
      *
-     * @return false while frames remain, and while no node is available.
+     * @return false while frames remain, while the lag is {@linkplain #lagFrames unknown}, and after a poll that has thrown.
      */
     public boolean isCaughtUp()
     {
-        return !guard.isClosing() && source.isAtHead();
+        return !guard.isClosing() && isPollComplete && source.isAtHead();
+    }
+
+    /**
+     * Returns how many frames the node knows to be committed that this reader has not delivered yet, in all of its markets.
+     * Allocates nothing.
+     * <p>
+     * For a remote reader the result is a lower bound. The server's reports arrive in order with the frames, so the reader does
+     * not know about the frames that were committed after the last report that it has reached.
+     *
+     * @return the number of frames, or {@link #UNKNOWN_LAG}: while there is no node or server, while the archive is read, until
+     *         the node has confirmed the start position, if the server is of version 0.2.0 or earlier, or if the reader is
+     *         closed.
+     */
+    public long lagFrames()
+    {
+        return guard.isClosing() ? UNKNOWN_LAG : source.lagFrames();
     }
 
     /**
@@ -455,6 +501,7 @@ public final class BelayReader implements AutoCloseable
         Archive archive;
         Function<String, ReadPosition> shownPositions;
         Path journal;
+        Path temporaryDirectory;
         WhenGone whenGone = WhenGone.STOP;
         Consumer<Jump> jumpHandler = (jump) -> { };
         /** The markets whose position has been reset. */
@@ -480,6 +527,7 @@ public final class BelayReader implements AutoCloseable
             archive = other.archive;
             shownPositions = other.shownPositions;
             journal = other.journal;
+            temporaryDirectory = other.temporaryDirectory;
             whenGone = other.whenGone;
             jumpHandler = other.jumpHandler;
             jumped.addAll(other.jumped);
@@ -538,6 +586,18 @@ public final class BelayReader implements AutoCloseable
         public Context link(final LinkConfig config)
         {
             link = config;
+            return this;
+        }
+
+        /**
+         * Sets where {@link BelayReader#newestSnapshot} stores a snapshot from a {@linkplain #from server} until it is closed.
+         *
+         * @param directory an existing directory with space for the snapshot. The default, null, is {@code java.io.tmpdir}.
+         * @return this context.
+         */
+        public Context temporaryDirectory(final Path directory)
+        {
+            temporaryDirectory = directory;
             return this;
         }
 

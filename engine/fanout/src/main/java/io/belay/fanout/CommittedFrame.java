@@ -173,6 +173,26 @@ public final class CommittedFrame
     }
 
     /**
+     * Returns the id of the client that appended the frame. It is undefined for a control entry.
+     *
+     * @return the id that {@code BelayClient.clientId()} returned in that client.
+     */
+    public long clientId()
+    {
+        return Entry.firstWord(source, prefixOffset);
+    }
+
+    /**
+     * Returns the sequence number with which the client appended the frame. It is undefined for a control entry.
+     *
+     * @return the sequence, which is the one that the appending client received in its outcome.
+     */
+    public long clientSequence()
+    {
+        return Entry.secondWord(source, prefixOffset) + index;
+    }
+
+    /**
      * Returns the buffer that contains the appended bytes. Read only the {@link #length()} bytes that start at {@link #offset()}.
      *
      * @return the buffer, valid only during the handler's call.

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
@@ -35,6 +36,7 @@ public final class CommittedFrames
     /** The markets that have undelivered entries, in round-robin order. */
     private final ArrayDeque<FollowedMarket> waiting = new ArrayDeque<>();
     private final Consumer<FollowedMarket> updateWatermarks = this::updateWatermarks;
+    private final LongUnaryOperator committedTxidOfLog = this::committedTxidOfLog;
     private final CommittedFrame frame = new CommittedFrame();
     private final EntryHandler onEntry = new Dispatcher();
     private final boolean isWholeEntries;
@@ -297,6 +299,35 @@ public final class CommittedFrames
         }
 
         return true;
+    }
+
+    /** Returns the number of undelivered frames that the log reports as committed, or {@link BelayReader#UNKNOWN_LAG}. */
+    long lagFrames()
+    {
+        return lagFrames(committedTxidOfLog);
+    }
+
+    /** Like {@link #lagFrames()}, with a function that returns the last committed txid for a market id. */
+    long lagFrames(final LongUnaryOperator committedTxid)
+    {
+        final boolean isLogRead = log.nextSequence() > log.appendedSequence();
+        boolean isKnown = true;
+        long lag = 0;
+        for (int i = 0; i < inOrder.size(); i++)
+        {
+            final FollowedMarket market = inOrder.get(i);
+            final long lastTxid = committedTxid.applyAsLong(market.marketId);
+            lag += market.lagFrames(lastTxid, isLogRead);
+            // A node that has just started reports txid 0, although the unread part of its log may contain committed frames.
+            isKnown &= market.isMatched() && (isLogRead || lastTxid > 0);
+        }
+
+        return lag > 0 || isKnown ? lag : BelayReader.UNKNOWN_LAG;
+    }
+
+    private long committedTxidOfLog(final long marketId)
+    {
+        return log.committedTxid(marketId);
     }
 
     /** Returns whether any market starts after the last frame that the node knows to be committed. */

@@ -141,6 +141,24 @@ final class FollowedMarket
         return !isMatched && txid > lastTxid;
     }
 
+    /**
+     * Returns the number of frames up to {@code lastTxid} that remain to be delivered.
+     *
+     * @param isLogRead whether every entry of the log has been read.
+     */
+    long lagFrames(final long lastTxid, final boolean isLogRead)
+    {
+        if (buffered.isEmpty())
+        {
+            return isLogRead ? 0 : Math.max(0, lastTxid - txid);
+        }
+
+        // The frames between the start position and the oldest retained entry will never be delivered.
+        final long txidBefore = buffered.isFrame() ? buffered.txid() - 1 : Entry.txidBefore(buffered.buffer(), buffered.offset());
+
+        return Math.max(0, lastTxid - Math.max(txid, txidBefore));
+    }
+
     /** Processes this market's next entry in the journal. */
     void onEntry(final DirectBuffer buffer, final int offset, final int length)
     {

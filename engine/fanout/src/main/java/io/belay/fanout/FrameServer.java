@@ -59,6 +59,7 @@ public final class FrameServer implements AutoCloseable
                 wanted.aeronDirectoryName(context.aeronDirectoryName).node(context.node), sleeper),
             SystemNanoClock.INSTANCE,
             errors);
+        server.serveSnapshots((market) -> OpenSnapshot.atLocalNode(context, market));
         server.onReaderAtOtherServer((name, positions) ->
             ReaderStatusWriter.publishAtOtherServer(Path.of(streams.aeron().context().aeronDirectoryName()), name, positions));
     }

@@ -35,6 +35,12 @@ public interface FrameSource extends AutoCloseable
         return false;
     }
 
+    /** Returns the number of committed frames that have not been delivered, or {@link BelayReader#UNKNOWN_LAG}. */
+    default long lagFrames()
+    {
+        return BelayReader.UNKNOWN_LAG;
+    }
+
     /**
      * Returns the last delivered frame of each market, by name.
      */

@@ -3,6 +3,7 @@ package io.belay.fanout;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
@@ -30,6 +31,8 @@ public final class JournaledFrames implements FrameSource
     private final CommittedFrames frames = new CommittedFrames();
     private final JournalLog log;
     private final FrameHandler onEntry = this::store;
+    private final LongUnaryOperator storedTxid;
+    private boolean hasSourceFailed;
     private EntryHandler listener = (sequence, buffer, offset, length) -> true;
 
     /**
@@ -47,6 +50,7 @@ public final class JournaledFrames implements FrameSource
         final Function<Map<String, ReadPosition>, FrameSource> opener)
     {
         this.journal = journal;
+        storedTxid = (marketId) -> lastTxid(journal.markets().getOrCreate(marketId));
         source = opener.apply(endPositions(handled));
         long from = journal.durableSequence() + 1;
         for (final Map.Entry<String, ReadPosition> market : source.positions().entrySet())
@@ -97,7 +101,9 @@ public final class JournaledFrames implements FrameSource
         ReaderException error = null;
         try
         {
+            hasSourceFailed = true;
             source.poll(onEntry, BATCH);
+            hasSourceFailed = false;
         }
         catch (final ReaderException ex)
         {
@@ -200,6 +206,22 @@ public final class JournaledFrames implements FrameSource
     public boolean isBehind()
     {
         return hasUndelivered() || source.isBehind();
+    }
+
+    @Override
+    public boolean isAtHead()
+    {
+        return !hasSourceFailed && source.isAtHead() && !frames.hasMore() && !hasUndelivered() && frames.isConfirmed();
+    }
+
+    @Override
+    public long lagFrames()
+    {
+        final long unstored = hasSourceFailed ? BelayReader.UNKNOWN_LAG : source.lagFrames();
+        final long stored = frames.lagFrames(storedTxid);
+
+        return BelayReader.UNKNOWN_LAG == unstored || BelayReader.UNKNOWN_LAG == stored ?
+            BelayReader.UNKNOWN_LAG : unstored + stored;
     }
 
     @Override

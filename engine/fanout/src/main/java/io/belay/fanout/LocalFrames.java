@@ -298,6 +298,12 @@ final class LocalFrames implements FrameSource
         return null != log && !log.isBehind() && !frames.hasMore() && frames.isConfirmed();
     }
 
+    @Override
+    public long lagFrames()
+    {
+        return null == log ? BelayReader.UNKNOWN_LAG : frames.lagFrames();
+    }
+
     boolean isUnconfirmed()
     {
         return null != log && !frames.isConfirmed();

@@ -1,17 +1,11 @@
 package io.belay.fanout;
 
-import io.belay.journal.SnapshotException;
-import io.belay.journal.SnapshotFiles;
-import io.belay.journal.StoredSnapshot;
-import io.belay.transport.DriverNodes;
-import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
 import java.io.BufferedInputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
-import java.util.List;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 
 /**
  * The newest snapshot of a market, opened for reading. Obtain it from {@link BelayReader#newestSnapshot}, load
@@ -25,38 +19,19 @@ public final class MarketSnapshot implements AutoCloseable
     private final long length;
     private final InputStream content;
 
-    MarketSnapshot(final ReadPosition position, final long length, final InputStream content)
+    MarketSnapshot(final ReadPosition position, final long length, final ReadableByteChannel content)
     {
         this.position = position;
         this.length = length;
-        this.content = new BufferedInputStream(content, BUFFER_BYTES);
+        this.content = new BufferedInputStream(Channels.newInputStream(content), BUFFER_BYTES);
     }
 
     /** Opens the newest snapshot at a node on this machine. Returns null if the market has none. */
     static MarketSnapshot atLocalNode(final BelayReader.Context context, final String market)
     {
-        final LiveLog node = new LocalNodes(
-            Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, List.of(market), null).choose();
-        final SnapshotFiles files = new SnapshotFiles(node.journal().resolveSibling(SnapshotFiles.FOLDER));
-        node.unmap();
-        try
-        {
-            final StoredSnapshot newest = files.newest(MarketId.of(market));
-            if (null == newest)
-            {
-                return null;
-            }
+        final OpenSnapshot newest = OpenSnapshot.atLocalNode(context, market);
 
-            files.verify(newest);
-
-            return new MarketSnapshot(new ReadPosition(newest.epoch(), newest.position(), newest.txid()), newest.bytesLength(),
-                java.nio.channels.Channels.newInputStream(files.open(newest).position(newest.headLength())));
-        }
-        catch (final IOException | SnapshotException ex)
-        {
-            throw new ReaderException(ReaderException.Code.DAMAGED, market,
-                "the newest snapshot of market '" + market + "' cannot be read: " + ex.getMessage(), ex);
-        }
+        return null == newest ? null : newest.verify();
     }
 
     /**
@@ -89,7 +64,7 @@ public final class MarketSnapshot implements AutoCloseable
         return content;
     }
 
-    /** Closes the content. Idempotent. */
+    /** Closes the content, and deletes the temporary file of a snapshot from a server. Idempotent. */
     @Override
     public void close()
     {

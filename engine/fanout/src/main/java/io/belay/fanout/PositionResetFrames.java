@@ -231,6 +231,18 @@ final class PositionResetFrames implements FrameSource
     }
 
     @Override
+    public boolean isAtHead()
+    {
+        return null != source && source.isAtHead();
+    }
+
+    @Override
+    public long lagFrames()
+    {
+        return null == source ? BelayReader.UNKNOWN_LAG : source.lagFrames();
+    }
+
+    @Override
     public Map<String, ReadPosition> positions()
     {
         positions.putAll(null == source ? Map.of() : source.positions());

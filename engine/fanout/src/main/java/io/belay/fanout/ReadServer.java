@@ -12,14 +12,17 @@ import io.belay.sbe.reader.BooleanType;
 import io.belay.sbe.reader.MessageHeaderDecoder;
 import io.belay.sbe.reader.ReadAliveDecoder;
 import io.belay.sbe.reader.ReadCode;
+import io.belay.sbe.reader.ReadLagRequestDecoder;
 import io.belay.sbe.reader.ReadPlacesDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
+import io.belay.sbe.reader.ReadSnapshotRequestDecoder;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SessionTable;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.Features;
 import io.belay.wire.MessageGuard;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -49,6 +52,8 @@ public final class ReadServer implements Agent
     private final ErrorHandler errors;
     private final MessageHandler onMessage = this::onMessage;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final ReadAliveDecoder aliveIn = new ReadAliveDecoder();
+    private final ReadLagRequestDecoder lagIn = new ReadLagRequestDecoder();
     private final SessionTable<ReadSession> sessions;
     /**
      * The maximum message length for new streams. It grows on demand, because long frames are rare and need large buffers for
@@ -60,6 +65,8 @@ public final class ReadServer implements Agent
     private long reportedSession;
     private List<ReadPosition> reportedPositions = List.of();
     private BiConsumer<String, Map<String, ReadPosition>> otherServerHandler = (name, positions) -> {};
+    /** Null if the server offers no snapshots. */
+    private Function<String, OpenSnapshot> snapshots;
 
     /** Opens a stream to a reader without blocking. */
     @FunctionalInterface
@@ -106,6 +113,12 @@ public final class ReadServer implements Agent
         otherServerHandler = handler;
     }
 
+    /** Offers snapshots to readers. The function opens a market's newest snapshot, or returns null if there is none. */
+    void serveSnapshots(final Function<String, OpenSnapshot> opener)
+    {
+        snapshots = opener;
+    }
+
     @Override
     public int doWork()
     {
@@ -144,15 +157,50 @@ public final class ReadServer implements Agent
         }
         else if (ReadAliveDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
-            final ReadSession session =
-                sessions.find(new ReadAliveDecoder().wrapAndApplyHeader(buffer, offset, header).session());
-            if (null != session)
-            {
-                session.onReceived(clock.nanoTime());
-            }
+            onAlive(aliveIn.wrapAndApplyHeader(buffer, offset, header));
+        }
+        else if (ReadLagRequestDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+        {
+            onLagRequest(lagIn.wrapAndApplyHeader(buffer, offset, header));
+        }
+        else if (ReadSnapshotRequestDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
+        {
+            onSnapshotRequest(new ReadSnapshotRequestDecoder().wrapAndApplyHeader(buffer, offset, header));
         }
 
         return true;
+    }
+
+    private void onAlive(final ReadAliveDecoder alive)
+    {
+        final ReadSession session = sessions.find(alive.session());
+        if (null != session)
+        {
+            session.onReceived(clock.nanoTime());
+            if (RemoteFrames.PROBE.equals(alive.nodeName()))
+            {
+                session.announce(Features.READ_LAG | (null == snapshots ? 0 : Features.READ_SNAPSHOT));
+            }
+        }
+    }
+
+    private void onLagRequest(final ReadLagRequestDecoder request)
+    {
+        final ReadSession session = sessions.find(request.session());
+        if (null != session)
+        {
+            session.onLagRequest(request.requestTimeNs());
+        }
+    }
+
+    private void onSnapshotRequest(final ReadSnapshotRequestDecoder request)
+    {
+        final ReadSession session = sessions.find(request.session());
+        if (null != session && null != snapshots)
+        {
+            final String market = request.market();
+            session.onSnapshotRequest(() -> snapshots.apply(market));
+        }
     }
 
     private void onPositions(final ReadPlacesDecoder message)

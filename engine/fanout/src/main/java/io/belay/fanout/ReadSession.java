@@ -8,6 +8,8 @@ import io.belay.sbe.reader.MessageHeaderEncoder;
 import io.belay.sbe.reader.ReadAliveEncoder;
 import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.reader.ReadEndEncoder;
+import io.belay.sbe.reader.ReadFeaturesEncoder;
+import io.belay.sbe.reader.ReadLagEncoder;
 import io.belay.sbe.reader.ReadStartEncoder;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerSession;
@@ -31,8 +33,15 @@ final class ReadSession extends ServerSession
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(256);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ErrorHandler errors;
+    private final ReadLagEncoder lagOut = new ReadLagEncoder();
     private Supplier<FrameSource> sourceOpener;
     private FrameSource frames;
+    /** Replaces the frames once the reader has requested a snapshot. */
+    private SnapshotUpload upload;
+    /** The features that remain to be announced, or 0. */
+    private long pendingFeatures;
+    private boolean isLagRequested;
+    private long lagRequestTimeNs;
     private long heartbeatNs;
     private long frameCount;
     private int oversizedLength;
@@ -56,6 +65,34 @@ final class ReadSession extends ServerSession
         sourceOpener = source;
     }
 
+    void announce(final long features)
+    {
+        pendingFeatures = features;
+    }
+
+    void onLagRequest(final long requestTimeNs)
+    {
+        isLagRequested = true;
+        lagRequestTimeNs = requestTimeNs;
+    }
+
+    /** Stops sending frames, and sends a snapshot instead. The next step opens it. A repeated request is ignored. */
+    void onSnapshotRequest(final Supplier<OpenSnapshot> opener)
+    {
+        if (null == upload && null == endCode)
+        {
+            closeSources();
+            upload = new SnapshotUpload(id(), replies(), opener);
+        }
+    }
+
+    private void closeSources()
+    {
+        CloseHelper.quietCloseAll(frames, upload);
+        frames = null;
+        upload = null;
+    }
+
     /** Ends the session. The reason is sent to the reader as soon as its stream accepts it. */
     void end(final ReadCode code, final String text, final long nowNs)
     {
@@ -64,8 +101,7 @@ final class ReadSession extends ServerSession
             endCode = code;
             endText = text;
             endNs = nowNs;
-            CloseHelper.quietClose(frames);
-            frames = null;
+            closeSources();
         }
     }
 
@@ -101,15 +137,7 @@ final class ReadSession extends ServerSession
 
         try
         {
-            frames = null == frames ? sourceOpener.get() : frames;
-            isStarted = isStarted || start();
-            final int count = isStarted ? frames.poll(handler, BATCH) : 0;
-            if (isStarted && nowNs - heartbeatNs >= RemoteFrames.HEARTBEAT_INTERVAL_NS && sendHeartbeat())
-            {
-                heartbeatNs = nowNs;
-            }
-
-            return count;
+            return null == upload ? sendFrames(nowNs) : upload.step();
         }
         catch (final ReaderException ex)
         {
@@ -122,6 +150,47 @@ final class ReadSession extends ServerSession
         }
 
         return 1;
+    }
+
+    private int sendFrames(final long nowNs)
+    {
+        frames = null == frames ? sourceOpener.get() : frames;
+        isStarted = isStarted || start();
+        if (!isStarted)
+        {
+            return 0;
+        }
+
+        if (isFull)
+        {
+            sendResponses(); // The frames would otherwise take all the space that the reader frees.
+        }
+
+        final int count = frames.poll(handler, BATCH);
+        sendResponses();
+        if (nowNs - heartbeatNs >= RemoteFrames.HEARTBEAT_INTERVAL_NS && sendHeartbeat())
+        {
+            heartbeatNs = nowNs;
+        }
+
+        return count;
+    }
+
+    private void sendResponses()
+    {
+        if (0 != pendingFeatures)
+        {
+            final ReadFeaturesEncoder features = new ReadFeaturesEncoder().wrapAndApplyHeader(staging, 0, header);
+            features.session(id()).features(pendingFeatures);
+            pendingFeatures = replies().offer(staging, 0, features.limit()) ? 0 : pendingFeatures;
+        }
+
+        if (isLagRequested)
+        {
+            lagOut.wrapAndApplyHeader(staging, 0, header)
+                .session(id()).requestTimeNs(lagRequestTimeNs).frames(frameCount).lagFrames(frames.lagFrames());
+            isLagRequested = !replies().offer(staging, 0, lagOut.limit());
+        }
     }
 
     private boolean start()
@@ -171,7 +240,7 @@ final class ReadSession extends ServerSession
     /** Returns whether this session needs another poll soon, although no wake-up signal will come. */
     boolean isBehind()
     {
-        return null != frames && (!isStarted || isFull || frames.isBehind());
+        return null != upload ? !upload.isComplete() : null != frames && (!isStarted || isFull || frames.isBehind());
     }
 
     /** Returns the length of a frame that is too long for this stream, or 0 if there is none. */
@@ -183,8 +252,7 @@ final class ReadSession extends ServerSession
     @Override
     public void close()
     {
-        CloseHelper.quietClose(frames);
-        frames = null;
+        closeSources();
         super.close();
     }
 }

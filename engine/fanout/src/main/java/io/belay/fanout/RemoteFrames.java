@@ -14,6 +14,9 @@ import io.belay.sbe.reader.ReadAliveDecoder;
 import io.belay.sbe.reader.ReadAliveEncoder;
 import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.reader.ReadEndDecoder;
+import io.belay.sbe.reader.ReadFeaturesDecoder;
+import io.belay.sbe.reader.ReadLagDecoder;
+import io.belay.sbe.reader.ReadLagRequestEncoder;
 import io.belay.sbe.reader.ReadPlacesEncoder;
 import io.belay.sbe.reader.ReadRequestEncoder;
 import io.belay.sbe.reader.ReadStartDecoder;
@@ -23,6 +26,7 @@ import io.belay.transport.ServerConnection;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.Features;
 import io.belay.wire.MarketId;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
@@ -41,11 +45,15 @@ public final class RemoteFrames
     static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
     /** The server timeout. CPU limits can pause a server for tenths of a second, and a new session makes it reopen files. */
     static final long SERVER_TIMEOUT_NS = 1_000_000_000L;
-    private static final long REQUEST_INTERVAL_NS = 250_000_000L;
+    /** The node name in a reader's heartbeat that asks for the server's features. Servers without features ignore the name. */
+    static final String PROBE = "features";
+    static final long REQUEST_INTERVAL_NS = 250_000_000L;
     private static final long START_TIMEOUT_NS = 3_000_000_000L;
     /** The interval at which a named reader reports its positions to the servers that it is not using. */
     static final long POSITION_REPORT_INTERVAL_NS = 10_000_000_000L;
     private static final long NO_SESSION = 0;
+    private static final byte[] PROBE_BYTES = PROBE.getBytes(StandardCharsets.UTF_8);
+    private static final int LOOK_AHEAD_MESSAGES = 4;
 
     private final BelayReader.Context context;
     private final List<ServerConnection> servers;
@@ -54,6 +62,7 @@ public final class RemoteFrames
     private final Long2ObjectHashMap<MarketCursor> cursors = new Long2ObjectHashMap<>();
     private final CommittedFrame frame = new CommittedFrame();
     private final MessageHandler onMessage = this::onMessage;
+    private final MessageHandler lookAhead = this::lookAhead;
     private final RetryTimer retry = new RetryTimer(REQUEST_INTERVAL_NS);
     private final Crc32c crc = new Crc32c();
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(1024);
@@ -61,12 +70,19 @@ public final class RemoteFrames
     private final MessageHeaderDecoder headerIn = new MessageHeaderDecoder();
     private final ReadAliveEncoder aliveOut = new ReadAliveEncoder();
     private final ReadAliveDecoder aliveIn = new ReadAliveDecoder();
+    private final ReadLagRequestEncoder lagOut = new ReadLagRequestEncoder();
+    private final ReadLagDecoder lagIn = new ReadLagDecoder();
+    private final RemoteLag lag = new RemoteLag();
     private ServerConnection server;
     private FrameHandler handler;
     private ReaderException end;
     private String nodeName = "";
     private boolean isStarted;
     private boolean hasReceived;
+    /** Whether the last poll has left a frame in the stream. */
+    private boolean hasUndelivered;
+    private boolean hasFeatures;
+    private boolean serverReportsLag;
     private int source;
     private long session;
     private long sessionNs;
@@ -127,6 +143,9 @@ public final class RemoteFrames
     private void startSession(final long nowNs)
     {
         isStarted = false;
+        hasFeatures = false;
+        serverReportsLag = false;
+        lag.reset();
         nodeName = "";
         session = sessionIds.getAsLong();
         sessionNs = nowNs;
@@ -152,7 +171,13 @@ public final class RemoteFrames
         handler = frameHandler;
         final long before = frameCount;
         hasReceived = false;
+        hasUndelivered = false;
         server.replies().poll(onMessage, limit);
+        if (serverReportsLag && !hasUndelivered && (hasReceived || limit <= 0))
+        {
+            server.replies().poll(lookAhead, LOOK_AHEAD_MESSAGES);
+        }
+
         // Read the clock again, since the handler may have been slow.
         lastReceivedNs = hasReceived ? clock.nanoTime() : lastReceivedNs;
         if (null != end)
@@ -181,8 +206,7 @@ public final class RemoteFrames
         }
         else if (isStarted && nowNs - heartbeatNs >= HEARTBEAT_INTERVAL_NS)
         {
-            aliveOut.wrapAndApplyHeader(staging, 0, headerOut).session(session).frames(frameCount).putNodeName(staging, 0, 0);
-            heartbeatNs = server.requests().offer(staging, 0, aliveOut.limit()) ? nowNs : heartbeatNs;
+            heartbeatNs = sendHeartbeat(nowNs) ? nowNs : heartbeatNs;
         }
 
         if (isStarted && !context.name.isEmpty() && nowNs - positionReportNs >= POSITION_REPORT_INTERVAL_NS)
@@ -192,6 +216,21 @@ public final class RemoteFrames
             servers.stream().filter((other) -> !other.equals(server))
                 .forEach((other) -> sendPositions(other, NO_SESSION, List.copyOf(known.keySet()), known));
         }
+    }
+
+    private boolean sendHeartbeat(final long nowNs)
+    {
+        aliveOut.wrapAndApplyHeader(staging, 0, headerOut).session(session).frames(frameCount)
+            .putNodeName(PROBE_BYTES, 0, hasFeatures ? 0 : PROBE_BYTES.length);
+        final boolean isSent = server.requests().offer(staging, 0, aliveOut.limit());
+        if (!isSent || !serverReportsLag)
+        {
+            return isSent;
+        }
+
+        lagOut.wrapAndApplyHeader(staging, 0, headerOut).session(session).requestTimeNs(nowNs);
+
+        return server.requests().offer(staging, 0, lagOut.limit());
     }
 
     private boolean sendPositions(
@@ -273,6 +312,14 @@ public final class RemoteFrames
             {
                 onAlive(aliveIn.wrapAndApplyHeader(buffer, offset, headerIn));
             }
+            else if (ReadLagDecoder.TEMPLATE_ID == templateId)
+            {
+                onLag(lagIn.wrapAndApplyHeader(buffer, offset, headerIn));
+            }
+            else if (ReadFeaturesDecoder.TEMPLATE_ID == templateId)
+            {
+                onFeatures(new ReadFeaturesDecoder().wrapAndApplyHeader(buffer, offset, headerIn));
+            }
         }
         else if (ReadStartDecoder.TEMPLATE_ID == templateId)
         {
@@ -285,6 +332,42 @@ public final class RemoteFrames
         }
 
         return true;
+    }
+
+    /** Finds out whether a frame is waiting in the stream. Frames, and the end of the session, are left for the next poll. */
+    private boolean lookAhead(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
+    {
+        final int templateId = length < Entry.HEADER_LENGTH ? 0 : Entry.templateId(buffer, offset);
+        if (ReadAliveDecoder.TEMPLATE_ID == templateId || ReadLagDecoder.TEMPLATE_ID == templateId)
+        {
+            return onMessage(buffer, offset, length, sourceId);
+        }
+
+        hasUndelivered |= sourceId == source && Entry.isEntry(templateId);
+
+        return false;
+    }
+
+    private void onFeatures(final ReadFeaturesDecoder features)
+    {
+        if (session == features.session())
+        {
+            hasFeatures = true;
+            serverReportsLag = Features.has(features.features(), Features.READ_LAG);
+            sendHeartbeatSoon();
+        }
+    }
+
+    private void sendHeartbeatSoon()
+    {
+        heartbeatNs = clock.nanoTime() - HEARTBEAT_INTERVAL_NS;
+    }
+
+    private void onLag(final ReadLagDecoder report)
+    {
+        // If the counts differ, a frame was lost, and the next heartbeat starts a new session.
+        final boolean isValid = session == report.session() && sessionFrameCount == report.frames();
+        lag.onReport(isValid ? report.lagFrames() : BelayReader.UNKNOWN_LAG, report.requestTimeNs());
     }
 
     /** Checks a heartbeat's frame count, which detects a lost last frame that no later frame would reveal. */
@@ -327,6 +410,7 @@ public final class RemoteFrames
         source = sourceId;
         startCount++;
         hasReceived = true;
+        sendHeartbeatSoon();
     }
 
     /** Delivers a frame. Returns false if the handler refuses it, so that the stream delivers it again. */
@@ -347,10 +431,17 @@ public final class RemoteFrames
             return true;
         }
 
+        hasUndelivered = true; // Remains set if the handler refuses the frame or throws.
         handler.onFrame(frame.wrap(current.name, buffer, offset, length));
         if (frame.isRefused())
         {
             return false;
+        }
+
+        hasUndelivered = false;
+        if (Entry.WAL_FRAME == Entry.templateId(buffer, offset) && frame.txid() > current.txid)
+        {
+            lag.onFrameDelivered();
         }
 
         current.epoch = Entry.epoch(buffer, offset);
@@ -406,6 +497,16 @@ public final class RemoteFrames
         cursors.values().forEach((current) -> positions.put(current.name, current.position()));
 
         return positions;
+    }
+
+    boolean isAtHead()
+    {
+        return 0 == lagFrames();
+    }
+
+    long lagFrames()
+    {
+        return lag.frames(hasUndelivered, clock.nanoTime());
     }
 
     boolean isStarted()

@@ -31,7 +31,12 @@ final class RemoteLink implements FrameSource
     /** The term length of the request stream. A message may use an eighth of it, which is enough for about 15,000 markets. */
     static final int REQUEST_TERM_BYTES = 8 << 20;
 
+    static final String NO_RESPONSE_ADVICE = "Run 'belay serve' on that node's machine, and allow UDP in both directions. If " +
+        "links are encrypted, the server responds only to readers that have the same secret (belay.link.secret.file) and a " +
+        "clock within 5 minutes of its own";
+
     private static final long IDLE_NS = 20_000_000L;
+    private static final long DOWNLOAD_IDLE_NS = 1_000_000L;
 
     private final List<String> servers;
     private final Sleeper sleeper;
@@ -92,6 +97,43 @@ final class RemoteLink implements FrameSource
         }
     }
 
+    /** Downloads the newest snapshot of a market. Returns null if it has none. */
+    static MarketSnapshot newestSnapshot(final BelayReader.Context context, final String market)
+    {
+        final String directory = DriverNodes.driverDirectory(context.aeronDirectoryName);
+        final AeronStreams streams = connect(directory, "belay-reader", (error) -> { });
+        final Sleeper sleeper = Sleeper.ofAgent(Path.of(directory));
+        try
+        {
+            final WakeIdleStrategy idle = LocalFrames.idleStrategy(sleeper);
+            final Streams thread = streams.ofCaller(sleeper);
+
+            return new RemoteSnapshots((server) -> connectTo(thread, server), SystemNanoClock.INSTANCE,
+                () -> ThreadLocalRandom.current().nextLong(), (work) -> idleAfter(work, idle)).newest(context, market);
+        }
+        catch (final TransportException ex)
+        {
+            throw new ReaderException(ReaderException.Code.NO_NODE,
+                streams.describeLoss("server " + context.server + " cannot be contacted: " + ex.getMessage()), ex);
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(streams, sleeper);
+        }
+    }
+
+    private static void idleAfter(final int work, final WakeIdleStrategy idle)
+    {
+        if (work > 0)
+        {
+            idle.reset();
+        }
+        else
+        {
+            idle.idle(DOWNLOAD_IDLE_NS);
+        }
+    }
+
     static AeronStreams connect(final String directory, final String clientName, final ErrorHandler errors)
     {
         try
@@ -119,9 +161,7 @@ final class RemoteLink implements FrameSource
             if (System.nanoTime() - startNs > servers.size() * Connector.TIMEOUT_NS || Interrupts.isPending())
             {
                 throw new ReaderException(ReaderException.Code.NO_NODE, "no server responds at " + String.join(" or ", servers) +
-                    ". Run 'belay serve' on that node's machine, and allow UDP in both directions. If links are encrypted, the " +
-                    "server responds only to readers that have the same secret (belay.link.secret.file) and a clock within 5 " +
-                    "minutes of its own");
+                    ". " + NO_RESPONSE_ADVICE);
             }
 
             idle.idle(IDLE_NS);
@@ -158,6 +198,18 @@ final class RemoteLink implements FrameSource
     public void reset()
     {
         idle.reset();
+    }
+
+    @Override
+    public boolean isAtHead()
+    {
+        return frames.isAtHead();
+    }
+
+    @Override
+    public long lagFrames()
+    {
+        return frames.lagFrames();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.belay.fanout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -250,6 +251,21 @@ class ArchivedFramesTest
         damagedTxid = -1;
         poll();
         assertRead(1, 20);
+    }
+
+    @Test
+    void shouldReportAnUnknownLagUntilItReadsFromTheNode()
+    {
+        archive(0, 15);
+        keep(12, 20);
+        connectToJump(ReadPosition.BEGINNING);
+        frames.poll((frame) -> read.add(frame.txid()), 3);
+        assertEquals(BelayReader.UNKNOWN_LAG, frames.lagFrames());
+        assertFalse(frames.isAtHead());
+
+        poll();
+        assertEquals(0, frames.lagFrames());
+        assertTrue(frames.isAtHead());
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.Map;
 final class FakeFrames implements FrameSource
 {
     private final CommittedFrames frames;
+    private final FakeLog ownLog;
 
     FakeFrames(final FakeLog log, final String market, final BelayReader.Context wanted)
     {
@@ -17,7 +18,8 @@ final class FakeFrames implements FrameSource
     {
         frames = new CommittedFrames(wanted.isWholeEntries);
         markets.forEach((market) -> frames.add(market, wanted.positions.getOrDefault(market, ReadPosition.BEGINNING)));
-        frames.follow(log.again());
+        ownLog = log.again();
+        frames.follow(ownLog);
     }
 
     /** The node has begun anew, and keeps another market, too. */
@@ -42,6 +44,18 @@ final class FakeFrames implements FrameSource
     public boolean isBehind()
     {
         return false;
+    }
+
+    @Override
+    public boolean isAtHead()
+    {
+        return ownLog.nextSequence() > ownLog.appendedSequence() && !frames.hasMore() && frames.isConfirmed();
+    }
+
+    @Override
+    public long lagFrames()
+    {
+        return frames.lagFrames();
     }
 
     @Override

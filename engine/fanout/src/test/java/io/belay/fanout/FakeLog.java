@@ -14,25 +14,27 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class FakeLog implements FollowedLog
 {
     final Map<Long, Long> committed;
+    final Map<Long, Long> committedTxids;
     private final List<UnsafeBuffer> entries;
     private int next;
     private Runnable meanwhile = () -> { };
 
     FakeLog()
     {
-        this(new ArrayList<>(), new HashMap<>());
+        this(new ArrayList<>(), new HashMap<>(), new HashMap<>());
     }
 
-    private FakeLog(final List<UnsafeBuffer> entries, final Map<Long, Long> committed)
+    private FakeLog(final List<UnsafeBuffer> entries, final Map<Long, Long> committed, final Map<Long, Long> committedTxids)
     {
         this.entries = entries;
         this.committed = committed;
+        this.committedTxids = committedTxids;
     }
 
     /** The same log, for another one who reads it from its beginning. */
     FakeLog again()
     {
-        return new FakeLog(entries, committed);
+        return new FakeLog(entries, committed, committedTxids);
     }
 
     void add(final WalEntries entry)
@@ -99,7 +101,7 @@ final class FakeLog implements FollowedLog
     @Override
     public long committedTxid(final long marketId)
     {
-        return 0;
+        return committedTxids.getOrDefault(marketId, 0L);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.belay.fanout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -98,6 +99,23 @@ class JournaledFramesTest
         node.again().poll((sequence, buffer, offset, length) -> entries.add(bytes(buffer, offset, length)), Integer.MAX_VALUE);
 
         return entries;
+    }
+
+    @Test
+    void shouldCountStoredAndUnstoredFramesAsLag()
+    {
+        final JournaledFrames reader = reader(node, Map.of());
+        append(297);
+        node.committedTxids.put(btc.marketId(), 300L);
+        reader.poll((frame) -> read.add(frame.txid()), 10);
+        assertEquals(290, reader.lagFrames());
+        reader.poll((frame) -> read.add(frame.txid()), 10);
+        assertEquals(280, reader.lagFrames());
+        assertFalse(reader.isAtHead());
+
+        run(reader);
+        assertEquals(0, reader.lagFrames());
+        assertTrue(reader.isAtHead());
     }
 
     private void refuses(final JournaledFrames reader)

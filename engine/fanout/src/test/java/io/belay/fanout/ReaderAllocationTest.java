@@ -98,7 +98,7 @@ class ReaderAllocationTest
     private void onFrame(final CommittedFrame frame)
     {
         final DirectBuffer buffer = frame.buffer();
-        sum += frame.txid() + buffer.getByte(frame.offset());
+        sum += frame.txid() + frame.clientId() + frame.clientSequence() + buffer.getByte(frame.offset());
     }
 
     @Test
@@ -120,6 +120,7 @@ class ReaderAllocationTest
                 {
                     row.count(frames.poll(handler, 4));
                     frames.publishStatus(row, i, null);
+                    sum += frames.lagFrames();
                 }
 
                 least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);

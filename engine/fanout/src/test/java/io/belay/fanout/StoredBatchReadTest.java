@@ -36,7 +36,10 @@ class StoredBatchReadTest
             seen.add(market.deliver((frame) ->
             {
                 assertTrue(frame.position() <= committed);
+                assertEquals(77, frame.clientId());
+                assertEquals(500 + frame.txid(), frame.clientSequence());
                 seen.add(List.of(frame.marketId(), frame.epoch(), frame.position(), frame.txid(), frame.lastTxid(), frame.hlc(),
+                    frame.clientId(), frame.clientSequence(),
                     hex(frame.buffer(), frame.offset(), frame.length()), hex(frame.entry(), 0, frame.entry().capacity())));
                 if (refusedTxid == frame.txid())
                 {
@@ -99,7 +102,7 @@ class StoredBatchReadTest
     private void append(final int count, final SplittableRandom random)
     {
         builder.begin(true).marketId(MarketId.of(MARKET)).epoch(epoch).position(last + 1).txid(last + 1)
-            .committedTxid(committed).hlc(1_001 + last).clientId(1).clientSequence(last + 1);
+            .committedTxid(committed).hlc(1_001 + last).clientId(77).clientSequence(last + 501);
         for (int i = 0; i < count; i++)
         {
             final byte[] payload = new byte[random.nextInt(100)];
