@@ -346,7 +346,11 @@ final class SnapshotDownload implements AutoCloseable
             return;
         }
 
-        chunk = chunkLength > chunk.capacity() ? ByteBuffer.allocate(chunkLength) : chunk;
+        if (chunkLength > chunk.capacity())
+        {
+            chunk = ByteBuffer.allocate(chunkLength);
+        }
+
         chunk.clear().limit(next.getBytes(chunk.array(), 0, chunkLength));
         digest.update(chunk);
         while (chunk.hasRemaining())

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -111,9 +110,11 @@ class ReaderSnapshotTest
         try
         {
             Files.createDirectories(file.getParent());
-            Files.write(file, SnapshotHeadCodec.encode(head).array());
+            final ByteBuffer header = SnapshotHeadCodec.encode(head);
+            final byte[] whole = new byte[header.remaining() + length];
+            ByteBuffer.wrap(whole).put(header).put(bytes);
 
-            return Files.write(file, bytes, StandardOpenOption.APPEND);
+            return Files.write(file, whole);
         }
         catch (final IOException ex)
         {
