@@ -681,7 +681,7 @@ public final class Replica implements AutoCloseable
         }
 
         /**
-         * Sets where a snapshot is written before it is sent to the node.
+         * Sets where a snapshot is kept while it is sent to the node, or received {@link #from} another machine.
          *
          * @param directory an existing directory with space for one snapshot. The default is {@code java.io.tmpdir}.
          * @return this context.

@@ -187,7 +187,7 @@ final class ReplicaHost implements RunnerCycle.Host
     private BelayReader.Context readerContext()
     {
         return new BelayReader.Context().aeronDirectoryName(config.aeronDirectoryName).node(node.isEmpty() ? null : node)
-            .from(config.server).link(config.link).markets(config.market);
+            .from(config.server).link(config.link).temporaryDirectory(config.temporaryDirectory).markets(config.market);
     }
 
     /** Runs one duty cycle, and returns the amount of work done. */

@@ -205,16 +205,7 @@ final class RunnerCycle implements FrameApplier.Listener
         }
         catch (final ReaderException ex)
         {
-            switch (ex.code())
-            {
-                case NO_NODE, INTERRUPTED -> readerProblem = "is waiting for its node: " + ex.getMessage();
-                case REFUSED, REPLACED -> throw new StateMachineException(StateMachineException.Code.NAME_IN_USE, ex.getMessage(),
-                    ex);
-                default -> throw new StateMachineException(StateMachineException.Code.LOG, "the log cannot be read after txid " +
-                    state.txid +
-                    ". A restart of the replica loads the newest snapshot. The reason is: " + ex.getMessage(), ex);
-            }
-
+            onUnreadable(ex);
             follower.reopen(nowNs, 0);
 
             return 0;
@@ -222,6 +213,26 @@ final class RunnerCycle implements FrameApplier.Listener
         catch (final RuntimeException ex)
         {
             throw StateMachineException.of(ex); // A frame may be half applied, so the caller must not try to continue.
+        }
+    }
+
+    /** Throws unless waiting can help. A server refuses a reader while it is full, and a node only for a duplicate name. */
+    private void onUnreadable(final ReaderException failure)
+    {
+        final ReaderException.Code code = failure.code();
+        if (ReaderException.Code.NO_NODE == code || ReaderException.Code.INTERRUPTED == code ||
+            (ReaderException.Code.REFUSED == code && null != config.server))
+        {
+            readerProblem = "is waiting for its node: " + failure.getMessage();
+        }
+        else if (ReaderException.Code.REFUSED == code || ReaderException.Code.REPLACED == code)
+        {
+            throw new StateMachineException(StateMachineException.Code.NAME_IN_USE, failure.getMessage(), failure);
+        }
+        else
+        {
+            throw new StateMachineException(StateMachineException.Code.LOG, "the log cannot be read after txid " + state.txid +
+                ". A restart of the replica loads the newest snapshot. The reason is: " + failure.getMessage(), failure);
         }
     }
 
