@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         "  0    all checks passed",
         "  1    acknowledged data was lost or duplicated after a kill (--cold: data",
         "       older than the last few seconds was lost; --pull: a file is missing;",
-        "       --shards: any check failed)",
+        "       --shards, --engine: any check failed)",
         "  2    invalid command line or malformed input file",
         "  3    another check failed",
         "  4    a process could not be reached",
@@ -64,6 +64,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         List.of("--orders", "--rate", "--markets", "--seed", "--out", "--keep", "--format");
     private static final List<String> WITH_PULL = List.of("--seed", "--out", "--keep", "--format");
     private static final List<String> WITH_KV = List.of("--shards", "--seed", "--out", "--keep", "--format");
+    private static final List<String> WITH_ENGINE = List.of("--orders", "--rate", "--seed", "--out", "--keep", "--format");
 
     @Option(names = "--orders", paramLabel = "FILE", description = "Reads the order events from a LOBSTER message file (CSV; " +
         "spreadsheet exports are accepted). The file is repeated with new order ids as often as needed. Default: synthetic " +
@@ -134,6 +135,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     @Option(names = "--shards", description = "With --kv, runs the sharded store demo instead. Clients transfer amounts " +
         "between accounts on two pairs of nodes, while a hot shard is split, and owners and clients are killed.")
     private boolean shards;
+
+    @Option(names = "--engine", description = "Runs the matching engine demo. A gateway sends orders to a matching engine that " +
+        "is a replicated state machine, while the primary and its node are killed. Can be combined only with --orders, " +
+        "--rate N (default: 2,000), --seed, --out, --keep and --format.")
+    private boolean engine;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
         description = "Output format. With json, only the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
@@ -221,6 +227,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             return shards ? new ShardsDemo(config, screen) : new KvDemo(config, screen);
         }
 
+        if (engine)
+        {
+            return new EngineDemo(config, screen, null == orders ? null : EngineRequests.read(orders));
+        }
+
         screen.step("flow", config.flowText());
 
         return new DemoRun(config, screen);
@@ -257,6 +268,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         requireOnly("--cold", WITH_COLD);
         requireOnly("--pull", WITH_PULL);
         requireOnly("--kv", WITH_KV);
+        requireOnly("--engine", WITH_ENGINE);
         if (shards && !kv)
         {
             throw usageError("--shards needs --kv");
@@ -265,6 +277,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
         {
             throw usageError("with --cold, --rate must be from " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
+        }
+
+        if (engine && null != rate && (rate < EngineDemo.RATE_MIN || rate > EngineDemo.RATE_MAX))
+        {
+            throw usageError("with --engine, --rate must be from " + EngineDemo.RATE_MIN + " to " + EngineDemo.RATE_MAX);
         }
 
         if (null != rate && null != speed)
@@ -307,7 +324,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             null == orders ? 0 : eventsIn(orders),
             null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed,
             (int)count,
-            null != rate && !asap ? rate : null == cold ? RATE_DEFAULT : ColdDemo.RATE_DEFAULT,
+            null != rate && !asap ? rate : engine ? EngineDemo.RATE_DEFAULT : null == cold ? RATE_DEFAULT : ColdDemo.RATE_DEFAULT,
             asap || null != rate ? 0 : null != speed ? speed : null == orders ? 1 : 0,
             asap,
             IntStream.rangeClosed(1, markets).mapToObj((i) -> String.format(Locale.ROOT, "DEMO-%02d", i)).toList(),

@@ -21,7 +21,7 @@ final class FaultInjector
 {
     private static final long TRADER_WAIT_NS_MAX = 10_000_000_000L;
     /** How long the surviving node waits for the killed one before it requests permission to run at W=1. */
-    private static final String SHORT_TIMEOUT = "500ms";
+    static final String SHORT_TIMEOUT = "500ms";
     /** The same timeout in the other direction. It is long because the surviving node may stall for a while on a busy machine. */
     private static final String LONG_TIMEOUT = "5s";
     private static final long TAKE_OVER_TIMEOUT_NS = 30_000_000_000L;
