@@ -273,6 +273,76 @@ class DemoTest
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
+    @Test
+    void shouldRefuseOptionsAndFilesThatTheEngineDemoCannotUse() throws IOException
+    {
+        final Path results = directory.resolve("out");
+        final Path malformed = Files.writeString(directory.resolve("malformed.csv"), "34200,1,5,10,100,1\n34200,9,5,10,100,1\n");
+        final Path hidden = Files.writeString(directory.resolve("hidden.csv"), "34200,5,0,10,100,1\n34201,7,0,0,-1,-1\n");
+
+        assertEquals(2, demo("--engine", "--kill-owner", "--count", "5"));
+        assertEquals(2, demo("--engine", "--kv"));
+        assertEquals(2, demo("--engine", "--rate", "max"));
+        assertEquals(2, demo("--engine", "--rate", "99"));
+        for (final Path orders : List.of(directory.resolve("none.csv"), malformed, hidden))
+        {
+            assertEquals(2, demo("--engine", "--orders", orders.toString(), "--out", results.toString()));
+        }
+
+        for (final String words : List.of("--engine cannot be combined with --kill-owner and --count:",
+            "--kv cannot be combined with --engine:", "with --engine, --rate must be from 100 to 10000", "no such file",
+            malformed + ": line 2, column 2 (type)", hidden + ": contains no new order"))
+        {
+            assertTrue(err.toString().contains(words), err::toString);
+        }
+
+        assertFalse(Files.exists(results));
+    }
+
+    @Test
+    @Tag("slow")
+    @ExtendWith(MachineLock.Exclusive.class)
+    void shouldMatchAsAnUninterruptedRunDoesWhenThePrimaryAndItsNodeAreKilled() throws IOException
+    {
+        final Path results = directory.resolve("out");
+        // The file has an order from before its start, a hidden execution and a halt. It leaves a bid that never trades.
+        final Path orders = Files.writeString(directory.resolve("orders.csv"), """
+            34200.0,3,1,10,5000,1
+            34200.1,1,10,100,5000,1
+            34200.2,1,11,100,5100,-1
+            34200.3,2,10,30,5000,1
+            34200.4,5,0,20,5050,1
+            34200.5,4,11,40,5100,-1
+            34200.6,7,0,0,-1,-1
+            34200.7,7,0,0,1,-1
+            34200.8,1,12,50,4900,-1
+            34200.9,3,11,60,5100,-1
+            34201.0,1,13,10,4000,1
+            34201.1,1,14,10,6000,-1
+            """);
+
+        final int exitCode = demo("--engine", "--orders", orders.toString(), "--rate", "500", "--out", results.toString());
+
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        final String summary = Files.readString(results.resolve("summary.json"));
+        for (final String member : List.of("skippedEvents", "repliesBeforeKill", "pauseMs", "restoredRequests", "trades",
+            "expiredOrders", "restingOrders"))
+        {
+            assertTrue(number(summary, member) > 0, () -> member + " is not positive in " + summary);
+        }
+
+        for (final String member : List.of("\"repliesInOrder\": true", "\"repliesEqual\": true", "\"tradesEqual\": true",
+            "\"booksEqual\": true", "\"diverged\": false"))
+        {
+            assertTrue(summary.contains(member), () -> member + " is not in " + summary);
+        }
+
+        assertEquals(number(summary, "requests"), number(summary, "replies"));
+        assertTrue(number(summary, "repliesBeforeKill") < number(summary, "replies"), summary);
+        assertFalse(Files.exists(results.resolve("alpha")));
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
     private void assertSurvived(final String fault) throws IOException
     {
         final Path outDirectory = directory.resolve("out");
