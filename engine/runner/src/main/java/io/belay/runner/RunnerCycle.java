@@ -349,7 +349,10 @@ final class RunnerCycle implements FrameApplier.Listener
         {
             takeover.doWork(Role.STANDBY == role && follower.hasNode() && follower.hasCaughtUp() && !follower.isOwner() &&
                 follower.lagNs(nowNs) < PERIODIC_TASKS_NS * 10 && !applier.divergence().hasDiverged(), state.hasResigned, nowNs);
-            snapshots.doWork(role, nowNs);
+
+            // A primary also steps down while its own node begins a new epoch, for example when the other node rejoins. Until
+            // another replica has begun a term, a snapshot here would delay the commands of this replica's next term.
+            snapshots.doWork(Role.STANDBY == role && instance == state.termInstance ? Role.PRIMARY : role, nowNs);
         }
     }
 

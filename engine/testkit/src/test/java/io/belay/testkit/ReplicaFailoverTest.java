@@ -123,6 +123,25 @@ class ReplicaFailoverTest
     }
 
     @Test
+    void shouldTakeNoOverdueSnapshotBetweenTwoOfItsOwnTerms()
+    {
+        final RunningNode alpha = cluster.start(ALPHA);
+        cluster.start(BETA);
+        final Ledger ledger = new Ledger();
+        final Replica replica = site.start(site.at(ALPHA).snapshotEvery(1), ledger, Role.PRIMARY);
+        awaitStatus(replica, "the first snapshot is stored", (status) -> status.snapshotTxid() > 0);
+        replica.submit("add 1").join();
+        final int snapshotCount = ledger.snapshotCount;
+
+        alpha.crash();
+        awaitRole(replica, Role.STANDBY);
+        cluster.start(ALPHA);
+        awaitRole(replica, Role.PRIMARY);
+
+        assertEquals(snapshotCount, ledger.snapshotCount);
+    }
+
+    @Test
     void shouldContinueWithItsTimersAndOutputsAfterItsDriverAndNodesHaveRestarted()
     {
         final List<RunningNode> nodes = List.of(cluster.start(ALPHA), cluster.start(BETA));
