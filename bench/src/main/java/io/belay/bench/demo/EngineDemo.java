@@ -60,6 +60,7 @@ final class EngineDemo extends Demo
     private final Map<String, ReplicaStatus> statuses = new HashMap<>();
     private long repliesBeforeKill;
     private long pauseMs;
+    private long laterPauseMs;
     private long restoredRequestCount;
 
     /** Creates the demo for the events of a file, or for synthetic events if the file is null. */
@@ -93,6 +94,9 @@ final class EngineDemo extends Demo
         gateway.stop();
         awaitRunning("the gateway has not received all replies", gateway::hasStopped);
         gateway.requireNoFailure();
+        laterPauseMs = gateway.takeLongestPauseMs();
+        screen.step("gateway",
+            text("stopped; its longest pause after the failover, including the rejoin, was %,d ms", laterPauseMs));
         awaitFinalState();
 
         return checkAndReport();
@@ -204,10 +208,10 @@ final class EngineDemo extends Demo
         final boolean isPassed = report("belay-demo-engine/1", BenchJson.object(
             "events", requests.eventCount(), "skippedEvents", requests.skippedCount(), "requests", gateway.sentCount(),
             "replies", replies.size(), "repliesBeforeKill", repliesBeforeKill, "pauseMs", pauseMs,
-            "restoredRequests", restoredRequestCount, "trades", trades.size(), "expiredOrders", book.expiredCount(),
-            "restingOrders", book.orders().size(), "repliesInOrder", isEachAnswered, "repliesEqual", areRepliesEqual,
-            "tradesEqual", areTradesEqual, "booksEqual", areBooksEqual, "diverged", !divergence.isEmpty(),
-            "seed", config.seed()));
+            "laterPauseMs", laterPauseMs, "restoredRequests", restoredRequestCount, "trades", trades.size(),
+            "expiredOrders", book.expiredCount(), "restingOrders", book.orders().size(), "repliesInOrder", isEachAnswered,
+            "repliesEqual", areRepliesEqual, "tradesEqual", areTradesEqual, "booksEqual", areBooksEqual,
+            "diverged", !divergence.isEmpty(), "seed", config.seed()));
         screen.result("verdict", isPassed, isPassed ?
             text("all checks passed: the failover paused the gateway for %,d ms, and changed no reply, trade or order", pauseMs) :
             "at least one check has failed; see above");

@@ -154,10 +154,12 @@ class OrderBookTest
     {
         final SplittableRandom random = new SplittableRandom(1);
         final Recorder restoredEffects = new Recorder();
+        final List<Request.Type> types = List.of(Request.Type.LIMIT, Request.Type.LIMIT, Request.Type.LIMIT,
+            Request.Type.IMMEDIATE_OR_CANCEL, Request.Type.REDUCE, Request.Type.CANCEL);
         for (int i = 0; i < 2_000; i++)
         {
             final OrderBook restored = restore();
-            final Request request = new Request(Request.Type.values()[Math.max(0, random.nextInt(6) - 2)], random.nextInt(60),
+            final Request request = new Request(types.get(random.nextInt(types.size())), random.nextInt(60),
                 random.nextBoolean() ? BUY : SELL, 95 + random.nextInt(10), 1 + random.nextInt(20), 0);
 
             assertEquals(apply(request), restored.apply(request, NOW_MS, restoredEffects));
