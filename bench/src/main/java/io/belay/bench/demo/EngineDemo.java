@@ -76,6 +76,7 @@ final class EngineDemo extends Demo
     {
         screen.step("flow", null == file ? config.flowText() : text("%,d events from %s", file.count(), config.orders()));
         startReplicas();
+        coordinators.await(); // Before the requests begin, because their load would slow the election on a busy machine.
 
         // The primary takes only the first snapshot, so any later one is the standby's.
         awaitReplicas("the primary has stored no snapshot", () -> all((status) -> status.snapshotTxid() > 0));
@@ -86,7 +87,6 @@ final class EngineDemo extends Demo
         awaitRunning("the standby has stored no snapshot", () -> all((status) -> status.snapshotTxid() > firstSnapshotTxid));
         screen.result("snapshot", true, text("the standby stored a snapshot at txid %,d, while the primary kept matching",
             highest().snapshotTxid()));
-        coordinators.await();
         awaitOneSecondOfReplies();
 
         restart(killPrimary());
