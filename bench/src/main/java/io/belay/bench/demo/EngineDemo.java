@@ -54,7 +54,6 @@ final class EngineDemo extends Demo
     private static final int READ_LIMIT = 1024;
 
     private final LobsterFile file;
-    private final CoordinatorReadiness coordinators;
     private final EngineGateway gateway = new EngineGateway();
     /** The status of each running replica at the last poll, by node. */
     private final Map<String, ReplicaStatus> statuses = new HashMap<>();
@@ -68,7 +67,6 @@ final class EngineDemo extends Demo
     {
         super(config, screen);
         this.file = file;
-        coordinators = new CoordinatorReadiness(cluster, MARKETS);
     }
 
     @Override
@@ -76,7 +74,6 @@ final class EngineDemo extends Demo
     {
         screen.step("flow", null == file ? config.flowText() : text("%,d events from %s", file.count(), config.orders()));
         startReplicas();
-        coordinators.await(); // Before the requests begin, because their load would slow the election on a busy machine.
 
         // The primary takes only the first snapshot, so any later one is the standby's.
         awaitReplicas("the primary has stored no snapshot", () -> all((status) -> status.snapshotTxid() > 0));
@@ -104,14 +101,12 @@ final class EngineDemo extends Demo
 
     private void startReplicas() throws RunException, InterruptedException
     {
-        startNodes(MARKETS, FaultInjector.configuration(Fault.KILL_OWNER));
-        launchCoordinator();
+        startNodes(MARKETS, List.of("belay.market.failover.after=" + FaultInjector.SHORT_TIMEOUT));
         for (final String node : NODES)
         {
             launchReplica(node);
         }
 
-        coordinators.start();
         awaitReplicas("the replicas are not ready", this::isRedundant);
         final String primary = nodeOf(Role.PRIMARY);
         screen.result("engine", true, text("a matching engine runs beside each node: primary at %s pid %d, standby at %s pid %d",

@@ -28,6 +28,11 @@ final class RunnerCycle implements FrameApplier.Listener
     private static final long PERIODIC_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** How long a deposed primary waits for the log to show which of its own commands were applied. */
     private static final long DOUBT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    /**
+     * A node does not appear as the owner while it begins a new epoch, as when the other node leaves or rejoins. The primary
+     * keeps its role for this long, unless the log shows first that its term has ended.
+     */
+    private static final long NEW_EPOCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final String NO_NODE = "is waiting for its node: check 'belay status'";
 
     private final Replica.Context config;
@@ -55,6 +60,7 @@ final class RunnerCycle implements FrameApplier.Listener
     private String readerProblem = "";
     private long nowNs;
     private long periodicTasksNs;
+    private long ownerSeenNs;
     private long deposedNs;
     private long applyNs;
 
@@ -144,7 +150,7 @@ final class RunnerCycle implements FrameApplier.Listener
         updateRole();
         final int replyCount = server.respond(role, nowNs);
         host.wakeGateways();
-        if (follower.isOwner() && !config.isReadOnly)
+        if (Role.PRIMARY == role || (follower.isOwner() && !config.isReadOnly))
         {
             isLogUsed = true;
             if (Role.PRIMARY == role)
@@ -238,7 +244,8 @@ final class RunnerCycle implements FrameApplier.Listener
 
     private void updateRole()
     {
-        if (!follower.isOwner())
+        ownerSeenNs = follower.isOwner() ? nowNs : ownerSeenNs;
+        if (!follower.isOwner() && (Role.PRIMARY != role || !follower.hasNode() || nowNs - ownerSeenNs >= NEW_EPOCH_TIMEOUT_NS))
         {
             stepDown();
         }
@@ -350,8 +357,8 @@ final class RunnerCycle implements FrameApplier.Listener
             takeover.doWork(Role.STANDBY == role && follower.hasNode() && follower.hasCaughtUp() && !follower.isOwner() &&
                 follower.lagNs(nowNs) < PERIODIC_TASKS_NS * 10 && !applier.divergence().hasDiverged(), state.hasResigned, nowNs);
 
-            // A primary also steps down while its own node begins a new epoch, for example when the other node rejoins. Until
-            // another replica has begun a term, a snapshot here would delay the commands of this replica's next term.
+            // A primary also steps down while its own node restarts. Until another replica has begun a term, a snapshot here
+            // would delay the commands of this replica's next term.
             snapshots.doWork(Role.STANDBY == role && instance == state.termInstance ? Role.PRIMARY : role, nowNs);
         }
     }

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -120,6 +121,28 @@ class ReplicaFailoverTest
         }
 
         return outputs;
+    }
+
+    @Test
+    void shouldStayThePrimaryWhileTheOtherNodeLeavesAndRejoins()
+    {
+        cluster.with("belay.market.standby.lost", "DEGRADE");
+        final RunningNode alpha = cluster.start(ALPHA);
+        final RunningNode beta = cluster.start(BETA);
+        final Replica replica = site.start(site.at(ALPHA), new Ledger(), Role.PRIMARY);
+        final long firstEpoch = alpha.market(ORDERS).epoch();
+        final AtomicBoolean isDone = new AtomicBoolean();
+        final CompletableFuture<Long> commands = CompletableFuture.supplyAsync(() ->
+            Stream.generate(() -> replica.submit("add 1").join()).takeWhile((reply) -> !isDone.get()).count());
+
+        beta.leave();
+        alpha.awaitOwner(ORDERS, 1);
+        cluster.start(BETA);
+        alpha.awaitOwner(ORDERS, 2);
+        isDone.set(true);
+
+        assertTrue(alpha.market(ORDERS).epoch() > firstEpoch);
+        assertEquals(Long.toString(commands.join() + 1), replica.submit("add 0").join().text());
     }
 
     @Test
