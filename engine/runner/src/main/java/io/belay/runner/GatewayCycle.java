@@ -325,6 +325,7 @@ final class GatewayCycle
     private void checkSession(final RunnerStatusDecoder primary, final boolean isNewTerm)
     {
         // A primary of a later epoch has applied everything that was committed before, unless an operator has accepted its loss.
+        // A retry gets a reply of an old epoch, which may overtake a status. Therefore only applied commands are compared.
         final boolean isLater = primary.epoch() > committedEpoch;
         if (primary.session() > session)
         {
@@ -332,7 +333,7 @@ final class GatewayCycle
                 "' has connected to market '" + config.market + "'. Give each gateway its own name"));
         }
         else if (instance != primary.instance() ? isLater || primary.txid() >= session :
-            isLater && primary.received() < commands.answered())
+            isLater && primary.lastSequence() < commands.answered())
         {
             end(new StateMachineException(StateMachineException.Code.UNKNOWN_SEQUENCE, "market '" + config.market +
                 "' no longer has this " +
