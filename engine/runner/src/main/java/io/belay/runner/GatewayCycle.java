@@ -51,6 +51,7 @@ final class GatewayCycle
     private final long timeoutNs;
     private final byte[] name;
     private final RetryTimer openRetry = new RetryTimer();
+    private final LogAppender.Listener onOpenOutcome = (sequence, txid, w) -> onOpenOutcome(txid);
     private final Reply reply = new Reply();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -67,6 +68,8 @@ final class GatewayCycle
     private long statusNs;
     private String primaryNode;
     private Role otherRole;
+    /** The lowest txid at which a request to open the session is known to be durable. */
+    private long openTxid = Long.MAX_VALUE;
     /** The txid at which the session was opened, or 0 until then. */
     private long session;
     /** The newest epoch in which something of this session is known to have been committed. */
@@ -211,7 +214,15 @@ final class GatewayCycle
         replyCount = 0;
         if (null == failure)
         {
-            commands.poll(nowNs);
+            if (isOpened())
+            {
+                commands.poll(nowNs);
+            }
+            else
+            {
+                log.poll(onOpenOutcome);
+            }
+
             for (final Connection connection : connections)
             {
                 connection.streams.connection.replies().poll(connection, MESSAGES_MAX);
@@ -249,6 +260,11 @@ final class GatewayCycle
                 openRetry.onSent(nowNs);
             }
         }
+    }
+
+    private void onOpenOutcome(final long txid)
+    {
+        openTxid = txid > 0 ? Math.min(openTxid, txid) : openTxid;
     }
 
     private void onReply(final RunnerReplyDecoder message)
@@ -312,8 +328,9 @@ final class GatewayCycle
             committedEpoch = primary.epoch();
             commands.start(session, primary.received() + 1);
         }
-        else if (config.firstSequence > primary.lastSequence() + 1)
+        else if (primary.txid() >= openTxid && config.firstSequence > primary.lastSequence() + 1)
         {
+            // A primary that has not applied the request may have been deposed, and may lack the last commands.
             end(new StateMachineException(StateMachineException.Code.UNKNOWN_SEQUENCE, "gateway '" + config.name +
                 "' cannot start at " +
                 "sequence " + config.firstSequence + ", because the last one that market '" + config.market + "' has from it " +
