@@ -62,7 +62,7 @@ enum Act
     CLOCK_DRIFT(10, false, SimActs::driftClock, Mix::disturbsLeases),
     LEASE_SETTING(6, false, SimActs::configureLeases, Mix::disturbsLeases),
     /** Without this, a node would rarely take over while the previous owner's lease is still valid. */
-    SUDDEN_PROMOTION(6, true, SimActs::promoteSuddenly, Mix::hasLeases),
+    SUDDEN_PROMOTION(6, true, SimActs::promoteSuddenly, (mix) -> mix.hasLeases() || mix.hasRunner()),
     ENTRIES(60, true, (acts) -> acts.files().append(), Mix.FILES::equals),
     SYNC(40, true, (acts) -> acts.files().sync(), Mix.FILES::equals),
     HOUSEKEEPING(30, true, (acts) -> acts.files().runHousekeeping(), Mix.FILES::equals),
@@ -105,7 +105,17 @@ enum Act
     DISTURBED_SHARD_PROCESS(30, false, (acts) -> acts.shardedStore().disturbProcess(), Mix::hasShards),
     /** Without these two, all shards would rarely be available for as long as a move takes. */
     REPAIR(12, true, SimActs::repair, Mix::hasShards),
-    SHARD_REPLICA_START(12, true, (acts) -> acts.shardedStore().startReplicas(), Mix::hasShards);
+    SHARD_REPLICA_START(12, true, (acts) -> acts.shardedStore().startReplicas(), Mix::hasShards),
+
+    RUNNER_USE(200, true, (acts) -> acts.runner().use(), Mix::hasRunner),
+    DISTURBED_RUNNER_REPLICA(50, true, (acts) -> acts.runner().disturbReplica(), Mix::hasRunner),
+    DISTURBED_GATEWAY(60, true, (acts) -> acts.runner().disturbGateway(), Mix::hasRunner),
+    DISTURBED_GATEWAY_STREAM(100, false, (acts) -> acts.runner().disturbStreams(), Mix::hasRunner),
+    LATE_RUNNER_FRAMES(100, true, (acts) -> acts.runner().deliverLate(), Mix::hasRunner),
+
+    /** Without this, a gateway would rarely start while a deposed primary still responds. */
+    DEPOSED_PRIMARY(4, true, SimActs::deposePrimary, Mix::hasRunner),
+    RUNNER_REPAIR(10, true, SimActs::repairWithRunner, Mix::hasRunner);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;
@@ -158,7 +168,8 @@ enum Act
         final boolean isWanted = random.nextBoolean() || isAlways;
         final int randomWeight = 1 + random.nextInt(weightMax);
         final boolean isRarer =
-            mix.storesSnapshots() || mix.hasShards() || (mix.hasStore() && (!isAlways || SUDDEN_PROMOTION == this));
+            mix.storesSnapshots() || mix.hasShards() || mix.hasRunner() ||
+            (mix.hasStore() && (!isAlways || SUDDEN_PROMOTION == this));
         final int share = isRarer ? (randomWeight + 3) / 4 : randomWeight;
 
         return !isIn(mix) || !isWanted ? 0 : isNormalOperation() ? weightMax : share * faultIntensity;
@@ -170,7 +181,7 @@ enum Act
         {
             case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK,
                 BACKUP_WORK -> true;
-            case STORE_WORK, STORE_USE, SHARD_USE, SHARD_CHANGE, REPAIR, SHARD_REPLICA_START -> true;
+            case STORE_WORK, STORE_USE, SHARD_USE, SHARD_CHANGE, REPAIR, SHARD_REPLICA_START, RUNNER_USE, RUNNER_REPAIR -> true;
             default -> false;
         };
     }

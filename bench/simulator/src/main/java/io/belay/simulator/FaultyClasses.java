@@ -39,6 +39,7 @@ import io.belay.journal.Journal;
 import io.belay.kv.BelayStore;
 import io.belay.kv.state.Applier;
 import io.belay.replication.OwnerAgent;
+import io.belay.runner.Replica;
 import io.belay.transfer.FileReceiver;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Entry;
@@ -55,9 +56,10 @@ final class FaultyClasses extends ClassLoader
     /** For each module, the modules that depend on it. The simulator depends on all of them and is not listed. */
     private static final Map<String, List<String>> USERS = Map.of(
         "io.belay.journal.",
-        List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.kv.", "io.belay.coordination."),
-        "io.belay.fanout.", List.of("io.belay.files.", "io.belay.kv."),
-        "io.belay.client.", List.of("io.belay.kv."),
+        List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.kv.", "io.belay.coordination.",
+            "io.belay.runner."),
+        "io.belay.fanout.", List.of("io.belay.files.", "io.belay.kv.", "io.belay.runner."),
+        "io.belay.client.", List.of("io.belay.kv.", "io.belay.runner."),
         "io.belay.replication.", List.of("io.belay.coordination."));
     /** One class from each library that only the journal uses. */
     private static final List<String> OF_THE_JOURNAL = List.of(
@@ -146,7 +148,7 @@ final class FaultyClasses extends ClassLoader
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
             BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarketWriter.class, BelayStore.class,
-            Applier.class, CallGuard.class, DirectBuffer.class))
+            Applier.class, Replica.class, CallGuard.class, DirectBuffer.class))
         {
             locations.add(locationOf(type));
         }

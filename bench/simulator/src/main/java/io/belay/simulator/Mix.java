@@ -65,11 +65,20 @@ enum Mix
     /** Like RESTARTS, with a store whose ranges move between three markets. */
     SHARDS(2),
     /** Like SPARES, with a store as in SHARDS. Each market begins on another pair of nodes. */
-    SHARDS_SPARES(3);
+    SHARDS_SPARES(3),
+
+    /** Like RESTARTS, with a replicated state machine on one market, its gateways, and its outputs on another market. */
+    RUNNER(2),
+
+    /** Like CHANGES, with a state machine as in RUNNER. */
+    RUNNER_MANUAL(2),
+
+    /** Like ARBITER, with a state machine as in RUNNER. */
+    RUNNER_ARBITER(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
-        .filter((mix) -> !mix.hasLeases()).toList();
+        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner()).toList();
 
     final int nodeCount;
 
@@ -87,7 +96,7 @@ enum Mix
     boolean isOperated()
     {
         return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this ||
-            LEASES_MANUAL == this || KV_MANUAL == this;
+            LEASES_MANUAL == this || KV_MANUAL == this || RUNNER_MANUAL == this;
     }
 
     /** Returns whether standbys take over automatically. */
@@ -99,7 +108,7 @@ enum Mix
     /** Returns whether the coordinators decide which node of a market may run at W=1. */
     boolean isArbitrated()
     {
-        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this;
+        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this || RUNNER_ARBITER == this;
     }
 
     /** Returns whether a disk may lose fsynced data. */
@@ -115,7 +124,7 @@ enum Mix
 
     boolean stopsNodes()
     {
-        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this;
+        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this || RUNNER == this;
     }
 
     /** Returns whether there are trading processes that use the production client. */
@@ -161,6 +170,12 @@ enum Mix
     boolean hasShards()
     {
         return SHARDS == this || SHARDS_SPARES == this;
+    }
+
+    /** Returns whether the first market is the log of a replicated state machine. */
+    boolean hasRunner()
+    {
+        return RUNNER == this || RUNNER_MANUAL == this || RUNNER_ARBITER == this;
     }
 
     boolean storesSnapshots()

@@ -93,6 +93,33 @@ enum Property
     OWNED("each key is held by one shard"),
     /** Once all faults are healed, clients make progress, and no lock, decision, fence or change of the shards is left. */
     SETTLED("a sharded store finishes its work once faults are healed"),
+
+    /** All replicas of a state machine apply the same steps at the same txids and reach the same state, also after a restore. */
+    SAME_STEPS("state machine replicas are identical"),
+
+    /** A sender's commands are applied in order and at most once. OK means applied, and a retry gets the first reply. */
+    APPLIED_ONCE("a command is applied once and in order"),
+
+    /** A replica becomes the primary at its own committed request, which its own node has numbered, and ends at the next term. */
+    PRIMARY("a primary has applied everything before its term"),
+
+    /** A primary's own command is applied only within its term, and never if it got NOT_PRIMARY. */
+    DEPOSED("the commands of a deposed primary are not applied"),
+
+    /** The output market has a prefix of the outputs, and all of them once all faults are healed. */
+    OUTPUTS("outputs are stored once and in order"),
+
+    /** A timer fires once, not before its deadline in the log's time, and at the latest once all faults are healed. */
+    TIMERS("timers fire once and on time"),
+
+    /** A replica reports a divergence only if there is one, and then with a range of txids that contains it. */
+    DIVERGENCE("divergence is reported correctly"),
+
+    /** A gateway ends as REPLACED or UNKNOWN_SEQUENCE only if that is true. */
+    SESSION("a gateway keeps its session"),
+
+    /** Once all faults are healed, there is one primary, every command gets its reply, and a standby replaces a dead primary. */
+    RESPONDS("a state machine responds once faults are healed"),
     /** The position of a valid read lease covers every frame that anyone has observed as committed; see {@link SimLeases}. */
     LEASED("a read under a lease is never stale"),
     /** Once all faults are healed, an owner holds its read lease at least 95% of the time, and never if a replica disables it. */

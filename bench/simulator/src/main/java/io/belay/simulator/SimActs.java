@@ -91,6 +91,43 @@ final class SimActs
         return world.shardedStore();
     }
 
+    SimRunner runner()
+    {
+        return world.runner();
+    }
+
+    /** Cuts the nodes off from each other, and promotes a standby. Then gateways restart while both nodes have a primary. */
+    void deposePrimary()
+    {
+        final MarketDefinition market = runner().market.definition;
+        final SimNode standby = random.any(world.nodes().stream().filter((node) -> !node.owns(market.marketId())).toList());
+        if (null != standby)
+        {
+            isolate(standby, true);
+            world.inject(Fault.PARTITION, () -> standby + " is cut off for a moment");
+            final SimClient operator = world.addClient(standby);
+            world.round();
+            if (operator.isReady())
+            {
+                operator.command(Command.PROMOTE, market, standby, false);
+            }
+
+            world.passUntil(20, () -> runner().hasPrimaryAt(standby));
+            if (runner().hasPrimaryAt(standby))
+            {
+                runner().restartBusyGateways();
+            }
+
+            isolate(standby, false);
+        }
+    }
+
+    void repairWithRunner()
+    {
+        repair();
+        runner().repair();
+    }
+
     SimCoordinators coordinators()
     {
         return world.coordinators();

@@ -8,6 +8,7 @@ import java.util.Map;
 import io.belay.replication.MarketDefinition;
 import io.belay.sbe.client.OutcomeKind;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Records every append that clients send and the outcome that they receive. Invariants: each append has one correct outcome, each
@@ -19,6 +20,7 @@ final class SimLedger
     private final List<SimAppend> appends = new ArrayList<>();
     /** Trading processes by client id. */
     private final Long2ObjectHashMap<SimTrader> traders = new Long2ObjectHashMap<>();
+    private final LongHashSet outputClients = new LongHashSet();
     private boolean areClocksFarApart;
     private long baseCount;
 
@@ -38,10 +40,21 @@ final class SimLedger
         return traders.containsKey(frame.clientId);
     }
 
+    void addOutputClient(final long clientId)
+    {
+        outputClients.add(clientId);
+    }
+
+    /** Returns whether a frame is an output of a replicated state machine, which {@link SimRunnerHistory} checks. */
+    boolean isOutput(final SimEntry frame)
+    {
+        return outputClients.contains(frame.clientId);
+    }
+
     /** Returns a key that identifies a frame's append among those of all clients. */
     long keyOf(final SimEntry frame)
     {
-        return isTraders(frame) ? frame.clientId + frame.clientSequence : frame.clientSequence;
+        return isTraders(frame) || isOutput(frame) ? frame.clientId + frame.clientSequence : frame.clientSequence;
     }
 
     /** Returns a market, or null if it does not exist. */
@@ -111,7 +124,7 @@ final class SimLedger
             Property.S4.check(!own.hasAppend(market, keyOf(entry)), () -> "an append is applied again: " + entry);
             traders.get(entry.clientId).onNumbered(entry);
         }
-        else if (entry.isFrame())
+        else if (entry.isFrame() && !isOutput(entry))
         {
             final SimAppend append = append(entry.clientSequence);
             Property.S4.check(null == append.entry || append.isRepeated || isOfDeposed(entry, append.entry),

@@ -132,6 +132,18 @@ final class SimNetwork
         return channel("store responses to " + streamId);
     }
 
+    /** Returns a channel from gateways to the replica of a state machine at a node. */
+    SimChannel hellosTo(final int nodeId, final boolean isLocal)
+    {
+        return channel((isLocal ? "local" : "remote") + " hellos to " + nodeId);
+    }
+
+    /** Returns the channel from the replicas of a state machine to a gateway, by stream id. */
+    SimChannel repliesTo(final int streamId)
+    {
+        return channel("replies to " + streamId);
+    }
+
     SimChannel responses()
     {
         return channel("responses");

@@ -129,6 +129,11 @@ final class SimRun
             world.shardedStore().start();
         }
 
+        if (null != world.runner())
+        {
+            world.runner().startAll();
+        }
+
         final SimActs acts = new SimActs(world);
         for (final Schedule.Step step : schedule.steps())
         {
@@ -142,6 +147,12 @@ final class SimRun
         {
             world.shardedStore().heal();
             return; // Other mixes check the markets themselves.
+        }
+
+        if (null != world.runner())
+        {
+            world.runner().heal();
+            return;
         }
         checkHealed();
         if (world.mix().storesSnapshots())

@@ -72,7 +72,7 @@ class SimShardLog implements LogAppender
         if (isNextAppendLost)
         {
             isNextAppendLost = false;
-            world.inject(Fault.LOST_MESSAGES, () -> "an append of a store client to " + node + " is lost");
+            world.inject(Fault.LOST_MESSAGES, () -> "an append to " + node + " is lost");
         }
 
         return appendCount;

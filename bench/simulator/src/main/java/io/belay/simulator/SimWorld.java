@@ -57,6 +57,7 @@ final class SimWorld implements AutoCloseable
     private final SimCoordinators coordinators;
     private final SimStore store;
     private final SimShardedStore shardedStore;
+    private final SimRunner runner;
     private final SimLeases leases;
     private long nowNs = 1;
     private boolean isLossy;
@@ -91,6 +92,7 @@ final class SimWorld implements AutoCloseable
         leases = new SimLeases(this);
         store = mix.hasStore() ? new SimStore(this) : null;
         shardedStore = mix.hasShards() ? new SimShardedStore(this) : null;
+        runner = mix.hasRunner() ? new SimRunner(this) : null;
     }
 
     private void addMarkets()
@@ -257,6 +259,12 @@ final class SimWorld implements AutoCloseable
     SimShardedStore shardedStore()
     {
         return shardedStore;
+    }
+
+    /** Returns the replicated state machine, or null if the mix has none. */
+    SimRunner runner()
+    {
+        return runner;
     }
 
     /** Returns whether a market may get frames that are not commands of a store. */
@@ -446,6 +454,11 @@ final class SimWorld implements AutoCloseable
         {
             shardedStore.step();
         }
+
+        if (null != runner)
+        {
+            runner.step();
+        }
     }
 
     /** Advances time in steps that are short enough for heartbeats, running all agents. */
@@ -490,13 +503,13 @@ final class SimWorld implements AutoCloseable
     }
 
     /**
-     * Returns the readers. There are none if operators accept the loss of committed frames, or if store replicas read instead.
+     * Returns the readers. There are none if operators accept the loss of committed frames, or if replicas read instead.
      */
     List<SimReader> readers()
     {
         if (null == readers)
         {
-            readers = Mix.LOST_DISKS == mix || null != store || null != shardedStore ? List.of() :
+            readers = Mix.LOST_DISKS == mix || null != store || null != shardedStore || null != runner ? List.of() :
                 List.of(new SimFollower(this), new SimRemoteReader(this), new SimJournalingReader(this));
         }
 
@@ -514,6 +527,11 @@ final class SimWorld implements AutoCloseable
         clients.values().forEach(SimClient::check);
         readers().forEach(SimReader::poll);
         leases.read();
+        if (null != runner)
+        {
+            runner.history.checkOutputs();
+        }
+
 
         nodes.forEach((node) -> node.owned.values().forEach((view) -> traceStateChange(node, view)));
     }

@@ -18,7 +18,7 @@ final class Sources
         MARKER_DIRECTORY, Path.of("engine", "client", "src", "main", "java"), Path.of("engine", "fanout", "src", "main", "java"),
         Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"),
         Path.of("engine", "files", "src", "main", "java"), Path.of("engine", "kv", "client", "src", "main", "java"),
-        Path.of("engine", "kv", "store", "src", "main", "java"));
+        Path.of("engine", "kv", "store", "src", "main", "java"), Path.of("engine", "runner", "src", "main", "java"));
 
     private Sources()
     {

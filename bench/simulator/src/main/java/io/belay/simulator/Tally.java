@@ -45,6 +45,8 @@ final class Tally
     long bases;
     /** Number of key-value store responses, by kind. */
     final Map<String, Long> storeAnswers = new TreeMap<>();
+    /** Number of events of a replicated state machine, by kind. */
+    final Map<String, Long> runnerEvents = new TreeMap<>();
 
     void add(final Tally other)
     {
@@ -67,6 +69,7 @@ final class Tally
         bases += other.bases;
         other.commands.forEach((ending, count) -> commands.merge(ending, count, Long::sum));
         other.storeAnswers.forEach((kind, count) -> storeAnswers.merge(kind, count, Long::sum));
+        other.runnerEvents.forEach((kind, count) -> runnerEvents.merge(kind, count, Long::sum));
     }
 
     long faultCount()
@@ -78,6 +81,11 @@ final class Tally
     void onCommandEnded(final String ending)
     {
         commands.merge(ending.replaceAll("[0-9]+(\\.[0-9]+)?", "#"), 1L, Long::sum);
+    }
+
+    void onRunnerEvent(final String kind)
+    {
+        runnerEvents.merge(kind, 1L, Long::sum);
     }
 
     void onStoreAnswer(final String kind)
@@ -124,6 +132,7 @@ final class Tally
         rows.add(row("snapshots stored", snapshots));
         rows.add(row("markets restored from a snapshot", bases));
         storeAnswers.forEach((kind, count) -> rows.add(row("key-value store: " + kind, count)));
+        runnerEvents.forEach((kind, count) -> rows.add(row("state machine: " + kind, count)));
         rows.add("owner states      " + ownerStates);
         rows.add("refusal codes     " + refusals);
         rows.add("response codes    " + responses);

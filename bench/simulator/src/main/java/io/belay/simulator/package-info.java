@@ -20,9 +20,10 @@
  * survive. {@code LEADERS} runs only the coordinators ({@code SimLeaders}), with drifting clocks. {@code TRADERS} adds trading
  * processes that use the production client, {@code HEIRS} automatic failover, and {@code RESTARTS} graceful shutdowns.
  * {@code COLD} adds a cold tier ({@code SimCold}) and ends with the loss of the site ({@code SimDisaster}), {@code PULLS} runs
- * machines that download files ({@code SimPulls}), and {@code KV} adds a key-value store ({@code SimStore}). These mixes run only
- * on request, which keeps the default mix of each seed stable. Machines may be suspended for up to half an hour, which expires
- * every timeout. A {@code Scenario} is a scripted counterexample to one rule, for cases that random runs rarely reach.
+ * machines that download files ({@code SimPulls}). {@code KV} adds a key-value store ({@code SimStore}), and {@code RUNNER} a
+ * replicated state machine ({@code SimRunner}). These mixes run only on request, which keeps the default mix of each seed stable.
+ * Machines may be suspended for up to half an hour, which expires every timeout. A {@code Scenario} is a scripted counterexample
+ * to one rule, for cases that random runs rarely reach.
  * <p>
  * <b>Not simulated:</b> Aeron itself, LMDB, the repair of a cold tier, and three simultaneous faults. While two disks of a market
  * are empty, the node with the last replica is kept running and reachable.

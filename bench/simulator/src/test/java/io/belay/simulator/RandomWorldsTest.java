@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** Random worlds keep every property, and a seed is always the same world. */
@@ -28,13 +29,19 @@ class RandomWorldsTest
     /** A world with shards takes as long as several others, because it switches between threads. */
     private static final int SEEDS_PER_SHARDS = 5;
     private static final int EXTRA_SHARD_SEEDS_MAX = 12;
+    /** A world with a state machine has many more frames than others. */
+    private static final int SEEDS_PER_RUNNER = 4;
+    private static final int RUNNER_SEEDS_MAX = 30;
+    private static final List<String> RUNNER_EVENTS = List.of(
+        "takeover", "start from a snapshot", "stopped by a newer version", "output deduplicated", "reply repeated",
+        "reply to a primary NOT_PRIMARY", "gateway ended as REPLACED");
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
 
     @ParameterizedTest
     @EnumSource
     void shouldKeepEveryProperty(final Mix mix)
     {
-        final int count = Math.max(1, SEED_COUNT / (Mix.FILES == mix ? SEEDS_PER_FILES : mix.hasShards() ? SEEDS_PER_SHARDS : 1));
+        final int count = Math.max(1, SEED_COUNT / seedsPerWorld(mix));
         final Tally tally = new Tally();
         LongStream.range(FIRST_SEED, FIRST_SEED + count).forEach((seed) -> tally.add(run(seed, mix)));
 
@@ -50,6 +57,23 @@ class RandomWorldsTest
                 assertTrue(seed < FIRST_SEED + count + EXTRA_SHARD_SEEDS_MAX, tally.storeAnswers::toString);
                 tally.add(run(seed, mix));
             }
+        }
+    }
+
+    private static int seedsPerWorld(final Mix mix)
+    {
+        return Mix.FILES == mix ? SEEDS_PER_FILES : mix.hasShards() ? SEEDS_PER_SHARDS : mix.hasRunner() ? SEEDS_PER_RUNNER : 1;
+    }
+
+    /** Otherwise the worlds would check only a state machine that never fails over or restarts. */
+    @Test
+    void shouldExerciseTheRunner()
+    {
+        final Map<String, Long> events = new TreeMap<>();
+        for (long seed = FIRST_SEED; !events.keySet().containsAll(RUNNER_EVENTS); seed++)
+        {
+            assertTrue(seed < FIRST_SEED + RUNNER_SEEDS_MAX, events::toString);
+            events.putAll(run(seed, Mix.RUNNER).runnerEvents);
         }
     }
 
@@ -79,7 +103,7 @@ class RandomWorldsTest
     @EnumSource
     void shouldRunASeedTheSameWayTwice(final Mix mix)
     {
-        final int count = Mix.FILES == mix || mix.hasShards() ? 1 : 3;
+        final int count = Mix.FILES == mix || mix.hasShards() || mix.hasRunner() ? 1 : 3;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
         {
             assertEquals(hash(seed, mix), hash(seed, mix), "seed " + seed);
