@@ -370,6 +370,7 @@ final class SimRunner
     {
         repair();
         checkProgress();
+        checkLostRepliesAreResent();
         checkDivergenceIsReported();
         if (takesOver)
         {
@@ -402,6 +403,17 @@ final class SimRunner
         final List<SimRunnerReplica> primaries =
             runningReplicas().stream().filter((each) -> Role.PRIMARY == each.role()).toList();
         return 1 == primaries.size() && primaries.get(0).node.owns(market.definition.marketId()) ? primaries.get(0) : null;
+    }
+
+    /** A loss during the faults is usually followed by a failover or a restart, which would hide that nothing is resent. */
+    private void checkLostRepliesAreResent()
+    {
+        gateways.forEach(SimGateway::submit);
+        gateways.forEach((gateway) -> gateway.pause(2 * SimNode.HEARTBEAT_NS));
+        world.pass(SimNode.HEARTBEAT_NS);
+        world.inject(Fault.LOST_MESSAGES, () -> "the messages between gateways and replicas are lost");
+        gatewayLanes().forEach((lane) -> lane.loseTail(Integer.MAX_VALUE));
+        await(Property.RESPONDS, "a lost reply is not sent again", () -> gateways.stream().allMatch(SimGateway::isIdle));
     }
 
     private void checkDivergenceIsReported()
