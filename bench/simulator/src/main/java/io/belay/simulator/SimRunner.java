@@ -65,7 +65,7 @@ final class SimRunner
         replicas = new SimRunnerReplica[world.nodes().size() + 1];
         versions = new int[replicas.length];
         takesOver = !random.oneIn(4);
-        snapshotEvery = 5 + random.nextInt(60);
+        snapshotEvery = 5L + random.nextInt(60);
     }
 
     Replica.Context newConfig()
