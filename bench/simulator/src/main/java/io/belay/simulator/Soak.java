@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs seeds on all CPUs until enough have run, the time is up or a property is violated.
@@ -44,10 +45,12 @@ final class Soak
     /** Runs the seeds, and returns the failing schedule with the lowest seed, or null if all properties held. */
     Schedule run() throws InterruptedException
     {
+        final AtomicReference<Throwable> crash = new AtomicReference<>();
         final List<Thread> threads = new ArrayList<>();
         for (int i = Runtime.getRuntime().availableProcessors(); i > 0; i--)
         {
             final Thread thread = new Thread(this::work, "worlds-" + i);
+            thread.setUncaughtExceptionHandler((dead, error) -> crash.compareAndSet(null, error));
             thread.start();
             threads.add(thread);
         }
@@ -55,6 +58,11 @@ final class Soak
         for (final Thread thread : threads)
         {
             thread.join();
+        }
+
+        if (null != crash.get())
+        {
+            throw new IllegalStateException("a simulation thread has failed, so not all seeds have run", crash.get());
         }
 
         return failing;
