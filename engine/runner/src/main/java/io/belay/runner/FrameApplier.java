@@ -162,15 +162,13 @@ final class FrameApplier
         if (term.format() > ReplicatedState.FORMAT)
         {
             throw new StateMachineException(StateMachineException.Code.VERSION, "the log has format " + term.format() +
-                " from txid " +
-                frame.txid() + " on, which this version of Belay does not know: upgrade belay-runner");
+                " from txid " + frame.txid() + " on, which this version of Belay does not know: upgrade belay-runner");
         }
 
         if (term.applicationVersion() > version)
         {
             throw new StateMachineException(StateMachineException.Code.VERSION, "version " + term.applicationVersion() +
-                " of the " +
-                "application became the primary at txid " + frame.txid() + ", but this is version " + version +
+                " of the application became the primary at txid " + frame.txid() + ", but this is version " + version +
                 ": upgrade the application");
         }
 
@@ -368,9 +366,7 @@ final class FrameApplier
     private StateMachineException failure(final String subject, final String skipEntry, final Throwable cause)
     {
         return new StateMachineException(StateMachineException.Code.APPLICATION, subject + " at txid " + state.txid +
-            " has failed. " +
-            "Correct " +
-            "the application, or restart all replicas with -D" + SkipList.PROPERTY + "=" + skipEntry + " to skip it. The " +
-            "exception was " + cause, cause);
+            " has failed. Correct the application, or restart all replicas with -D" + SkipList.PROPERTY + "=" + skipEntry +
+            " to skip it. The exception was " + cause, cause);
     }
 }

@@ -132,8 +132,7 @@ public final class Gateway implements AutoCloseable
             if (System.nanoTime() - startNs >= timeoutNs || Interrupts.isPending())
             {
                 throw new StateMachineException(StateMachineException.Code.TIMEOUT, "the gateway cannot connect to market '" +
-                    config.market +
-                    "' within " + config.connectTimeout.toMillis() + " ms: " + cycle.describeWait());
+                    config.market + "' within " + config.connectTimeout.toMillis() + " ms: " + cycle.describeWait());
             }
 
             idler.idle(BUSY_SLEEP_NS, () -> false);

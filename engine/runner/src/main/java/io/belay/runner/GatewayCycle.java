@@ -236,8 +236,7 @@ final class GatewayCycle
         if (null == failure && nowNs - progressNs >= timeoutNs)
         {
             end(new StateMachineException(StateMachineException.Code.TIMEOUT, "no reply from market '" + config.market +
-                "' for " +
-                config.timeout.toMillis() + " ms: " + describeWait()));
+                "' for " + config.timeout.toMillis() + " ms: " + describeWait()));
         }
 
         while (null != failure && !commands.isEmpty())
@@ -332,10 +331,8 @@ final class GatewayCycle
         {
             // A primary that has not applied the request may have been deposed, and may lack the last commands.
             end(new StateMachineException(StateMachineException.Code.UNKNOWN_SEQUENCE, "gateway '" + config.name +
-                "' cannot start at " +
-                "sequence " + config.firstSequence + ", because the last one that market '" + config.market + "' has from it " +
-                    "is " +
-                primary.lastSequence() + ". Check the gateway's name and firstSequence"));
+                "' cannot start at sequence " + config.firstSequence + ", because the last one that market '" + config.market +
+                "' has from it is " + primary.lastSequence() + ". Check the gateway's name and firstSequence"));
         }
     }
 
@@ -353,9 +350,8 @@ final class GatewayCycle
             isLater && primary.lastSequence() < commands.answered())
         {
             end(new StateMachineException(StateMachineException.Code.UNKNOWN_SEQUENCE, "market '" + config.market +
-                "' no longer has this " +
-                "gateway's last commands: an operator has accepted the loss of frames, or too many other gateways have " +
-                "connected since. Connect again"));
+                "' no longer has this gateway's last commands: an operator has accepted the loss of frames, or too many other " +
+                "gateways have connected since. Connect again"));
         }
         else if (isNewTerm && commands.isDurableAfter(primary.received()))
         {

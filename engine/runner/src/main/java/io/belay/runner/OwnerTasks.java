@@ -163,8 +163,7 @@ final class OwnerTasks implements AutoCloseable
             if (!change.isDone())
             {
                 throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "the hand-over has ended as " +
-                    change.ending() +
-                    ": " + change.text());
+                    change.ending() + ": " + change.text());
             }
         }
     }
@@ -178,8 +177,7 @@ final class OwnerTasks implements AutoCloseable
         catch (final BelayException ex)
         {
             throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "the market's owner cannot be reached. If " +
-                "it runs on " +
-                "another machine, set belay.node.NAME.clients for both nodes. The error was: " + ex.getMessage(), ex);
+                "it runs on another machine, set belay.node.NAME.clients for both nodes. The error was: " + ex.getMessage(), ex);
         }
     }
 

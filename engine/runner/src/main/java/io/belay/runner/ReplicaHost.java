@@ -149,9 +149,8 @@ final class ReplicaHost implements RunnerCycle.Host
         }
         catch (final RuntimeException ex)
         {
-            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "replica '" + name + "' cannot listen for " +
-                "gateways" +
-                (null == config.address ? "" : " at " + config.address) + ": " + ex.getMessage(), ex);
+            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "replica '" + name + "' cannot listen " +
+                "for gateways" + (null == config.address ? "" : " at " + config.address) + ": " + ex.getMessage(), ex);
         }
 
         findAddresses();

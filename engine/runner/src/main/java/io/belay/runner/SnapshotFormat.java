@@ -77,8 +77,7 @@ final class SnapshotFormat
         if (state.version > version)
         {
             throw new StateMachineException(StateMachineException.Code.VERSION, subject + " was written by version " +
-                state.version +
-                " of the application, but this is version " + version + ": upgrade the application");
+                state.version + " of the application, but this is version " + version + ": upgrade the application");
         }
 
         final long unread;
@@ -96,8 +95,7 @@ final class SnapshotFormat
         if (unread > 0)
         {
             throw new StateMachineException(StateMachineException.Code.SNAPSHOT, "the application has not read the last " +
-                unread +
-                " bytes of " + subject + ", which its version " + state.version + " has written" + REMEDY);
+                unread + " bytes of " + subject + ", which its version " + state.version + " has written" + REMEDY);
         }
 
         return state;
@@ -116,8 +114,7 @@ final class SnapshotFormat
             if (format > ReplicatedState.FORMAT)
             {
                 throw new StateMachineException(StateMachineException.Code.VERSION, "the snapshot of market '" + market +
-                    "' has format " +
-                    format + ", which this version of Belay does not know: upgrade belay-runner");
+                    "' has format " + format + ", which this version of Belay does not know: upgrade belay-runner");
             }
 
             final String writtenFor = in.readUTF();
@@ -131,9 +128,9 @@ final class SnapshotFormat
         catch (final IOException ex)
         {
             throw new StateMachineException(StateMachineException.Code.SNAPSHOT, "the snapshot of market '" + market +
-                "' cannot be used: " +
-                (ex instanceof EOFException ? "it is too short" : ex.getMessage()) + ". A state machine needs a market of its " +
-                "own. To replay the log from its beginning instead, set Replica.Context.ignoreSnapshots", ex);
+                "' cannot be used: " + (ex instanceof EOFException ? "it is too short" : ex.getMessage()) + ". A state machine " +
+                "needs a market of its own. To replay the log from its beginning instead, set " +
+                "Replica.Context.ignoreSnapshots", ex);
         }
     }
 
