@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.kv.ShardedStores.Layout;
 import io.belay.bench.kv.ShardedStores.Placement;
 import io.belay.bench.process.RunException;
@@ -40,13 +42,13 @@ record CrossPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         try (StoreClient store = new StoreClient(site, keys))
         {
             store.warmAndFill(turns);
-            turns.warmCalls(site, store::transferBetweenHalves, store::putInBothHalves);
+            turns.warmCalls(site.processes(), store::transferBetweenHalves, store::putInBothHalves);
             turns.take(notes, rounds, List.of(
                 turns.latency("cross.batch", "batch over two shards: two puts",
-                    BlockingCallTarget.oneByOne(site, store::putInBothHalves)),
-                turns.latency(KvGoals.CROSS_PUT, "put", BlockingCallTarget.oneByOne(site, store::put)),
+                    BlockingCallTarget.oneByOne(site.processes(), store::putInBothHalves)),
+                turns.latency(KvGoals.CROSS_PUT, "put", BlockingCallTarget.oneByOne(site.processes(), store::put)),
                 turns.latency(NAME + KvGoals.BELAY, "transaction over two shards: two gets, two puts",
-                    BlockingCallTarget.oneByOne(site, store::transferBetweenHalves))));
+                    BlockingCallTarget.oneByOne(site.processes(), store::transferBetweenHalves))));
             site.requireServing();
         }
     }

@@ -3,6 +3,8 @@ package io.belay.bench.kv;
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LocalCluster;
@@ -91,7 +93,8 @@ record FailoverPart(AlternatingRunner turns, int keys) implements Part<KvFixture
         final LocalCluster cluster = site.cluster();
         awaitPair(site, client);
         final LeaseCounts before = client.leaseCounts();
-        BlockingCallTarget.oneByOne(site, client::putAndGet).run(LoadPlan.closed(1, Workload.VALUE_BYTES, turns.durationNs(), 0));
+        BlockingCallTarget.oneByOne(site.processes(), client::putAndGet).run(LoadPlan.closed(1, Workload.VALUE_BYTES,
+            turns.durationNs(), 0));
         if (hasLeases != (client.leaseCounts().minus(before).hits() > 0))
         {
             throw new LoadException("read leases are " + (hasLeases ? "enabled, but no" : "disabled, but a") +

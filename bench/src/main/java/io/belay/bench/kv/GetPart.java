@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
@@ -36,12 +38,14 @@ record GetPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         try (StoreClient store = new StoreClient(site, keys))
         {
             store.warmAndFill(turns);
-            turns.warmCalls(site, store::getApplied, store::getCurrent);
+            turns.warmCalls(site.processes(), store::getApplied, store::getCurrent);
             final Map<Integer, LoadProcessHandle> clusters =
                 Etcd.start(site, notes, turns, keys, Workload.Request.GET, KvGoals.ONE_MEMBER);
             final List<AlternatingRunner.Side> sides = new ArrayList<>(List.of(
-                turns.latency(KvGoals.STALE_GET, "possibly stale get", BlockingCallTarget.oneByOne(site, store::getApplied)),
-                turns.latency(name() + KvGoals.BELAY, "linearizable get", BlockingCallTarget.oneByOne(site, store::getCurrent))));
+                turns.latency(KvGoals.STALE_GET, "possibly stale get", BlockingCallTarget.oneByOne(site.processes(),
+                    store::getApplied)),
+                turns.latency(name() + KvGoals.BELAY, "linearizable get", BlockingCallTarget.oneByOne(site.processes(),
+                    store::getCurrent))));
             clusters.forEach((members, etcd) -> sides.add(
                 turns.latency(name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": linearizable get", etcd::run)));
             turns.settle(notes, sides);

@@ -3,6 +3,9 @@ package io.belay.bench.kv;
 import java.io.IOException;
 import java.util.List;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
+import io.belay.bench.compare.PlainAppends;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
@@ -41,16 +44,16 @@ record IdlePart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         }
 
         try (LocalCluster other = new LocalCluster(site.directory().resolve("without"), false);
-            PlainAppends alone = new PlainAppends(site.withoutStore(other));
-            PlainAppends beside = new PlainAppends(site))
+            PlainAppends alone = site.withoutStore(other).plainAppends();
+            PlainAppends beside = site.plainAppends())
         {
             turns.warm(alone.appends());
             turns.warm(beside.appends());
             turns.take(notes, rounds, List.of(
-                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL + ", no store",
-                BlockingCallTarget.oneByOne(site, alone::append)),
-                turns.latency(name() + KvGoals.BELAY, PlainAppends.LABEL + ", idle store",
-                    BlockingCallTarget.oneByOne(site, beside::append))));
+                turns.latency(name() + KvGoals.FLOOR, alone.label() + ", no store",
+                    BlockingCallTarget.oneByOne(site.processes(), alone::append)),
+                turns.latency(name() + KvGoals.BELAY, beside.label() + ", idle store",
+                    BlockingCallTarget.oneByOne(site.processes(), beside::append))));
             site.requireServing();
         }
     }

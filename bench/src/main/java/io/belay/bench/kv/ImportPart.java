@@ -1,5 +1,6 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
 import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.LocalCluster;

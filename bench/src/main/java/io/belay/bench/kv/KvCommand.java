@@ -1,5 +1,6 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.KvGoals;

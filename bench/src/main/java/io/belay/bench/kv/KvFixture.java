@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.BlockingCallTarget;
+import io.belay.bench.compare.PlainAppends;
 import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LocalCluster;
@@ -97,6 +99,12 @@ final class KvFixture
     {
         return BlockingCallTarget.guarded(() -> BelayStore.connect(new BelayStore.Context(store)
             .aeronDirectoryName(driverDirectory()).connectTimeoutNs(TIMEOUT_NS).answerHandler(answerHandler)));
+    }
+
+    /** Connects a client whose appends have the same length as the frame of a put, and go to a market without a store. */
+    PlainAppends plainAppends()
+    {
+        return new PlainAppends(cluster, PLAIN_MARKET, StoreClient.PUT_BYTES, false);
     }
 
     /** Fails if a process has exited, because a store that has lost a replica is not the system to be measured. */

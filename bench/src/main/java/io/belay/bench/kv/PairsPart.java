@@ -1,5 +1,6 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
 import io.belay.bench.kv.ShardedStores.Layout;
 import io.belay.bench.kv.ShardedStores.Placement;
 import io.belay.bench.load.LoadException;

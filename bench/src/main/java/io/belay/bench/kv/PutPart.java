@@ -3,6 +3,9 @@ package io.belay.bench.kv;
 import java.io.IOException;
 import java.util.List;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
+import io.belay.bench.compare.PlainAppends;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;
@@ -30,14 +33,15 @@ record PutPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.sliceNs()), turns.warmUp());
-        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
+        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = site.plainAppends())
         {
             store.warmAndFill(turns);
             turns.take(notes, rounds, List.of(
-                turns.latency("put.applied", "applied get", BlockingCallTarget.oneByOne(site, store::getApplied)),
-                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, BlockingCallTarget.oneByOne(site, plain::append)),
-                turns.latency(name() + KvGoals.BELAY, "put", BlockingCallTarget.oneByOne(site, store::put)),
-                turns.latency("put.current", "current get", BlockingCallTarget.oneByOne(site, store::getCurrent))));
+                turns.latency("put.applied", "applied get", BlockingCallTarget.oneByOne(site.processes(), store::getApplied)),
+                turns.latency(name() + KvGoals.FLOOR, plain.label(), BlockingCallTarget.oneByOne(site.processes(),
+                    plain::append)),
+                turns.latency(name() + KvGoals.BELAY, "put", BlockingCallTarget.oneByOne(site.processes(), store::put)),
+                turns.latency("put.current", "current get", BlockingCallTarget.oneByOne(site.processes(), store::getCurrent))));
             site.requireServing();
         }
     }

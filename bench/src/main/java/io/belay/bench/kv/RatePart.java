@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.PlainAppends;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
@@ -41,7 +43,7 @@ record RatePart(AlternatingRunner turns, int keys, long turnNs) implements Part<
         final LoadPlan plan = LoadPlan.closed(AlternatingRunner.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs);
         final LoadPlan brief = LoadPlan.closed(AlternatingRunner.IN_FLIGHT, Workload.VALUE_BYTES, turns.sliceNs(), turnNs / 4);
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * plan.lengthNs()), turns.warmUp());
-        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
+        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = site.plainAppends())
         {
             store.warmAndFill(turns);
             final Map<Integer, LoadProcessHandle> clusters =
@@ -49,7 +51,7 @@ record RatePart(AlternatingRunner turns, int keys, long turnNs) implements Part<
             final AlternatingRunner.Loaded puts = store.puts();
             final AlternatingRunner.Loaded appends = plain.appends();
             final List<AlternatingRunner.Side> sides = new ArrayList<>();
-            sides.add(new AlternatingRunner.Side(name() + KvGoals.FLOOR, "/s", PlainAppends.LABEL + ", 64 in flight",
+            sides.add(new AlternatingRunner.Side(name() + KvGoals.FLOOR, "/s", plain.label() + ", 64 in flight",
                 () -> rate(site, appends, brief)));
             sides.add(new AlternatingRunner.Side(name() + KvGoals.BELAY, "/s", "puts, 64 in flight", () ->
             {

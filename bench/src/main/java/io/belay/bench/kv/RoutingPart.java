@@ -1,6 +1,8 @@
 package io.belay.bench.kv;
 
 import java.lang.management.ThreadMXBean;
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.kv.ShardedStores.Layout;
 import io.belay.bench.kv.ShardedStores.Placement;
 import io.belay.bench.load.LoadException;
@@ -57,7 +59,8 @@ record RoutingPart(AlternatingRunner turns, int shards) implements Part<KvFixtur
         ShardedStores.divide(site, many, many.markets());
         try (BelayStore first = connectToAll(site, few))
         {
-            turns.warmCalls(site, () -> first.get(FIRST_KEY)); // Also loads the classes, whose objects are not a client's.
+            // Also loads the classes, whose objects are not a client's.
+            turns.warmCalls(site.processes(), () -> first.get(FIRST_KEY));
         }
 
         for (int round = 1; round <= rounds; round++)

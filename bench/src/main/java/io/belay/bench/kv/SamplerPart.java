@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.kv.ShardedStores.Layout;
 import io.belay.bench.kv.ShardedStores.Placement;
 import io.belay.bench.process.RunException;
@@ -42,12 +44,12 @@ record SamplerPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         {
             with.fill();
             without.fill();
-            turns.warmCalls(site, with::getCurrent, without::getCurrent);
+            turns.warmCalls(site.processes(), with::getCurrent, without::getCurrent);
             turns.take(notes, rounds, List.of(
                 turns.latency(NAME + KvGoals.FLOOR, "linearizable get without the sampler",
-                    BlockingCallTarget.oneByOne(site, without::getCurrent)),
+                    BlockingCallTarget.oneByOne(site.processes(), without::getCurrent)),
                 turns.latency(NAME + KvGoals.BELAY, "linearizable get with the sampler",
-                    BlockingCallTarget.oneByOne(site, with::getCurrent))));
+                    BlockingCallTarget.oneByOne(site.processes(), with::getCurrent))));
             site.requireServing();
         }
     }

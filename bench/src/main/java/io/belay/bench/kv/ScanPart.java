@@ -3,6 +3,7 @@ package io.belay.bench.kv;
 import java.io.IOException;
 import java.util.List;
 
+import io.belay.bench.compare.AlternatingRunner;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;

@@ -1,5 +1,6 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.floor.DiskSpaceCheck;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;

@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.kv.ShardedStores.Layout;
 import io.belay.bench.kv.ShardedStores.Placement;
 import io.belay.bench.process.RunException;
@@ -43,15 +45,17 @@ record ShardsPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         {
             one.warmAndFill(turns);
             many.warmAndFill(turns);
-            turns.warmCalls(site, one::getCurrent, many::getCurrent);
+            turns.warmCalls(site.processes(), one::getCurrent, many::getCurrent);
             final String label = ", " + KvGoals.SHARD_COUNT + " shards";
             turns.take(notes, rounds, List.of(
-                turns.latency(KvGoals.SHARDS_PUT + KvGoals.SMALL, "put, one shard", BlockingCallTarget.oneByOne(site, one::put)),
-                turns.latency(KvGoals.SHARDS_PUT + KvGoals.LARGE, "put" + label, BlockingCallTarget.oneByOne(site, many::put)),
+                turns.latency(KvGoals.SHARDS_PUT + KvGoals.SMALL, "put, one shard", BlockingCallTarget.oneByOne(site.processes(),
+                    one::put)),
+                turns.latency(KvGoals.SHARDS_PUT + KvGoals.LARGE, "put" + label, BlockingCallTarget.oneByOne(site.processes(),
+                    many::put)),
                 turns.latency(KvGoals.SHARDS_GET + KvGoals.SMALL, "linearizable get, one shard",
-                    BlockingCallTarget.oneByOne(site, one::getCurrent)),
+                    BlockingCallTarget.oneByOne(site.processes(), one::getCurrent)),
                 turns.latency(KvGoals.SHARDS_GET + KvGoals.LARGE, "linearizable get" + label,
-                    BlockingCallTarget.oneByOne(site, many::getCurrent))));
+                    BlockingCallTarget.oneByOne(site.processes(), many::getCurrent))));
             site.requireServing();
         }
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
+import io.belay.bench.compare.AlternatingRunner;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.KvGoals;

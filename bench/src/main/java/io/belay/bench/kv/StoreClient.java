@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
@@ -228,7 +230,7 @@ final class StoreClient implements AutoCloseable
     /** Returns a load of pipelined puts. */
     AlternatingRunner.Loaded puts()
     {
-        return BlockingCallTarget.of(site, this::putTarget);
+        return BlockingCallTarget.of(site.processes(), this::putTarget);
     }
 
     Target putTarget(final CompletionListener listener)

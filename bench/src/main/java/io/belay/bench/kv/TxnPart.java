@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
+import io.belay.bench.compare.PlainAppends;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
@@ -36,19 +39,20 @@ record TxnPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         throws RunException, IOException, InterruptedException
     {
         notes.found().describe(name(), site.start(keys, turns.warmupNs() + rounds * turns.durationNs()), turns.warmUp());
-        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = new PlainAppends(site))
+        try (StoreClient store = new StoreClient(site, keys); PlainAppends plain = site.plainAppends())
         {
             store.warmAndFill(turns);
-            turns.warmCalls(site, store::put, store::transaction);
+            turns.warmCalls(site.processes(), store::put, store::transaction);
             final Map<Integer, LoadProcessHandle> clusters =
                 Etcd.start(site, notes, turns, keys, Workload.Request.TRANSACTION, KvGoals.MEMBERS);
             final List<AlternatingRunner.Side> sides = new ArrayList<>(List.of(
-                turns.latency(name() + KvGoals.FLOOR, PlainAppends.LABEL, BlockingCallTarget.oneByOne(site, plain::append)),
+                turns.latency(name() + KvGoals.FLOOR, plain.label(), BlockingCallTarget.oneByOne(site.processes(),
+                    plain::append)),
                 turns.latency("txn.expect", "batch: one expect, two puts",
-                    BlockingCallTarget.oneByOne(site, store::expectAndPut)),
-                turns.latency(KvGoals.ONE_PUT, "put", BlockingCallTarget.oneByOne(site, store::put)),
+                    BlockingCallTarget.oneByOne(site.processes(), store::expectAndPut)),
+                turns.latency(KvGoals.ONE_PUT, "put", BlockingCallTarget.oneByOne(site.processes(), store::put)),
                 turns.latency(name() + KvGoals.BELAY, "transaction: one get, two puts",
-                    BlockingCallTarget.oneByOne(site, store::transaction))));
+                    BlockingCallTarget.oneByOne(site.processes(), store::transaction))));
             clusters.forEach((members, etcd) -> sides.add(turns.latency(
                 name() + KvGoals.ETCD + members, KvGoals.etcd(members) + ": one comparison, two puts", etcd::run)));
             turns.take(notes, rounds, sides);

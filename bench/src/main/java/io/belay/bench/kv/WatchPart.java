@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.BlockingCallTarget;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.Goal;
@@ -38,7 +40,7 @@ record WatchPart(AlternatingRunner turns, int keys) implements Part<KvFixture>
         {
             writer.warmAndFill(turns);
             final AlternatingRunner.Loaded puts = BlockingCallTarget.guarded(
-                () -> BlockingCallTarget.of(site, (listener) -> new WatchedPuts(listener, writer, watcher)));
+                () -> BlockingCallTarget.of(site.processes(), (listener) -> new WatchedPuts(listener, writer, watcher)));
             turns.warm(puts);
             final Map<Integer, LoadProcessHandle> clusters =
                 Etcd.start(site, notes, turns, keys, Workload.Request.WATCHED_PUT, KvGoals.ONE_MEMBER);

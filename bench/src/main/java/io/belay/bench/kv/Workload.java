@@ -1,12 +1,14 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+
 import java.util.SplittableRandom;
 
 /** The keys and values used for every system. Not thread-safe. */
 public final class Workload
 {
     public static final int KEY_BYTES = 16;
-    public static final int VALUE_BYTES = 100;
+    public static final int VALUE_BYTES = AlternatingRunner.REQUEST_BYTES;
     /** The prefix that all keys share. */
     public static final String KEY_PREFIX = "0";
     /** Puts per command while a store is filled. etcd allows at most 128. */

@@ -1,5 +1,7 @@
 package io.belay.bench.kv;
 
+import io.belay.bench.compare.AlternatingRunner;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,10 +1,14 @@
-package io.belay.bench.kv;
+package io.belay.bench.compare;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.LocalCluster;
+import io.belay.bench.process.RunProcesses;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
@@ -12,28 +16,42 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 
-/** Appends to a market that has no key-value store. Each append has the same length as the frame of a put. */
-final class PlainAppends implements AutoCloseable
+/** Appends to a market that no other program uses, as the baseline for a program that is built on the log. */
+public final class PlainAppends implements AutoCloseable
 {
-    static final String LABEL = "plain append of " + StoreClient.PUT_BYTES + " bytes";
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
-    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[StoreClient.PUT_BYTES]);
-    private final KvFixture site;
+    private final UnsafeBuffer payload;
+    private final RunProcesses processes;
+    private final boolean isBatching;
     private final BelayClient client;
     private final Market market;
     private Consumer<Outcome> outcomeHandler = (outcome) -> { };
 
-    PlainAppends(final KvFixture site)
+    /**
+     * Connects to the cluster's initial owner.
+     *
+     * @param bytes      the length of each append.
+     * @param isBatching whether the client batches its appends, as in {@code bench compare}.
+     */
+    public PlainAppends(final LocalCluster cluster, final String marketName, final int bytes, final boolean isBatching)
     {
-        this.site = site;
+        this.isBatching = isBatching;
+        payload = new UnsafeBuffer(new byte[bytes]);
+        processes = cluster.processes();
         client = BlockingCallTarget.guarded(
-            () -> BelayClient.connect(new BelayClient.Context().aeronDirectoryName(site.driverDirectory())
-            .node(OWNER).clientName("belay-bench").connectTimeoutNs(KvFixture.TIMEOUT_NS)
-            .outcomeTimeoutNs(KvFixture.TIMEOUT_NS).outcomeHandler((outcome) -> outcomeHandler.accept(outcome))));
-        market = client.market(KvFixture.PLAIN_MARKET);
+            () -> BelayClient.connect(new BelayClient.Context().aeronDirectoryName(cluster.directories().aeron().toString())
+            .node(OWNER).clientName("belay-bench").connectTimeoutNs(TIMEOUT_NS).batchAppends(isBatching)
+            .outcomeTimeoutNs(TIMEOUT_NS).outcomeHandler((outcome) -> outcomeHandler.accept(outcome))));
+        market = client.market(marketName);
     }
 
-    void append()
+    public String label()
+    {
+        return "plain append of " + payload.capacity() + " bytes";
+    }
+
+    public void append()
     {
         final Outcome outcome = market.appendAndAwait(payload, 0, payload.capacity());
         if (!outcome.isDurable())
@@ -43,9 +61,9 @@ final class PlainAppends implements AutoCloseable
     }
 
     /** Returns a load of pipelined appends. */
-    AlternatingRunner.Loaded appends()
+    public AlternatingRunner.Loaded appends()
     {
-        return BlockingCallTarget.of(site, Pipeline::new);
+        return BlockingCallTarget.of(processes, Pipeline::new);
     }
 
     @Override
@@ -58,6 +76,7 @@ final class PlainAppends implements AutoCloseable
     private final class Pipeline implements Target
     {
         private long sequenceOfIdZero;
+        private boolean announcesBursts;
 
         Pipeline(final CompletionListener listener)
         {
@@ -75,8 +94,19 @@ final class PlainAppends implements AutoCloseable
         }
 
         @Override
+        public void beginLoad(final LoadPlan plan)
+        {
+            announcesBursts = isBatching && plan.inFlight() > 1;
+        }
+
+        @Override
         public boolean send(final long id)
         {
+            if (announcesBursts)
+            {
+                client.beginBatch();
+            }
+
             final long sequence = market.append(payload, 0, payload.capacity());
             sequenceOfIdZero = Market.TRY_LATER == sequence ? sequenceOfIdZero : sequence - id;
 

@@ -1,9 +1,9 @@
-package io.belay.bench.kv;
+package io.belay.bench.compare;
 
-import io.belay.bench.compare.WarmUp;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunException;
+import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.PerRound;
 import io.belay.bench.run.PartRecorder;
@@ -19,16 +19,18 @@ import java.util.stream.DoubleStream;
  * @param warmupNs     warm-up time of each system.
  * @param settleNs     how long unrecorded rounds are repeated at most, until the JIT compilers are idle; 0 for one round.
  * @param durationNs   measurement time of each side in one round.
- * @param commitWaitNs time to wait after loading the store, so that its commit does not run during another side's turn.
+ * @param commitWaitNs time to wait after loading a store, so that its commit does not run during another side's turn.
  */
-record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long commitWaitNs)
+public record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long commitWaitNs)
 {
-    static final int SLICES = 10;
-    static final int IN_FLIGHT = 64;
+    public static final int SLICES = 10;
+    public static final int IN_FLIGHT = 64;
+    /** The length of a request, or of the value of a put. */
+    public static final int REQUEST_BYTES = 100;
 
     /** One short measurement. */
     @FunctionalInterface
-    interface Slice
+    public interface Slice
     {
         /** Returns the measured value, or NaN if no request completed. */
         double measure() throws RunException, IOException, InterruptedException;
@@ -36,67 +38,67 @@ record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long com
 
     /** A system to which a load can be applied. */
     @FunctionalInterface
-    interface Loaded
+    public interface Loaded
     {
         Measurement run(LoadPlan plan) throws RunException;
     }
 
     /** One side of a comparison, which yields one value per round. */
-    record Side(String name, String unit, String label, Slice slice)
+    public record Side(String name, String unit, String label, Slice slice)
     {
     }
 
-    long sliceNs()
+    public long sliceNs()
     {
         return Math.max(1, durationNs / SLICES);
     }
 
-    void warm(final Loaded system) throws RunException
+    public void warm(final Loaded system) throws RunException
     {
-        system.run(LoadPlan.closed(IN_FLIGHT, Workload.VALUE_BYTES, warmupNs, 0));
+        system.run(LoadPlan.closed(IN_FLIGHT, REQUEST_BYTES, warmupNs, 0));
     }
 
     /** Warms up blocking calls, which take turns. */
-    void warmCalls(final KvFixture site, final Runnable... calls) throws RunException
+    public void warmCalls(final RunProcesses processes, final Runnable... calls) throws RunException
     {
         final List<Runnable> all = List.of(calls);
-        BlockingCallTarget.oneByOne(site, () -> all.forEach(Runnable::run))
-            .run(LoadPlan.closed(1, Workload.VALUE_BYTES, warmupNs, 0));
+        BlockingCallTarget.oneByOne(processes, () -> all.forEach(Runnable::run))
+            .run(LoadPlan.closed(1, REQUEST_BYTES, warmupNs, 0));
     }
 
     /**
      * Estimates how long it takes to warm up the given number of systems and to {@link #take} turns with the given number of
      * sides.
      */
-    double seconds(final int systems, final int sides, final int rounds)
+    public double seconds(final int systems, final int sides, final int rounds)
     {
         return (systems * warmupNs + (0 == sides ? 0 : settleNs / 3) + (rounds + 1L) * sides * durationNs) / 1e9;
     }
 
-    String warmUp()
+    public String warmUp()
     {
         return warmupNs / 1_000_000 + " ms with " + IN_FLIGHT + " in flight";
     }
 
     /** Returns a side that measures the p50 of sequential requests. Each slice skips its start, while the system wakes up. */
-    Side latency(final String name, final String label, final Loaded system)
+    public Side latency(final String name, final String label, final Loaded system)
     {
         return latency(name, label, system, Measurement::p50Ns);
     }
 
     /** Like {@link #latency(String, String, Loaded)}, with a function that selects the p50 of a slice. */
-    Side latency(final String name, final String label, final Loaded system, final ToLongFunction<Measurement> p50Ns)
+    public Side latency(final String name, final String label, final Loaded system, final ToLongFunction<Measurement> p50Ns)
     {
         return new Side(name, "us", label + ", p50", () ->
         {
             final Measurement slice =
-                requireNoFailures(system.run(LoadPlan.closed(1, Workload.VALUE_BYTES, sliceNs() / 10, sliceNs())));
+                requireNoFailures(system.run(LoadPlan.closed(1, REQUEST_BYTES, sliceNs() / 10, sliceNs())));
 
             return 0 == slice.count() ? Double.NaN : p50Ns.applyAsLong(slice) / 1e3;
         });
     }
 
-    static Measurement requireNoFailures(final Measurement measurement)
+    public static Measurement requireNoFailures(final Measurement measurement)
     {
         if (measurement.failed() > 0)
         {
@@ -107,7 +109,7 @@ record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long com
     }
 
     /** Runs warm-up rounds and then the measured rounds. */
-    void take(final PartRecorder notes, final int rounds, final List<Side> sides)
+    public void take(final PartRecorder notes, final int rounds, final List<Side> sides)
         throws RunException, IOException, InterruptedException
     {
         settle(notes, sides);
@@ -117,7 +119,7 @@ record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long com
         }
     }
 
-    void settle(final PartRecorder notes, final List<Side> sides) throws RunException, IOException, InterruptedException
+    public void settle(final PartRecorder notes, final List<Side> sides) throws RunException, IOException, InterruptedException
     {
         settle(notes, () ->
         {
@@ -127,7 +129,7 @@ record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long com
     }
 
     /** Repeats a warm-up round until the JIT compilers are idle. On two cores they delay every request while they work. */
-    void settle(final PartRecorder notes, final WarmUp.Pass round) throws RunException, IOException, InterruptedException
+    public void settle(final PartRecorder notes, final WarmUp.Pass round) throws RunException, IOException, InterruptedException
     {
         if (0 == settleNs)
         {
@@ -140,7 +142,7 @@ record AlternatingRunner(long warmupNs, long settleNs, long durationNs, long com
     }
 
     /** Runs one round and records the median of each side's slices. Round 0 is a warm-up and is not recorded. */
-    static void round(final PartRecorder notes, final int round, final int slices, final List<Side> sides)
+    public static void round(final PartRecorder notes, final int round, final int slices, final List<Side> sides)
         throws RunException, IOException, InterruptedException
     {
         final double[][] values = new double[sides.size()][slices];

@@ -1,4 +1,4 @@
-package io.belay.bench.kv;
+package io.belay.bench.compare;
 
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -7,13 +7,14 @@ import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadRun;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.Goals;
 import io.belay.client.BelayException;
 import io.belay.kv.StoreException;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** Adapts a blocking call to a load target with one request in flight, so that it is timed the same way as etcd. */
-final class BlockingCallTarget implements Target
+/** Adapts a blocking call to a load target with one request in flight, so that it is timed the same way as other systems. */
+public final class BlockingCallTarget implements Target
 {
     private static final long NONE = -1;
 
@@ -27,22 +28,22 @@ final class BlockingCallTarget implements Target
         this.call = call;
     }
 
-    static AlternatingRunner.Loaded oneByOne(final KvFixture site, final Runnable call)
+    public static AlternatingRunner.Loaded oneByOne(final RunProcesses processes, final Runnable call)
     {
-        return of(site, (listener) -> new BlockingCallTarget(listener, call));
+        return of(processes, (listener) -> new BlockingCallTarget(listener, call));
     }
 
     /** Returns a load runner for any target in this process. */
-    static AlternatingRunner.Loaded of(final KvFixture site, final Function<CompletionListener, Target> target)
+    public static AlternatingRunner.Loaded of(final RunProcesses processes, final Function<CompletionListener, Target> target)
     {
-        final LoadRun run = new LoadRun(Goals.BELAY, 1, SystemNanoClock.INSTANCE, null, site.processes().pids(), null);
+        final LoadRun run = new LoadRun(Goals.BELAY, 1, SystemNanoClock.INSTANCE, null, processes.pids(), null);
         run.target(target.apply(run));
 
         return (plan) -> guarded(() -> run.run(plan));
     }
 
     /** Converts exceptions of Belay's clients, so that they fail one part and are not reported as a bug in the benchmark. */
-    static <T> T guarded(final Supplier<T> work)
+    public static <T> T guarded(final Supplier<T> work)
     {
         try
         {
