@@ -8,6 +8,7 @@ import io.belay.bench.compare.CompareCommand;
 import io.belay.bench.compare.FanoutCommand;
 import io.belay.bench.compare.FloorCommand;
 import io.belay.bench.compare.LinksCommand;
+import io.belay.bench.engine.EngineCommand;
 import io.belay.bench.files.FilesCommand;
 import io.belay.bench.kv.KvCommand;
 import io.belay.bench.report.CheckCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
         LinksCommand.class,
         FilesCommand.class,
         KvCommand.class,
+        EngineCommand.class,
         WatchCommand.class,
         PartsCommand.class,
         ReportCommand.class,

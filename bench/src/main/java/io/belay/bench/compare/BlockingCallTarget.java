@@ -11,6 +11,7 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.Goals;
 import io.belay.client.BelayException;
 import io.belay.kv.StoreException;
+import io.belay.runner.StateMachineException;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** Adapts a blocking call to a load target with one request in flight, so that it is timed the same way as other systems. */
@@ -49,7 +50,7 @@ public final class BlockingCallTarget implements Target
         {
             return work.get();
         }
-        catch (final StoreException | BelayException ex)
+        catch (final StoreException | StateMachineException | BelayException ex)
         {
             throw new LoadException(ex.getMessage(), ex);
         }

@@ -62,6 +62,7 @@ public final class LocalCluster implements AutoCloseable
     private static final long EXIT_TIMEOUT_MS = 10_000;
 
     private final ClusterConfig config = ClusterConfig.pair().with("belay.market.w", "2");
+    private final JavaCommand java;
     private final RunDirectories directories;
     private final RunProcesses processes;
     private final ShutdownHook cleaner;
@@ -91,6 +92,7 @@ public final class LocalCluster implements AutoCloseable
     public LocalCluster(final Path directory, final boolean isKept, final JavaCommand java) throws RunException
     {
         this.isKept = isKept;
+        this.java = java;
         directories = RunDirectories.create(directory);
         processes = new RunProcesses(java, directories);
         cleaner = new ShutdownHook("cluster-cleanup", this::clean);
@@ -297,6 +299,19 @@ public final class LocalCluster implements AutoCloseable
         running.put(name, hasDriver ? processes.startWithCleanup(logName, command) : processes.start(logName, command));
 
         return process(name);
+    }
+
+    /** Launches a {@link ChildMain} process as {@link RunProcesses#startWithArgument} does, under a name as any service. */
+    public ChildProcess launchMain(final String name, final Class<?> main, final Object argument) throws RunException
+    {
+        running.put(name, processes.startWithArgument(nextLogName(name), java.running(main, List.of()), argument));
+
+        return process(name);
+    }
+
+    private String nextLogName(final String name)
+    {
+        return launched.add(name) ? name : name + "-again";
     }
 
     /**

@@ -40,6 +40,12 @@ public abstract class PartsBenchmark extends GoalBenchmark
         return true;
     }
 
+    /** Estimates the time to start and stop the processes of the named parts. */
+    protected double startSeconds(final List<String> parts)
+    {
+        return START_SECONDS * parts.size();
+    }
+
     /** Runs the parts in sequence, prints the table of goals, and returns the exit status. The nodes have two markets. */
     protected final <M> int measureParts(
         final Findings found, final List<Part<M>> all, final BiFunction<LocalCluster, BelaySettings, M> machines)
@@ -51,7 +57,8 @@ public abstract class PartsBenchmark extends GoalBenchmark
             throw new LoadException("--rounds must be greater than 0");
         }
 
-        found.announce(parts.stream().mapToDouble((part) -> START_SECONDS + part.seconds(rounds)).sum());
+        found.announce(startSeconds(parts.stream().map(Part::name).toList()) +
+            parts.stream().mapToDouble((part) -> part.seconds(rounds)).sum());
         RunDirectories.requireEmpty(found.directory());
         for (final Part<M> part : parts)
         {

@@ -22,6 +22,7 @@ import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.result.EngineGoals;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -42,6 +43,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     private final List<ClusterMember> members = new ArrayList<>();
     private final BufferClaim claim = new BufferClaim();
     private final int messageBytes;
+    private final boolean isCounter;
     private final CompletionListener listener;
     private final ClusterResources site;
     private AeronCluster client;
@@ -55,7 +57,8 @@ public final class AeronClusterPeer implements Target, EgressListener
     {
         this.listener = listener;
         messageBytes = spec.bytesUpTo(ClusterLayout.MTU_BYTES / 2);
-        settings = settings(syncLevel, messageBytes);
+        isCounter = 1 == spec.number(EngineGoals.OPTION_COUNTER, 0);
+        settings = settings(syncLevel, messageBytes, isCounter);
         site = new ClusterResources(spec, syncLevel);
         try
         {
@@ -70,7 +73,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
     }
 
-    private static Map<String, String> settings(final int syncLevel, final int messageBytes)
+    private static Map<String, String> settings(final int syncLevel, final int messageBytes, final boolean isCounter)
     {
         final Map<String, String> settings = PeersMain.commonSettings("Aeron Cluster " + AeronVersion.VERSION);
         settings.put("members", ClusterLayout.MEMBERS + ", in one JVM with the client, appointed leader 0");
@@ -84,7 +87,8 @@ public final class AeronClusterPeer implements Target, EgressListener
         settings.put("archive", "SHARED, segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
         settings.put("network", "UDP on loopback, MTU " + ClusterLayout.LOOPBACK_MTU_BYTES + ", window and socket buffers " +
             (ClusterLayout.WINDOW_BYTES >> 20) + " MiB");
-        settings.put("service", "answers with 8 bytes to " + messageBytes + " bytes, claimed and written in place");
+        settings.put("service", (isCounter ? "a counter that " : "") + "answers with " + EchoService.responseLength(isCounter) +
+            " bytes to " + messageBytes + " bytes, claimed and written in place");
 
         return settings;
     }
@@ -93,7 +97,8 @@ public final class AeronClusterPeer implements Target, EgressListener
     {
         for (int i = 0; i < ClusterLayout.MEMBERS; i++)
         {
-            members.add(new ClusterMember(site.layout(), ClusterTuning.RATE, i, "member-" + i, this::onError));
+            members.add(new ClusterMember(
+                site.layout(), ClusterTuning.RATE, i, "member-" + i, new EchoService(isCounter), this::onError));
         }
 
         client = site.connect(() -> new AeronCluster.Context()
@@ -218,7 +223,15 @@ public final class AeronClusterPeer implements Target, EgressListener
         final int length,
         final Header header)
     {
-        listener.onCompleted(buffer.getLong(offset));
+        final long id = buffer.getLong(offset);
+        if (isCounter && id + 1 != buffer.getLong(offset + Long.BYTES))
+        {
+            listener.onFailed(id, "the counter is " + buffer.getLong(offset + Long.BYTES) + " after " + (id + 1) + " requests");
+        }
+        else
+        {
+            listener.onCompleted(id);
+        }
     }
 
     @Override

@@ -31,7 +31,7 @@ final class ClusterMember implements AutoCloseable
     /** Starts a member. Its name must be unique across all members and all restarts. */
     ClusterMember(
         final ClusterLayout layout, final ClusterTuning tuning, final int id, final String instanceName,
-        final ErrorHandler errors)
+        final EchoService service, final ErrorHandler errors)
     {
         this.layout = layout;
         this.tuning = tuning;
@@ -39,7 +39,7 @@ final class ClusterMember implements AutoCloseable
         this.instanceName = instanceName;
         this.errors = errors;
         driver = ClusteredMediaDriver.launch(mediaDriver(layout, tuning, instanceName, errors), archive(), consensusModule());
-        container = service();
+        container = container(service);
     }
 
     /** Returns the context of a single-threaded media driver, as used by the members and the client. */
@@ -124,7 +124,7 @@ final class ClusterMember implements AutoCloseable
         return context;
     }
 
-    private ClusteredServiceContainer service()
+    private ClusteredServiceContainer container(final EchoService service)
     {
         try
         {
@@ -134,7 +134,7 @@ final class ClusterMember implements AutoCloseable
                 .markFileDir(tuning.markDirectory(layout, instanceName))
                 .archiveContext(archiveClient())
                 .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
-                .clusteredService(new EchoService())
+                .clusteredService(service)
                 .idleStrategySupplier(tuning::idle)
                 .errorHandler(errors));
         }

@@ -41,7 +41,8 @@ final class ClusterMemberMain
             new ClusterLayout(Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
         final int id = Integer.parseInt(args[4]);
         try (ClusterMember member = new ClusterMember(
-            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], ClusterMemberMain::onError))
+            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], new EchoService(false),
+                ClusterMemberMain::onError))
         {
             Until.holds(POLL_INTERVAL_MS, member::hasJoined);
             System.out.println(READY);

@@ -13,12 +13,27 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A stateless clustered service that responds to each committed message with the message's first eight bytes.
+ * A clustered service that responds to each committed message with the message's first eight bytes. As a counter, it adds the
+ * number of messages so far, as the state machine of {@code belay bench engine} does.
  */
 final class EchoService implements ClusteredService
 {
-    private final UnsafeBuffer response = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer response = new UnsafeBuffer(new byte[2 * Long.BYTES]);
+    private final boolean isCounter;
+    private final int responseLength;
     private IdleStrategy idle;
+    private long count;
+
+    EchoService(final boolean isCounter)
+    {
+        this.isCounter = isCounter;
+        responseLength = responseLength(isCounter);
+    }
+
+    static int responseLength(final boolean isCounter)
+    {
+        return isCounter ? 2 * Long.BYTES : Long.BYTES;
+    }
 
     @Override
     public void onStart(final Cluster cluster, final Image snapshotImage)
@@ -36,12 +51,17 @@ final class EchoService implements ClusteredService
         final Header header)
     {
         response.putLong(0, buffer.getLong(offset));
+        if (isCounter)
+        {
+            response.putLong(Long.BYTES, ++count);
+        }
+
         idle.reset();
-        long result = session.offer(response, 0, Long.BYTES);
+        long result = session.offer(response, 0, responseLength);
         while (Publication.BACK_PRESSURED == result || Publication.ADMIN_ACTION == result)
         {
             idle.idle();
-            result = session.offer(response, 0, Long.BYTES);
+            result = session.offer(response, 0, responseLength);
         }
     }
 
