@@ -44,6 +44,7 @@ final class LocalFrames implements FrameSource
     private LiveLog live;
     private Path nodeDirectory;
     private int nodeId;
+    private String nodeName;
     private LocalLog log;
     /** The read lease and the committed position of the last market. The lease is null if the node's version has none. */
     private ReadLease lease;
@@ -96,6 +97,7 @@ final class LocalFrames implements FrameSource
     {
         live = chosen;
         nodeId = live.nodeId();
+        nodeName = live.nodeName();
         nodeDirectory = live.journal().getParent();
         lastHeartbeat = live.heartbeatCount();
         lastHeartbeatNs = System.nanoTime();
@@ -428,7 +430,7 @@ final class LocalFrames implements FrameSource
     @Override
     public String nodeName()
     {
-        return null == log ? "" : live.nodeName();
+        return null == log ? "" : nodeName;
     }
 
     @Override
