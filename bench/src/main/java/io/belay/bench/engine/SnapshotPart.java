@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
 /**
  * Compares the p99 at a fixed rate while the standby takes a snapshot with the p99 without one. A turn with a snapshot lasts from
  * its request until the owner has stored it, so that no quiet time dilutes the percentile. A turn without one lasts as long as
- * the last snapshot did.
+ * the last snapshot did, up to 10 s.
  */
 record SnapshotPart(SharedSystem shared, AlternatingRunner turns, int megabytes, int rate) implements Part<LocalCluster>
 {
@@ -33,6 +33,7 @@ record SnapshotPart(SharedSystem shared, AlternatingRunner turns, int megabytes,
     private static final double MEGABYTE_SECONDS = 0.015;
     private static final double DISK_SECONDS = 1;
     private static final long SNAPSHOT_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final long TURN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
     /** At a low rate, the JIT compilers would need minutes for the code paths of an open loop. */
     private static final int WARMUP_RATE = 20_000;
 
@@ -70,7 +71,7 @@ record SnapshotPart(SharedSystem shared, AlternatingRunner turns, int megabytes,
                 new AlternatingRunner.Side(EngineGoals.SNAPSHOT_NONE, "us", label + "without a snapshot", () ->
                 {
                     prepareTurn(system);
-                    return p99Us(load(system, rate, snapshotNs.get()));
+                    return p99Us(load(system, rate, Math.min(snapshotNs.get(), TURN_NS_MAX)));
                 }));
             for (int round = 0; round <= rounds; round++)
             {
