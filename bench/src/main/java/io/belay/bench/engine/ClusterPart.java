@@ -99,7 +99,7 @@ record ClusterPart(SharedSystem shared, AlternatingRunner turns) implements Part
         turns.settle(notes, () ->
         {
             AlternatingRunner.round(notes, 0, TURNS, sides);
-            return sides.size() * TURNS * plan.lengthNs();
+            return plan.lengthNs() * TURNS * sides.size();
         });
         for (int round = 1; round <= rounds; round++)
         {

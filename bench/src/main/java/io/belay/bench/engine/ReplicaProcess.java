@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 import com.sun.management.ThreadMXBean;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.ParentGuard;
@@ -90,7 +91,9 @@ public final class ReplicaProcess
         final String line = child.nextLine(0);
         if (ChildProcess.END.equals(line))
         {
+            child.awaitExit(CHECK_INTERVAL_MS);
             processes.requireAlive(child);
+            throw new LoadException(child.name() + " has closed its output: " + child.lastOutput());
         }
 
         return null != line && line.startsWith(RESULT_PREFIX);
