@@ -26,6 +26,12 @@ final class DivergenceCheck
             matchedTxid = startTxid;
         }
 
+        /** Returns the last txid at which the primary's value was found to be the same, or the txid of the start. */
+        long matchedTxid()
+        {
+            return matchedTxid;
+        }
+
         void set(final long atTxid, final long computed)
         {
             txid = atTxid;
