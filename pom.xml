@@ -52,6 +52,7 @@
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
     <s3proxy.version>4.1.0</s3proxy.version>
+    <exchange-core.version>0.5.3</exchange-core.version>
     <kubernetes-model.version>7.3.1</kubernetes-model.version>
     <!-- The version that the Kubernetes model uses. -->
     <jackson.version>2.19.0</jackson.version>

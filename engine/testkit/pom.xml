@@ -29,6 +29,13 @@
     <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-node</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- It could replace the logging of the application's tests. -->
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-nop</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
@@ -45,6 +52,28 @@
       <artifactId>belay-node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- An open-source matching engine, which ExchangeCoreTest runs as a state machine. -->
+      <groupId>exchange.core2</groupId>
+      <artifactId>exchange-core</artifactId>
+      <version>${exchange-core.version}</version>
+      <scope>test</scope>
+      <!-- Its old versions of these libraries would replace Belay's. -->
+      <exclusions>
+        <exclusion>
+          <groupId>net.openhft</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>net.java.dev.jna</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
