@@ -136,10 +136,11 @@ class ScriptsTest
         final FakeSystem.Outcome outcome = system.run(belay, "client", "-o");
         assertEquals(0, outcome.exitCode());
         assertTrue(outcome.out().contains("<artifactId>belay-client</artifactId>"), outcome.out());
+        assertTrue(outcome.out().contains("<artifactId>belay-testkit</artifactId>"), outcome.out());
 
         assertEquals(1, system.calls().size(), system.calls()::toString);
         assertTrue(lastCall().endsWith(
-            " -Dmaven.test.skip=true -Pclient install -pl engine/kv/client,engine/files -am -o"), lastCall());
+            " -Dmaven.test.skip=true -Pclient install -pl engine/kv/client,engine/files,engine/testkit -am -o"), lastCall());
     }
 
     @Test
@@ -161,7 +162,8 @@ class ScriptsTest
     {
         final String help = system.run(belay, "client", "--help").out();
 
-        for (final String library : List.of("belay-client", "belay-fanout", "belay-kv-client", "belay-files"))
+        for (final String library : List.of(
+            "belay-client", "belay-fanout", "belay-runner", "belay-kv-client", "belay-files", "belay-testkit"))
         {
             assertTrue(help.contains("  " + library + " "), help);
         }
