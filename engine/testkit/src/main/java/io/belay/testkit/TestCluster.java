@@ -1,10 +1,10 @@
 package io.belay.testkit;
 
-import io.aeron.CommonContext;
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Change;
 import io.belay.client.Operator;
+import io.belay.driver.DriverConfig;
 import io.belay.fanout.BelayReader;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
@@ -74,7 +74,7 @@ public final class TestCluster implements AutoCloseable
     private final Path directory;
     private final List<String> markets;
     /** In shared memory. The test's directory could be too long for the paths of the nodes' Unix sockets. */
-    private final String aeronDirectory = CommonContext.generateRandomDirName();
+    private final String aeronDirectory = DriverConfig.embedded().directory();
     private final ClusterConfig config;
     private final ClusterProcess driver;
     private final List<ClusterProcess> nodes;
