@@ -279,20 +279,6 @@ public final class LocalCluster implements AutoCloseable
         return launch(name, command, false);
     }
 
-    /** Launches a {@link ChildMain} class as a service, and passes it an object as a JSON argument. */
-    public ChildProcess launchMain(final String name, final Class<?> main, final Object argument) throws RunException
-    {
-        running.put(name,
-            processes.startWithArgument(nextLogName(name), JavaCommand.ofThisProcess().running(main, List.of()), argument));
-
-        return process(name);
-    }
-
-    private String nextLogName(final String name)
-    {
-        return launched.add(name) ? name : name + "-again";
-    }
-
     private ChildProcess launch(final String name, final List<String> command, final boolean hasDriver) throws RunException
     {
         final String logName = nextLogName(name);

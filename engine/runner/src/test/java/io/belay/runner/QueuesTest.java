@@ -50,7 +50,7 @@ class QueuesTest
         final Map<Long, Long> model = new HashMap<>();
         for (int i = 0; i < 30_000; i++)
         {
-            final long id = random.nextInt(100) - 50;
+            final long id = random.nextInt(100) - 50L;
             final int action = random.nextInt(5);
             if (action < 3)
             {
