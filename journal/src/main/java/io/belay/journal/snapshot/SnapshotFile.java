@@ -16,12 +16,12 @@ import org.agrona.DirectBuffer;
 /**
  * A snapshot file that is being written incrementally. Memory use is bounded, whatever the file's length.
  * <p>
- * The file is fsynced every few megabytes, so that a journal's fsync on the same disk never waits behind gigabytes of data.
+ * The file is fsynced in small steps, because a journal's fsync on the same disk waits for each of them.
  */
 public final class SnapshotFile implements AutoCloseable
 {
     private static final int STAGE_BYTES = 64 << 10;
-    private static final int FSYNC_INTERVAL_BYTES = 4 << 20;
+    private static final int FSYNC_INTERVAL_BYTES = 512 << 10;
 
     private final Path path;
     private final SnapshotConfig config;
