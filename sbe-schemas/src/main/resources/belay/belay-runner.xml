@@ -55,6 +55,8 @@
     <field name="hash" id="6" type="int64"/>
     <field name="requestsHash" id="7" type="Flag" description="Whether replicas compute the state hash at this tick"/>
     <field name="resigns" id="8" type="Flag" description="Whether the term ends, because the primary is stopping"/>
+    <field name="outputsId" id="9" type="int64" description="The numbering of outputs that outputsStored and restartsOutputs refer to"/>
+    <field name="restartsOutputs" id="10" type="Flag" description="Whether the remaining outputs are numbered from 1, under a new id"/>
   </sbe:message>
   <!-- 0xA0E2 -->
   <sbe:message name="RunnerOpen" id="41186" description="Frame: opens a gateway's session; the frame's txid is the session">

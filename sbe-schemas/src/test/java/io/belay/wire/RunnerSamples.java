@@ -63,6 +63,8 @@ final class RunnerSamples
             .hash(samples.nextLong())
             .requestsHash(Flag.T)
             .resigns(Flag.T)
+            .outputsId(samples.nextLong())
+            .restartsOutputs(Flag.T)
             .limit();
     }
 

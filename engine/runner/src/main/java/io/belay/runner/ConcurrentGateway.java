@@ -3,7 +3,6 @@ package io.belay.runner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.support.thread.Daemons;
-import io.belay.support.thread.Interrupts;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -127,17 +126,14 @@ public final class ConcurrentGateway implements AutoCloseable
     }
 
     /**
-     * Closes the gateway without waiting for replies, and waits for its thread. The futures of the commands in flight fail with
-     * {@link Reply.Code#UNKNOWN}, and the others with {@link Reply.Code#NOT_SENT}. Idempotent.
+     * Closes the gateway without waiting for replies, and waits up to 20 seconds for its thread. The futures of the commands in
+     * flight fail with {@link Reply.Code#UNKNOWN}, and the others with {@link Reply.Code#NOT_SENT}. Idempotent.
      */
     @Override
     public void close()
     {
         isCloseRequested = true;
         wake();
-        if (Thread.currentThread() != thread)
-        {
-            Interrupts.runUninterruptibly(thread::join);
-        }
+        ThreadIdler.awaitEnd(thread);
     }
 }

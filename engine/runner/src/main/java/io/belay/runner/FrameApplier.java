@@ -22,7 +22,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Applies the frames of the log to the state machine and to the {@link ReplicatedState}. Deterministic: its only input is the
- * log. After an exception, the state is undefined and the applier must not be used again. Not thread-safe.
+ * log. It catches checked exceptions too, which other JVM languages can throw from any method. After an exception, the state is
+ * undefined and the applier must not be used again. Not thread-safe.
  */
 final class FrameApplier
 {
@@ -184,7 +185,7 @@ final class FrameApplier
 
         if (0 == state.term)
         {
-            state.firstHlc = state.hlc;
+            state.outputsId = state.hlc;
             state.snapshotTimeMs = state.timeMs();
         }
 
@@ -231,7 +232,16 @@ final class FrameApplier
             return;
         }
 
-        state.outputs.removeUpTo(frame.outputsStored());
+        if (frame.outputsId() == state.outputsId)
+        {
+            state.outputs.removeUpTo(frame.outputsStored());
+            if (Flag.T == frame.restartsOutputs())
+            {
+                state.outputsId = state.hlc;
+                state.outputs.renumber();
+            }
+        }
+
         divergence.digest.compare(frame.digestTxid(), frame.digest());
         divergence.hash.compare(frame.hashTxid(), frame.hash());
         divergence.digest.set(state.txid, state.digest);
@@ -254,7 +264,7 @@ final class FrameApplier
         {
             return machine.stateHash();
         }
-        catch (final RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             throw new StateMachineException(
                 StateMachineException.Code.APPLICATION, "stateHash has thrown " + ex + " at txid " + state.txid, ex);
@@ -277,7 +287,6 @@ final class FrameApplier
         }
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Kotlin and Lombok can throw checked exceptions from any method.
     private void fire(final long id)
     {
         stepCount++;
@@ -341,7 +350,6 @@ final class FrameApplier
         state.addToDigest(crc.compute(replies.buffer(), offset, length));
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Kotlin and Lombok can throw checked exceptions from any method.
     private ReplyCode call()
     {
         stepCount++;

@@ -169,10 +169,15 @@ final class FutureCommands
         waiting.forEach((submission) -> submission.fail(code, cause));
     }
 
-    /** Fails the waiting commands, and all that are submitted later. */
+    /** Fails all commands that have no reply, and all that are submitted later. */
     void end(final StateMachineException reason)
     {
         failure = reason;
+        while (!sent.isEmpty())
+        {
+            complete(new Reply().empty(Reply.Code.UNKNOWN, sent.peek().sequence), reason);
+        }
+
         failQueued(Reply.Code.NOT_SENT, reason);
     }
 }

@@ -144,7 +144,8 @@ public final class Gateway implements AutoCloseable
 
     private List<GatewayCycle.Streams> openStreams(final long timeoutNs)
     {
-        String address = "";
+        final List<GatewayCycle.Streams> streams = new ArrayList<>();
+        final Sleeper sleeper;
         try
         {
             embeddedDriver =
@@ -152,26 +153,41 @@ public final class Gateway implements AutoCloseable
             final String directory = null == embeddedDriver ?
                 DriverNodes.driverDirectory(config.aeronDirectoryName) : embeddedDriver.aeronDirectoryName();
             aeron = AeronStreams.connect(directory, "belay-gateway", timeoutNs, (error) -> { });
-            final Sleeper sleeper = Sleeper.ofCaller(Path.of(directory));
+            sleeper = Sleeper.ofCaller(Path.of(directory));
             idler.use(sleeper);
-            final List<GatewayCycle.Streams> streams = new ArrayList<>();
-            for (int i = -1; i < config.replicas.size(); i++)
-            {
-                address = i < 0 ? "" : config.replicas.get(i);
-                final int streamId = ServiceStreams.newReplyStreamId(aeron);
-                streams.add(new GatewayCycle.Streams(ServiceStreams.connect(
-                    aeron.ofCaller(sleeper), address, DriverConnection.helloStreamId(config.market), streamId), streamId));
-            }
-
-            return streams;
+            streams.add(openStreams("", sleeper));
         }
         catch (final IOException | RuntimeException ex)
         {
-            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, !address.isEmpty() ?
-                "the replica at " + address + " cannot be reached: " + ex.getMessage() :
-                ex.getMessage() + (ex instanceof TransportException ? "; specify the directory of the driver that the node " +
-                "uses, or the addresses of the replicas if they run on other machines" : ""), ex);
+            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, ex.getMessage() +
+                (ex instanceof TransportException ? "; specify the directory of the driver that the node uses, or the " +
+                "addresses of the replicas if they run on other machines" : ""), ex);
         }
+
+        for (final String address : config.replicas)
+        {
+            try
+            {
+                streams.add(openStreams(address, sleeper));
+            }
+            catch (final IOException | RuntimeException ex)
+            {
+                // The name of a machine that has failed may no longer resolve, while the other replica is the primary.
+                System.getLogger(Gateway.class.getName()).log(System.Logger.Level.WARNING, "the replica at " + address +
+                    " cannot be reached, so this gateway cannot follow a failover to it: " + ex.getMessage());
+            }
+        }
+
+        return streams;
+    }
+
+    private GatewayCycle.Streams openStreams(final String address, final Sleeper sleeper) throws IOException
+    {
+        final int streamId = ServiceStreams.newReplyStreamId(aeron);
+
+        return new GatewayCycle.Streams(
+            ServiceStreams.connect(aeron.ofCaller(sleeper), address, DriverConnection.helloStreamId(config.market), streamId),
+            streamId);
     }
 
     private ClientLogAppender.Target target()

@@ -89,6 +89,7 @@ final class GatewayServer implements AutoCloseable
         private long sent;
         /** Since when the gateway has not confirmed a reply although it was sent one. */
         private long waitingSinceNs;
+        private long connectedNs;
 
         Session(final OutboundStream replies, final String name, final long instance, final int sourceId, final boolean isLocal)
         {
@@ -102,7 +103,10 @@ final class GatewayServer implements AutoCloseable
         @Override
         protected boolean isExpired(final long nowNs, final boolean isTimedOut)
         {
-            return isTimedOut && !replies().isConnected();
+            // Hellos do not keep the session, so that the next one replaces a stream that the driver has refused.
+            connectedNs = replies().isConnected() ? nowNs : connectedNs;
+
+            return nowNs - connectedNs >= SESSION_TIMEOUT_NS;
         }
     }
 
@@ -169,6 +173,7 @@ final class GatewayServer implements AutoCloseable
         {
             final Session session = new Session(host.openReplies(valid, streamId), name, gatewayInstance, sourceId, isLocal);
             session.sender = state.gateways.find(session.key);
+            session.connectedNs = nowNs;
 
             return session;
         });

@@ -24,6 +24,7 @@ final class OutputWriter implements AutoCloseable
     static final int WINDOW = 1024;
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_NS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final long STALLED_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final RecordQueue outputs;
@@ -31,6 +32,10 @@ final class OutputWriter implements AutoCloseable
     private final String marketName;
     private final Consumer<String> logger;
     private final OutcomeHandler onOutcome = this::onOutcome;
+    /** The last output that an earlier primary can have published. */
+    private final long lastInherited;
+    private boolean hasConnected;
+    private boolean needsRestart;
     private Market market;
     /** The first sequence that the market did not have when the connection was opened. */
     private long firstUnused;
@@ -40,6 +45,7 @@ final class OutputWriter implements AutoCloseable
     private boolean isRetrying;
     private boolean hasFailed;
     private long resumeNs;
+    private long retryNs = RETRY_NS;
     private long progressNs;
     private String lastError = "";
     private String problem = "";
@@ -55,21 +61,32 @@ final class OutputWriter implements AutoCloseable
         this.connection = connection;
         this.marketName = marketName;
         this.logger = logger;
+        lastInherited = outputs.last();
         stored = outputs.first() - 1;
         resumeNs = nowNs;
         progressNs = nowNs;
     }
 
     /** Returns the client id of a state machine's outputs. */
-    static long clientId(final String market, final long firstHlc)
+    static long clientId(final String market, final long outputsId)
     {
-        return 1 + ((MarketId.of(market) ^ firstHlc) >>> 2);
+        return 1 + ((MarketId.of(market) ^ outputsId) >>> 2);
     }
 
     /** Returns the number of outputs that are known to be durable. */
     long stored()
     {
         return stored;
+    }
+
+    /**
+     * Returns whether the output market has outputs that this log has not produced, because an operator has accepted the loss of
+     * their commands. New outputs would be taken for their duplicates, so they need a new client id. A deposed primary can come
+     * to the same conclusion, but its ticks are ignored.
+     */
+    boolean needsRestart()
+    {
+        return needsRestart;
     }
 
     /** Returns whether outputs are waiting for the outcome of an earlier one, for which no wake-up signal comes. */
@@ -90,7 +107,7 @@ final class OutputWriter implements AutoCloseable
         connection.pollOutcomes(onOutcome);
         try
         {
-            if (!hasFailed && nowNs - resumeNs >= 0 && isConnected())
+            if (!hasFailed && !needsRestart && nowNs - resumeNs >= 0 && isConnected())
             {
                 send();
             }
@@ -105,7 +122,8 @@ final class OutputWriter implements AutoCloseable
         {
             close();
             hasFailed = false;
-            resumeNs = nowNs + RETRY_NS;
+            resumeNs = nowNs + retryNs;
+            retryNs = Math.min(RETRY_NS_MAX, 2 * retryNs); // Each connection costs the node a session and its buffers.
         }
 
         if (stored > before || stored >= outputs.last())
@@ -113,6 +131,7 @@ final class OutputWriter implements AutoCloseable
             progressNs = nowNs;
             problem = "";
             lastError = "";
+            retryNs = stored > before ? RETRY_NS : retryNs;
         }
         else if (nowNs - progressNs >= STALLED_NS)
         {
@@ -135,6 +154,21 @@ final class OutputWriter implements AutoCloseable
         {
             return false;
         }
+
+        needsRestart = !hasConnected && firstUnused - 1 > lastInherited;
+        if (needsRestart)
+        {
+            stored = lastInherited;
+            return false;
+        }
+
+        if (!hasConnected && firstUnused <= stored)
+        {
+            logger.accept("has found that market '" + marketName + "' lacks outputs " + firstUnused + " to " + stored +
+                ", which were stored earlier: their loss was accepted, or the output market is new. It continues after them");
+        }
+
+        hasConnected = true;
 
         // The last sequence was sent only after the one that is a whole window earlier had become durable.
         stored = Math.max(stored, firstUnused - 1 - WINDOW);

@@ -12,6 +12,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Appends what only the replica beside the owner appends: the frame that begins its term, ticks, and outputs. */
 final class PrimaryDuties
@@ -37,7 +38,9 @@ final class PrimaryDuties
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[Entry.HEADER_LENGTH + RunnerTickEncoder.BLOCK_LENGTH]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final RunnerTickEncoder tick = new RunnerTickEncoder();
+    private Supplier<OutputWriter> newWriter;
     private OutputWriter outputs;
+    private long outputsId;
     private long tickNs;
     private long tickMs;
     private long hashNs;
@@ -71,10 +74,12 @@ final class PrimaryDuties
         }
     }
 
-    /** @param writer null if there is no output market. */
-    void begin(final OutputWriter writer, final long nowNs)
+    /** @param writers creates a writer for the current numbering of outputs, or returns null if there is no output market. */
+    void begin(final Supplier<OutputWriter> writers, final long nowNs)
     {
-        outputs = writer;
+        newWriter = writers;
+        outputs = newWriter.get();
+        outputsId = state.outputsId;
         tickNs = nowNs;
         hashNs = nowNs;
         retry.reset();
@@ -88,6 +93,13 @@ final class PrimaryDuties
 
     void doWork(final long nowNs, final long nowMs)
     {
+        if (null != outputs && outputsId != state.outputsId)
+        {
+            outputs.close();
+            outputs = newWriter.get();
+            outputsId = state.outputsId;
+        }
+
         if (null != outputs)
         {
             outputs.doWork(nowNs);
@@ -113,8 +125,13 @@ final class PrimaryDuties
         final boolean isTimerDue = deadlineMs <= state.timeMs() || (deadlineMs <= nowMs && nowMs != tickMs);
         final long unreported = outputsStored() - (state.outputs.first() - 1);
 
-        return isTimerDue || nowNs - tickNs >= heartbeatNs || unreported >= OUTPUTS_PER_TICK ||
+        return isTimerDue || needsRestart() || nowNs - tickNs >= heartbeatNs || unreported >= OUTPUTS_PER_TICK ||
             (unreported > state.outputs.size() / 2 && state.outputs.bytes() >= OUTPUT_BYTES_PER_TICK);
+    }
+
+    private boolean needsRestart()
+    {
+        return null != outputs && outputs.needsRestart();
     }
 
     private long nextDeadlineMs()
@@ -139,7 +156,8 @@ final class PrimaryDuties
 
         return append(tick.wrapAndApplyHeader(frame, 0, header).term(state.term).outputsStored(outputsStored())
             .digestTxid(check.digest.txid).digest(check.digest.value).hashTxid(check.hash.txid).hash(check.hash.value)
-            .requestsHash(requestsHash ? Flag.T : Flag.F).resigns(resigns ? Flag.T : Flag.F).limit(), nowNs);
+            .requestsHash(requestsHash ? Flag.T : Flag.F).resigns(resigns ? Flag.T : Flag.F)
+            .outputsId(outputsId).restartsOutputs(needsRestart() ? Flag.T : Flag.F).limit(), nowNs);
     }
 
     private boolean append(final int length, final long nowNs)
@@ -165,10 +183,10 @@ final class PrimaryDuties
             TimeUnit.MILLISECONDS.toNanos(Math.max(nextDeadlineMs(), nowMs + 1) - nowMs) : heartbeatNs;
     }
 
-    /** Returns whether all outputs are durable in the output market. */
-    boolean hasStoredAllOutputs()
+    /** Returns whether the outputs up to a number are durable in the output market. */
+    boolean hasStoredOutputsUpTo(final long number)
     {
-        return null == outputs || outputs.stored() >= state.outputs.last();
+        return null == outputs || outputs.stored() >= number;
     }
 
     String problem()

@@ -130,6 +130,20 @@ final class RecordQueue
         last = number - 1;
     }
 
+    /** Numbers the records from 1 again. */
+    void renumber()
+    {
+        final long[] moved = new long[ends.length];
+        for (long number = first; number <= last; number++)
+        {
+            moved[slot(number - first + 1)] = ends[slot(number)];
+        }
+
+        ends = moved;
+        last = size();
+        first = 1;
+    }
+
     private int slot(final long number)
     {
         return (int)number & (ends.length - 1);

@@ -143,7 +143,7 @@ public final class Replica implements AutoCloseable
         {
             cycle = LibraryVersions.checkDuring(() -> host.start(machine));
         }
-        catch (final RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             throw stop(StateMachineException.of(ex));
         }
@@ -163,7 +163,7 @@ public final class Replica implements AutoCloseable
 
             resignAndStop();
         }
-        catch (final RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             final StateMachineException failure = stop(StateMachineException.of(ex));
             if (!started.completeExceptionally(failure))
@@ -236,7 +236,7 @@ public final class Replica implements AutoCloseable
                 idle(0, leftNs);
             }
         }
-        catch (final RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             throw stop(StateMachineException.of(ex));
         }
@@ -338,7 +338,7 @@ public final class Replica implements AutoCloseable
                 config.replyHandler.onReply(reply);
             }
         }
-        catch (final RuntimeException ex)
+        catch (final Exception ex)
         {
             // While the replica is stopping, the remaining commands must still get their replies.
             if (null == endReason)
@@ -377,7 +377,7 @@ public final class Replica implements AutoCloseable
             {
                 result.complete(reader.get());
             }
-            catch (final RuntimeException | Error ex)
+            catch (final Exception | Error ex)
             {
                 result.completeExceptionally(ex);
             }
@@ -464,8 +464,8 @@ public final class Replica implements AutoCloseable
     }
 
     /**
-     * Stops the replica, and waits for that unless it is called on the replica's thread. A primary first takes up to a second to
-     * finish its commands and outputs and to end its term, so that the standby takes over at once. Idempotent.
+     * Stops the replica, and waits up to 20 seconds for that unless it is called on the replica's thread. A primary first takes
+     * up to a second to finish its commands and outputs and to end its term, so that the standby takes over at once. Idempotent.
      */
     @Override
     public void close()
@@ -476,9 +476,9 @@ public final class Replica implements AutoCloseable
         {
             guard.close();
         }
-        else if (Thread.currentThread() != ownThread)
+        else
         {
-            Interrupts.runUninterruptibly(ownThread::join);
+            ThreadIdler.awaitEnd(ownThread);
         }
     }
 
@@ -493,7 +493,7 @@ public final class Replica implements AutoCloseable
                 idle(host.doWork(), TimeUnit.MILLISECONDS.toNanos(1));
             }
         }
-        catch (final RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             throw stop(StateMachineException.of(ex));
         }
@@ -512,7 +512,7 @@ public final class Replica implements AutoCloseable
             {
                 host.stop(reason);
             }
-            catch (final RuntimeException | Error ex)
+            catch (final Exception | Error ex)
             {
                 System.getLogger(Replica.class.getName()).log(System.Logger.Level.ERROR,
                     "an error occurred while the replica of market '" + config.market + "' was stopping", ex);

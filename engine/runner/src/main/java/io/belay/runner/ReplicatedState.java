@@ -24,8 +24,8 @@ final class ReplicatedState
     long position;
     long txid;
     long hlc;
-    /** The timestamp of the first term, which distinguishes this state machine from one on a recreated market. */
-    long firstHlc;
+    /** Identifies the numbering of the outputs: the timestamp of the first term, or of the tick that has restarted it. */
+    long outputsId;
     /** The version of the application that applies from here on; 0 before the first term. */
     int version;
     /** The txid at which the last term began, or 0. */
@@ -74,7 +74,7 @@ final class ReplicatedState
     void write(final DataOutput out) throws IOException
     {
         out.writeInt(version);
-        for (final long value : new long[]{ epoch, position, txid, hlc, firstHlc, term, termEpoch, termInstance, termSequence,
+        for (final long value : new long[]{ epoch, position, txid, hlc, outputsId, term, termEpoch, termInstance, termSequence,
             commandCount, foreignFrameCount, digest })
         {
             out.writeLong(value);
@@ -94,7 +94,7 @@ final class ReplicatedState
         position = SnapshotFormat.inRange(in.readLong(), 0, Long.MAX_VALUE, "position");
         txid = SnapshotFormat.inRange(in.readLong(), 0, position, "txid");
         hlc = SnapshotFormat.inRange(in.readLong(), 0, Long.MAX_VALUE, "timestamp");
-        firstHlc = in.readLong();
+        outputsId = in.readLong();
         term = in.readLong();
         termEpoch = in.readLong();
         termInstance = in.readLong();

@@ -56,6 +56,8 @@ final class RunnerCycle implements FrameApplier.Listener
     private volatile Role role = Role.RECOVERING;
     private boolean isLogUsed;
     private boolean isResigning;
+    private boolean isResignationSent;
+    private long lastOutputToStore;
     private boolean isStopping;
     private String readerProblem = "";
     private long nowNs;
@@ -281,7 +283,7 @@ final class RunnerCycle implements FrameApplier.Listener
         {
             machine.onRole(next);
         }
-        catch (final RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             throw new StateMachineException(StateMachineException.Code.APPLICATION, "onRole(" + next + ") has thrown " + ex, ex);
         }
@@ -296,11 +298,15 @@ final class RunnerCycle implements FrameApplier.Listener
         {
             isLogUsed = true;
             commands.start(-state.term, 1);
-            duties.begin(null == config.outputMarket ? null : new OutputWriter(state.outputs,
-                host.connectOutputs(OutputWriter.clientId(config.market, state.firstHlc)), config.outputMarket, host::log, nowNs),
-                nowNs);
+            duties.begin(this::newOutputWriter, nowNs);
             announce(Role.PRIMARY);
         }
+    }
+
+    private OutputWriter newOutputWriter()
+    {
+        return null == config.outputMarket ? null : new OutputWriter(state.outputs,
+            host.connectOutputs(OutputWriter.clientId(config.market, state.outputsId)), config.outputMarket, host::log, nowNs);
     }
 
     @Override
@@ -369,14 +375,16 @@ final class RunnerCycle implements FrameApplier.Listener
     }
 
     /**
-     * Ends the term of a primary that is being closed, once its commands and outputs are stored. Call it between duty cycles
-     * until the role has changed.
+     * Ends the term of a primary that is being closed, once its own commands and the outputs so far are stored. It accepts no
+     * further commands of its own. Call this between duty cycles until the role has changed.
      */
     void resign()
     {
-        if (Role.PRIMARY == role && !isResigning && commands.isEmpty() && duties.hasStoredAllOutputs())
+        lastOutputToStore = isResigning ? lastOutputToStore : state.outputs.last();
+        isResigning = true;
+        if (Role.PRIMARY == role && !isResignationSent && commands.isEmpty() && duties.hasStoredOutputsUpTo(lastOutputToStore))
         {
-            isResigning = duties.resign(nowNs);
+            isResignationSent = duties.resign(nowNs);
         }
     }
 

@@ -58,7 +58,7 @@ final class SnapshotFormat
                 machine.onStart(null, 0);
                 return state;
             }
-            catch (final IOException | RuntimeException | Error ex)
+            catch (final Exception | Error ex)
             {
                 throw new StateMachineException(StateMachineException.Code.APPLICATION, "onStart has thrown " + ex, ex);
             }
@@ -86,7 +86,7 @@ final class SnapshotFormat
             machine.onStart(in, state.version);
             unread = in.transferTo(OutputStream.nullOutputStream());
         }
-        catch (final IOException | RuntimeException | Error ex)
+        catch (final Exception | Error ex)
         {
             throw new StateMachineException(StateMachineException.Code.SNAPSHOT, "the application cannot read " + subject +
                 ", which its version " + state.version + " has written: " + ex + REMEDY, ex);

@@ -115,7 +115,7 @@ final class SnapshotScheduler
         {
             upload = host.storeSnapshot(current, (out) -> SnapshotFormat.write(config.market, state, machine, out));
         }
-        catch (final IOException | RuntimeException ex)
+        catch (final Exception ex)
         {
             upload = CompletableFuture.failedFuture(ex);
         }

@@ -1,5 +1,6 @@
 package io.belay.runner;
 
+import io.belay.support.thread.Interrupts;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
@@ -12,6 +13,8 @@ import java.util.function.BooleanSupplier;
 /** Lets a thread wait for messages from other processes, and for work from other threads of its own process. */
 final class ThreadIdler implements AutoCloseable
 {
+    private static final long END_TIMEOUT_MS = 20_000;
+
     private final IdleStrategy configured;
     private Sleeper sleeper;
     private WakeIdleStrategy strategy;
@@ -78,6 +81,23 @@ final class ThreadIdler implements AutoCloseable
             waiting = null;
             signal();
             LockSupport.unpark(thread);
+        }
+    }
+
+    /**
+     * Waits for a thread that was asked to end, unless it is the current one. The wait is limited, because the thread may hang in
+     * a callback, or may have called {@link System#exit} and be waiting for the shutdown hook that calls this method.
+     */
+    static void awaitEnd(final Thread thread)
+    {
+        if (Thread.currentThread() != thread)
+        {
+            Interrupts.runUninterruptibly(() -> thread.join(END_TIMEOUT_MS));
+            if (thread.isAlive())
+            {
+                System.getLogger(Replica.class.getName()).log(System.Logger.Level.WARNING, "thread '" + thread.getName() +
+                    "' has not ended " + END_TIMEOUT_MS + " ms after it was closed. It ends when its current callback returns");
+            }
         }
     }
 

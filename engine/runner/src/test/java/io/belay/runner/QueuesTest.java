@@ -9,9 +9,12 @@ import org.junit.jupiter.api.Test;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** Compares the runner's queues with simple models. */
 class QueuesTest
@@ -41,6 +44,19 @@ class QueuesTest
 
             assertEquals(model.size(), queue.size());
         }
+    }
+
+    @Test
+    void shouldRenumberRecords()
+    {
+        final RecordQueue queue = new RecordQueue();
+        IntStream.rangeClosed(1, 7).forEach(queue::reserve);
+        queue.removeUpTo(5);
+
+        queue.renumber();
+        queue.reserve(8);
+
+        assertEquals(List.of(6, 7, 8), LongStream.rangeClosed(1, queue.last()).mapToObj(queue::length).toList());
     }
 
     @Test

@@ -108,7 +108,7 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
     {
         return apply(new RunnerTickEncoder().wrapAndApplyHeader(buffer, 0, header).term(term).outputsStored(outputsStored)
             .digestTxid(primary.digest.txid).digest(primary.digest.value).hashTxid(primary.hash.txid).hash(primary.hash.value)
-            .requestsHash(Flag.T).resigns(Flag.F).limit());
+            .requestsHash(Flag.T).resigns(Flag.F).outputsId(state.outputsId).restartsOutputs(Flag.F).limit());
     }
 
     long open(final String name, final long instance)

@@ -24,12 +24,15 @@ import io.belay.runner.Role;
 import io.belay.runner.StateMachineException;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +124,48 @@ class ReplicaFailoverTest
         }
 
         return outputs;
+    }
+
+    /** The state machine's market returns to an earlier copy, while the output market keeps everything. */
+    @Test
+    void shouldPublishNewOutputsAfterTheLossOfCommandsWasAccepted() throws IOException
+    {
+        cluster.with("belay.market.w", "1").with("belay.market." + TRADES + ".owner",
+            BETA).common().remove("belay.market.standby");
+        cluster.start(BETA);
+        final Path node = cluster.directoryOf(ALPHA);
+        final Path copy = directory.resolve("copy");
+        publishAndStop("add 1");
+        try (Stream<Path> files = Files.walk(node))
+        {
+            for (final Path file : files.toList())
+            {
+                Files.copy(file, copy.resolve(node.relativize(file)));
+            }
+        }
+
+        publishAndStop("add 10", "add 10");
+        IoUtil.delete(node.toFile(), false);
+        Files.move(copy, node);
+
+        final Replica last = publishAndStop("add 100");
+
+        assertEquals(List.of("1", "11", "21", "101"),
+            outputs(last, new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(BETA), 4));
+    }
+
+    private Replica publishAndStop(final String... commands)
+    {
+        try (RunningNode alpha = cluster.start(ALPHA);
+            Replica replica = site.start(site.at(ALPHA).outputMarket(TRADES), new Ledger(true), Role.PRIMARY))
+        {
+            final long txid = Stream.of(commands).mapToLong((command) -> replica.submit(command).join().txid()).max().orElse(0);
+            Await.until("the outputs are stored",
+                () -> Stream.of(replica.status()).allMatch((status) -> status.txid() >= txid && 0 == status.pendingOutputCount()),
+                () -> replica.status() + alpha.err());
+
+            return replica;
+        }
     }
 
     @Test

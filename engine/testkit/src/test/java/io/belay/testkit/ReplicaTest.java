@@ -25,6 +25,7 @@ import io.belay.runner.Role;
 import io.belay.runner.StateMachineException;
 import io.belay.runner.Step;
 import io.belay.transport.Await;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -41,13 +42,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -382,6 +386,45 @@ class ReplicaTest
         assertEquals(Reply.Code.NOT_PRIMARY, replies.get(0).code());
         assertEquals(List.of(Role.PRIMARY, Role.STANDBY), hanging.roles);
         assertEquals("2", next.submit("add 1").join().text());
+    }
+
+    @Test
+    void shouldResignWhenItIsClosedWhileItsHandlerKeepsOffering()
+    {
+        final UnsafeBuffer command = new UnsafeBuffer("add 1".getBytes(UTF_8));
+        final Set<Reply.Code> codes = new HashSet<>();
+        final AtomicReference<Replica> busy = new AtomicReference<>();
+        busy.set(site.start(site.at(ALPHA).replyHandler((reply) ->
+        {
+            codes.add(reply.code());
+            busy.get().offer(command, 0, command.capacity());
+        }), new Ledger(), Role.PRIMARY));
+        final Replica standby = site.start(site.at(BETA).takeoverAfter(Duration.ofDays(1)), new Ledger(), Role.STANDBY);
+        assertEquals(1, busy.get().query(() -> busy.get().offer(command, 0, command.capacity())).join());
+
+        busy.get().close();
+
+        awaitRole(standby, Role.PRIMARY);
+        assertEquals(Set.of(Reply.Code.OK), codes);
+    }
+
+    @Test
+    void shouldStopIfAnotherLanguageThrowsACheckedException()
+    {
+        final Replica replica = site.closeLater(Replica.start(site.at(ALPHA), new Ledger()
+        {
+            @Override
+            public void onRole(final Role role)
+            {
+                if (Role.PRIMARY == role)
+                {
+                    LangUtil.rethrowUnchecked(new IOException("Address already in use"));
+                }
+            }
+        }));
+
+        assertContains(failureOf(replica).getMessage(), "onRole(PRIMARY) has thrown java.io.IOException");
+        assertEquals(Role.STOPPED, replica.role());
     }
 
     @Test

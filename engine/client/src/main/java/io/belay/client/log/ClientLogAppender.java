@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 public final class ClientLogAppender implements LogAppender, MarketConnection
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A market appears only when a node restarts, and each attempt costs the node a session and its buffers. */
+    private static final long UNKNOWN_MARKET_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Supplier<Target> targets;
     private final Executor connector;
@@ -73,7 +75,9 @@ public final class ClientLogAppender implements LogAppender, MarketConnection
                 }
 
                 lastError = String.valueOf(ex.getCause().getMessage());
-                failedNs = System.nanoTime();
+                final boolean isUnknownMarket =
+                    ex.getCause() instanceof BelayException failure && BelayException.Code.UNKNOWN_MARKET == failure.code();
+                failedNs = System.nanoTime() + (isUnknownMarket ? UNKNOWN_MARKET_DELAY_NS : 0);
             }
 
             opening = null;
