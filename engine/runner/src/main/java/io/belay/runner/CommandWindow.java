@@ -40,6 +40,7 @@ final class CommandWindow
     private long durable;
     private long durableTxid;
     private long sent;
+    private long repliesSinceOffer;
     private boolean isPaused;
     private long resumeNs;
     private long nowNs;
@@ -98,6 +99,14 @@ final class CommandWindow
         final int target = commands.reserve(HEADER_LENGTH + length);
         encoder.wrapAndApplyHeader(commands.writableBuffer(), target, header)
             .session(session).sequence(commands.last()).answered(answered()).putBytes(buffer, offset, length);
+
+        // A pipelining sender is about to offer more. Sent alone, this command would make those wait for a second fsync.
+        if (commands.size() > 1 || repliesSinceOffer > 1)
+        {
+            log.beginBatch();
+        }
+
+        repliesSinceOffer = 0;
         send();
 
         return commands.last();
@@ -203,6 +212,7 @@ final class CommandWindow
     {
         final long sequence = commands.first();
         commands.removeUpTo(sequence);
+        repliesSinceOffer++;
         durable = Math.max(durable, sequence);
         sent = Math.max(sent, sequence);
 

@@ -203,8 +203,8 @@ public final class Gateway implements AutoCloseable
     }
 
     /**
-     * Submits a command without blocking or allocating. Exactly one reply follows. If other commands are in flight, this one is
-     * sent by the next poll, together with any others. May be called from the handler.
+     * Submits a command without blocking or allocating. Exactly one reply follows. Poll soon afterwards: while several
+     * commands are in flight, they are sent in batches by the next poll. May be called from the handler.
      *
      * @param buffer contains the command, which is copied.
      * @param offset the index of its first byte.

@@ -151,6 +151,15 @@ public final class ClientLogAppender implements LogAppender, MarketConnection
     }
 
     @Override
+    public void beginBatch()
+    {
+        if (null != opened)
+        {
+            opened.client.beginBatch();
+        }
+    }
+
+    @Override
     public void flush()
     {
         if (null != opened)

@@ -29,6 +29,11 @@ public interface LogAppender
     /** Delivers the available outcomes to the listener. */
     void poll(Listener listener);
 
+    /** Lets the next append wait for a flush or a poll even if nothing is in flight, if the log batches any. */
+    default void beginBatch()
+    {
+    }
+
     /** Sends the appends that have been batched, if the log batches any. */
     default void flush()
     {
