@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -59,7 +60,8 @@ final class OwnerTasks implements AutoCloseable
         boolean isWritten = false;
         try
         {
-            try (OutputStream out = Files.newOutputStream(file))
+            // Without truncation: ext4 writes a truncated file to the disk when it is closed, which would stall the journal.
+            try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE))
             {
                 content.writeTo(out);
             }
