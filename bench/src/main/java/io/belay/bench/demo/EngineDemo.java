@@ -122,7 +122,7 @@ final class EngineDemo extends Demo
     /** Kills the primary and its node, waits until the gateway receives replies again, and returns the node's name. */
     private String killPrimary() throws RunException, InterruptedException
     {
-        // On a busy machine, the market may have changed its owner by itself.
+        // On a busy machine, the market may have changed its owner automatically.
         awaitRunning("the replicas are not ready for a failover", this::isRedundant);
         final String victim = nodeOf(Role.PRIMARY);
         final String survivor = other(victim);
