@@ -163,6 +163,8 @@ class ReplicaMonitoringTest
         Site.expect(0, "\"role\":\"STANDBY\",\"healthy\":false", status(BETA, "--format", "json"));
         awaitText(this::scrape, sample("healthy", BETA, 0), sample("diverged_from_txid", BETA, diverged.divergedFromTxid()),
             sample("diverged_to_txid", BETA, diverged.divergedToTxid()));
+        awaitText(() -> Site.belay("cluster", "status", "--config", cluster.file(ALPHA)).out(), "^ORDERS@alpha +PRIMARY +\\d+$",
+            "^ORDERS@beta +STANDBY +\\d+$", "^- ORDERS@beta has diverged");
 
         // Alpha's dashboard has beta's replica only from beta's report.
         awaitText(this::dashboard, "\"replica\":\"ORDERS@beta\".*" + range, "\"role\":\"PRIMARY\",\"healthy\":true");

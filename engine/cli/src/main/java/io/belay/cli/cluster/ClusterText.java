@@ -21,6 +21,7 @@ import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.ClusterView;
 import io.belay.cli.watch.MarketView;
 import io.belay.cli.watch.NodeView;
+import io.belay.cli.watch.ReportedReplicas;
 import io.belay.coordination.DegradedPermit;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.support.text.Paragraph;
@@ -73,6 +74,7 @@ final class ClusterText
         }
 
         markets();
+        replicas();
         backups();
         placement();
         secrets();
@@ -149,6 +151,20 @@ final class ClusterText
             group.get(0).nextFailureEffect().isEmpty() ? "-" : group.get(0).nextFailureEffect());
         out.print(rows.isEmpty() ? "" : System.lineSeparator());
         table.print(out);
+    }
+
+    private void replicas()
+    {
+        final List<ReportedReplicas.Row> rows = view.nodes().stream().filter((node) -> null != node.report())
+            .flatMap((node) -> ReportedReplicas.rows(node.report().replicas()).stream()).toList();
+        final TextTable<ReportedReplicas.Row> table = new TextTable<>(rows);
+        table.left("REPLICA", (row) -> abbreviate(row.name(), MARKET_LENGTH_MAX));
+        table.left("ROLE", (row) -> TerminalText.of(row.role()));
+        table.right("TXID", (row) -> TerminalText.of(row.txid()));
+        out.print(rows.isEmpty() ? "" : System.lineSeparator());
+        table.print(out);
+        rows.stream().filter((row) -> !row.problem().isEmpty())
+            .forEach((row) -> out.println("- " + TerminalText.of(row.name() + " " + row.problem())));
     }
 
     private void backups()

@@ -7,12 +7,27 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.belay.node.status.ObservedReplica;
 import io.belay.support.text.JsonLine;
 
-/** Copies the list of state machine replicas from a node's report to the JSON of the cluster. */
-final class ReportedReplicas
+/** Reads the list of state machine replicas in a node's report, for the text and the JSON of the cluster. */
+public final class ReportedReplicas
 {
+    private static final String MALFORMED = "the node has sent a malformed list";
+
+    /**
+     * The most important values of a replica.
+     *
+     * @param name    the replica's name.
+     * @param role    its role.
+     * @param txid    the last txid that it has applied, or a question mark.
+     * @param problem its problem, or an empty string.
+     */
+    public record Row(String name, String role, String txid, String problem)
+    {
+    }
+
     private ReportedReplicas()
     {
     }
@@ -27,8 +42,32 @@ final class ReportedReplicas
         }
         else if (null != list)
         {
-            ObservedReplica.writeAll(List.of(ObservedReplica.unknown("", "?", "the node has sent a malformed list")), line);
+            ObservedReplica.writeAll(List.of(ObservedReplica.unknown("", "?", MALFORMED)), line);
         }
+    }
+
+    /**
+     * Returns the replicas of a report. A malformed list becomes one unknown replica.
+     *
+     * @param json the text that the node has sent.
+     * @return one row for each replica.
+     */
+    public static List<Row> rows(final String json)
+    {
+        final JsonElement list = listIn(json);
+        if (list instanceof JsonArray replicas && replicas.asList().stream().allMatch(ReportedReplicas::isFlatObject))
+        {
+            return replicas.asList().stream().map(JsonElement::getAsJsonObject).map((replica) -> new Row(
+                text(replica, "replica", "?"), text(replica, "role", "UNKNOWN"), text(replica, "txid", "?"),
+                text(replica, "problem", ""))).toList();
+        }
+
+        return null == list ? List.of() : List.of(new Row("?", "UNKNOWN", "?", MALFORMED));
+    }
+
+    private static String text(final JsonObject object, final String key, final String fallback)
+    {
+        return object.get(key) instanceof JsonPrimitive value ? value.getAsString() : fallback;
     }
 
     /** Returns null if the node has no replicas, and something other than an array if the text is malformed. */
