@@ -50,6 +50,7 @@ final class FrameApplier
     private final RunnerTickDecoder tick = new RunnerTickDecoder();
     private final RunnerReplyEncoder replyEncoder = new RunnerReplyEncoder();
     private long stepCount;
+    private long lastSkippedTxid;
 
     /** Observes what concerns the role of a replica. It is called within {@link #apply}, and must not change the state. */
     interface Listener
@@ -242,8 +243,7 @@ final class FrameApplier
             }
         }
 
-        divergence.digest.compare(frame.digestTxid(), frame.digest());
-        divergence.hash.compare(frame.hashTxid(), frame.hash());
+        compareWithPrimary(frame);
         divergence.digest.set(state.txid, state.digest);
         if (Flag.T == frame.requestsHash() && version == state.version) // Another version may hash the same state differently.
         {
@@ -256,6 +256,22 @@ final class FrameApplier
             state.hasResigned = true;
             endTerm();
         }
+    }
+
+    /** A replica that has skipped what the primary applied has lost an answered command, so it must never become the primary. */
+    private void compareWithPrimary(final RunnerTickDecoder frame)
+    {
+        final boolean hadDiverged = divergence.hasDiverged();
+        divergence.digest.compare(frame.digestTxid(), frame.digest());
+        final boolean isCausedBySkip = !hadDiverged && divergence.hasDiverged() && lastSkippedTxid >= divergence.fromTxid();
+        if (isCausedBySkip)
+        {
+            throw new StateMachineException(StateMachineException.Code.APPLICATION, "this replica has skipped txid " +
+                lastSkippedTxid + ", and now differs from the primary, which has probably applied it. Correct the application, " +
+                "and remove that txid from -D" + SkipList.PROPERTY);
+        }
+
+        divergence.hash.compare(frame.hashTxid(), frame.hash());
     }
 
     long stateHash()
@@ -278,6 +294,7 @@ final class FrameApplier
             final long id = state.timers.removeNext();
             if (skipList.hasTimer(state.txid, id))
             {
+                lastSkippedTxid = state.txid;
                 state.addToDigest(id); // A replica that does not skip it must differ.
             }
             else
@@ -342,6 +359,7 @@ final class FrameApplier
         final int commandCrc = crc.compute(command.buffer(), 0, command.length());
         final ReplyCode code =
             skipList.hasCommand(state.txid) ? ReplyCode.SKIPPED : isOutputFull() ? ReplyCode.OUTPUT_FULL : call();
+        lastSkippedTxid = ReplyCode.SKIPPED == code ? state.txid : lastSkippedTxid;
         final int bytesLength = ReplyCode.APPLIED == code ? step.replyLength() : 0;
         final int length = GatewayTable.REPLY_HEADER_LENGTH + bytesLength;
         final int offset = replies.reserve(length);
@@ -374,7 +392,7 @@ final class FrameApplier
     private StateMachineException failure(final String subject, final String skipEntry, final Throwable cause)
     {
         return new StateMachineException(StateMachineException.Code.APPLICATION, subject + " at txid " + state.txid +
-            " has failed. Correct the application, or restart all replicas with -D" + SkipList.PROPERTY + "=" + skipEntry +
-            " to skip it. The exception was " + cause, cause);
+            " has failed with " + cause + ". Correct the application. Only if all replicas have failed there, you can instead " +
+            "restart them with -D" + SkipList.PROPERTY + "=" + skipEntry + " to skip it", cause);
     }
 }

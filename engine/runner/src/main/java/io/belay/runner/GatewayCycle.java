@@ -365,7 +365,9 @@ final class GatewayCycle
         if (null != primaryNode && nowNs - statusNs < PAUSE_NS)
         {
             return "the primary is at node '" + primaryNode + "', but " +
-                (log.lastError().isEmpty() ? "the market accepts no appends; check 'belay status'" : log.lastError());
+                (log.lastError().isEmpty() ? "the market accepts no appends; check 'belay status'" : log.lastError()) +
+                (addresses.isEmpty() && !config.replicas.isEmpty() ?
+                    ". No node has an address for remote clients: set belay.node.NAME.clients for both nodes" : "");
         }
 
         if (null != primaryNode)
@@ -376,8 +378,8 @@ final class GatewayCycle
 
         return (null == otherRole ? "no replica responds" : "only a replica in the role " + otherRole + " responds") +
             " on this machine" + (config.replicas.isEmpty() ? "" : " or at " + String.join(", ", config.replicas)) +
-            ". Start a Replica beside the market's owner. If that is on another machine, set Replica.Context.listen there and " +
-            "Gateway.Context.replicas here";
+            ". Check the market's name. Start a Replica beside the market's owner. If that is on another machine, set " +
+            "Replica.Context.listen there and Gateway.Context.replicas here";
     }
 
     /** Ends the gateway, unless it has already ended. The next poll completes the commands that have no reply as UNKNOWN. */

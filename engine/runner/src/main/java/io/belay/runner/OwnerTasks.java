@@ -178,8 +178,9 @@ final class OwnerTasks implements AutoCloseable
         }
         catch (final BelayException ex)
         {
-            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "the market's owner cannot be reached. If " +
-                "it runs on another machine, set belay.node.NAME.clients for both nodes. The error was: " + ex.getMessage(), ex);
+            throw new StateMachineException(StateMachineException.Code.UNREACHABLE, "the market's owner cannot be reached" +
+                (BelayException.Code.NOT_OWNER == ex.code() ?
+                    ". If it runs on another machine, set belay.node.NAME.clients for both nodes" : ": " + ex.getMessage()), ex);
         }
     }
 

@@ -14,6 +14,7 @@ import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
+import io.belay.transport.NodeCounter;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.RemoteNode;
 import io.belay.transport.TransportException;
@@ -43,6 +44,8 @@ final class ReplicaHost implements RunnerCycle.Host
     private static final long REPUBLISH_NS = TimeUnit.SECONDS.toNanos(5);
     /** Outputs are resent for as long as it takes, because giving up on one while a later one is stored would leave a gap. */
     private static final long OUTPUT_TIMEOUT_NS = TimeUnit.DAYS.toNanos(365);
+    private static final String NO_ADDRESSES = "can neither store snapshots nor take over, because it has no address for the " +
+        "primary's node. Set belay.node.NAME.clients for both nodes, and restart them";
 
     private final Replica.Context config;
     private final ThreadIdler idler;
@@ -55,6 +58,7 @@ final class ReplicaHost implements RunnerCycle.Host
     private byte[] nodeName;
     private byte[] nodeAddresses = new byte[0];
     private boolean hasRemoteNodes;
+    private boolean hasLocalPeer;
     private ReplicaStatusFile statusFile;
     private OwnerTasks tasks;
     private DriverConnection driver;
@@ -87,6 +91,7 @@ final class ReplicaHost implements RunnerCycle.Host
             nodeName = node.getBytes(UTF_8);
             statusFile = new ReplicaStatusFile(config.market, name, node);
             tasks = new OwnerTasks(config, node, name);
+            BelayReader.connect(readerContext().liveOnly(true)).close(); // A misspelt market must not leave a status behind.
             publishStatus();
             if (!config.isReadOnly)
             {
@@ -170,12 +175,6 @@ final class ReplicaHost implements RunnerCycle.Host
 
     private ReplicatedState restore(final StateMachine machine)
     {
-        // Looking for a snapshot also verifies that the market exists. Without that step, a reader must do it.
-        if (config.ignoresSnapshots)
-        {
-            BelayReader.connect(readerContext().liveOnly(true)).close();
-        }
-
         try (MarketSnapshot snapshot = config.ignoresSnapshots ? null : BelayReader.newestSnapshot(readerContext(),
             config.market))
         {
@@ -288,14 +287,29 @@ final class ReplicaHost implements RunnerCycle.Host
     private void writeStatus(final long nowNs)
     {
         statusNs = nowNs;
-        final String problem = cycle.problem();
+        final String cycleProblem = cycle.problem();
+        final String problem = cycleProblem.isEmpty() && lacksAddresses(nowNs) ? NO_ADDRESSES : cycleProblem;
         statusFile.write(cycle, problem, nowNs, System.currentTimeMillis());
-        if (!problem.equals(loggedProblem) && !problem.isEmpty())
+        if (!problem.equals(loggedProblem))
         {
-            log(problem);
+            LOGGER.log(problem.isEmpty() ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+                subject() + (problem.isEmpty() ? "no longer has a problem" : problem));
         }
 
         loggedProblem = problem;
+    }
+
+    /** Returns whether the replica follows a primary at a node to which it could not connect for a snapshot or a takeover. */
+    private boolean lacksAddresses(final long nowNs)
+    {
+        if (hasRemoteNodes || hasLocalPeer || null == driver || driver.isLost() || !cycle.followsOtherNode(nowNs))
+        {
+            return false;
+        }
+
+        hasLocalPeer = NodeCounter.find(driver.aeron.counters()).stream().anyMatch((each) -> !each.nodeName().equals(node));
+
+        return !hasLocalPeer && !isRemote();
     }
 
     /** Thread-safe. */
@@ -423,7 +437,12 @@ final class ReplicaHost implements RunnerCycle.Host
     @Override
     public void log(final String text)
     {
-        LOGGER.log(System.Logger.Level.WARNING, "replica '" + (name.isEmpty() ? config.market : name) + "' " + text);
+        LOGGER.log(System.Logger.Level.WARNING, subject() + text);
+    }
+
+    private String subject()
+    {
+        return "replica '" + (name.isEmpty() ? config.market : name) + "' ";
     }
 
     /** Ends the replica and releases everything. The status file keeps the reason, unless the replica was closed. */

@@ -10,6 +10,8 @@ import io.belay.fanout.ReaderException;
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.RunnerReplicaEncoder;
 import io.belay.sbe.runner.RunnerReplyDecoder;
+import io.belay.wire.Epoch;
+import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,8 @@ final class RunnerCycle implements FrameApplier.Listener
      * keeps its role for this long, unless the log shows first that its term has ended.
      */
     private static final long NEW_EPOCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** A primary appends a tick twice a second. */
+    private static final long TICK_AGE_MAX_NS = TimeUnit.SECONDS.toNanos(2);
     private static final String NO_NODE = "is waiting for its node: check 'belay status'";
 
     private final Replica.Context config;
@@ -54,6 +58,8 @@ final class RunnerCycle implements FrameApplier.Listener
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final RunnerReplyDecoder replyDecoder = new RunnerReplyDecoder();
     private volatile Role role = Role.RECOVERING;
+    private boolean hasSeenTick;
+    private long lastTickNs;
     private boolean isLogUsed;
     private boolean isResigning;
     private boolean isResignationSent;
@@ -323,6 +329,8 @@ final class RunnerCycle implements FrameApplier.Listener
     @Override
     public void onTick()
     {
+        lastTickNs = nowNs;
+        hasSeenTick = true;
         takeover.onPrimaryFrame();
         duties.onApplied();
     }
@@ -423,6 +431,13 @@ final class RunnerCycle implements FrameApplier.Listener
         {
             completeAll(Reply.Code.UNKNOWN);
         }
+    }
+
+    /** Returns whether the replica is the standby of a running primary at another node. */
+    boolean followsOtherNode(final long timeNs)
+    {
+        return Role.STANDBY == role && hasSeenTick && timeNs - lastTickNs < TICK_AGE_MAX_NS && state.isTermOpen &&
+            follower.hasNode() && Epoch.nodeId(state.termEpoch) != host.nodeId();
     }
 
     /** Returns the most important problem, or an empty string. The text begins with a verb. */

@@ -283,6 +283,21 @@ class FrameApplierTest
     }
 
     @Test
+    void shouldStopIfItHasSkippedACommandThatThePrimaryHasApplied()
+    {
+        final TestReplica standby = new TestReplica(replica.snapshot(), 1, "3");
+        standby.command(session, 1, "pay");
+        replica.command(session, 1, "pay");
+        standby.tick(1, 0, replica.applier.divergence());
+        replica.tick();
+
+        final StateMachineException failure =
+            assertThrows(StateMachineException.class, () -> standby.tick(1, 0, replica.applier.divergence()));
+
+        assertTrue(failure.getMessage().contains("has skipped txid 3"), failure::getMessage);
+    }
+
+    @Test
     void shouldFindDifferentRepliesWithoutAStateHash()
     {
         final TestReplica standby = replica.restored();

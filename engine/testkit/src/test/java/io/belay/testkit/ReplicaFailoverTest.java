@@ -70,6 +70,23 @@ class ReplicaFailoverTest
     }
 
     @Test
+    void shouldReportMissingAddressesBeforeTheyAreNeeded()
+    {
+        final String second = site.closeLater(BelayDriver.launch(DriverConfig.embedded())).aeronDirectoryName();
+        cluster.start(ALPHA);
+        final Properties atBeta = cluster.properties(BETA);
+        atBeta.setProperty("aeron.dir", second);
+        site.closeLater(RunningNode.launch(NodeConfig.from(Settings.of(atBeta))));
+        final Replica primary = site.start(site.at(ALPHA), new Ledger(), Role.PRIMARY);
+
+        final Replica standby = site.start(site.at(BETA).aeronDirectoryName(second), new Ledger(), Role.STANDBY);
+
+        Await.until("the standby reports it", () -> standby.status().problem().startsWith("can neither store snapshots nor take"),
+            standby::status);
+        assertEquals("", primary.status().problem());
+    }
+
+    @Test
     void shouldApplyAndPublishEachCommandOnceAcrossAFailoverToAnotherMachine()
     {
         final List<String> addresses = List.of(ClusterConfig.freeEndpoint(), ClusterConfig.freeEndpoint());

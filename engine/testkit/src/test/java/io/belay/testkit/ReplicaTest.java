@@ -95,11 +95,13 @@ class ReplicaTest
     }
 
     @Test
-    void shouldRefuseToStartWithoutItsMarketOrNode()
+    void shouldRefuseToStartWithoutItsMarketOrNode() throws IOException
     {
         assertContains(refusal(site.at(ALPHA).market("OTHER"), StateMachineException.Code.UNREACHABLE), "has no market OTHER");
         assertContains(refusal(site.at(ALPHA).market("OTHER").ignoreSnapshots(true), StateMachineException.Code.UNREACHABLE),
             "OTHER");
+        assertEquals(List.of(),
+            ReplicaStatus.in(Path.of(cluster.aeronDirectory())).stream().filter((row) -> "OTHER".equals(row.market())).toList());
         assertContains(refusal(site.at(null), StateMachineException.Code.UNREACHABLE), "beta");
         assertContains(refusal(site.at("gamma").connectTimeout(Duration.ofMillis(100)), StateMachineException.Code.UNREACHABLE),
             "cannot start");
