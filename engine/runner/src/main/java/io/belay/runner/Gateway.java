@@ -194,7 +194,7 @@ public final class Gateway implements AutoCloseable
     {
         final BelayClient.Context client = DriverConnection.clientContext(
             aeron, config.name.isEmpty() ? "gateway-" + ProcessHandle.current().pid() : config.name, cycle.primaryNode());
-        if (!config.replicas.isEmpty())
+        if (!config.replicas.isEmpty() && !cycle.nodeAddresses().isEmpty())
         {
             cycle.nodeAddresses().forEach(client.remote(true)::remoteNode);
         }

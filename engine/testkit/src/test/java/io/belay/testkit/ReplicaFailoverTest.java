@@ -87,6 +87,19 @@ class ReplicaFailoverTest
     }
 
     @Test
+    void shouldNeedNoAddressesOfNodesForAPrimaryOnTheSameMachine()
+    {
+        final String address = ClusterConfig.freeEndpoint();
+        cluster.start(ALPHA);
+        cluster.start(BETA);
+        site.start(site.at(ALPHA).listen(address), new Ledger(), Role.PRIMARY);
+
+        final ConcurrentGateway gateway = site.closeLater(ConcurrentGateway.connect(site.gateway().replicas(address)));
+
+        assertEquals("1", gateway.submit("add 1").join().text());
+    }
+
+    @Test
     void shouldApplyAndPublishEachCommandOnceAcrossAFailoverToAnotherMachine()
     {
         final List<String> addresses = List.of(ClusterConfig.freeEndpoint(), ClusterConfig.freeEndpoint());
