@@ -11,7 +11,6 @@ import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.RunnerReplicaEncoder;
 import io.belay.sbe.runner.RunnerReplyDecoder;
 import io.belay.wire.Epoch;
-import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 
 import java.util.concurrent.CompletableFuture;
