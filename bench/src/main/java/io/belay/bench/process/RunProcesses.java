@@ -37,9 +37,10 @@ public final class RunProcesses implements AutoCloseable
     private static final String NICE = "nice";
     private static final List<String> MONITORING_PREFIX = List.of(NICE, "-n", "19");
     private static final List<String> BACKGROUND_PREFIX = List.of(NICE, "-n", "10");
-    private static final long READY_TIMEOUT_MS = 60_000;
+    /** A node with encrypted links warms its cipher up first, which is slow on a busy machine. */
+    private static final long READY_TIMEOUT_MS = 120_000;
     /** Beside eight busy threads on two cores, a process at nice 10 gets 3 % of a core, and its JVM needs a minute to start. */
-    private static final long LOW_PRIORITY_READY_TIMEOUT_MS = 10 * READY_TIMEOUT_MS;
+    private static final long LOW_PRIORITY_READY_TIMEOUT_MS = 5 * READY_TIMEOUT_MS;
 
     private final JavaCommand java;
     private final RunDirectories directories;
