@@ -222,6 +222,7 @@ class DemoTest
 
     @Test
     @Tag("slow")
+    @ExtendWith(MachineLock.Exclusive.class)
     void shouldLoseAndDoubleNoCountWhenTheOwnerAndAStoreProcessAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");
