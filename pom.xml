@@ -52,6 +52,8 @@
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
     <s3proxy.version>4.1.0</s3proxy.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <exchange-core.version>0.5.3</exchange-core.version>
     <kubernetes-model.version>7.3.1</kubernetes-model.version>
     <!-- The version that the Kubernetes model uses. -->
@@ -203,6 +205,11 @@
         <artifactId>belay-runner</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.belay</groupId>
+        <artifactId>belay-redis</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>

@@ -25,6 +25,7 @@
     <module>coordination/relocation</module>
     <module>node</module>
     <module>testkit</module>
+    <module>redis</module>
     <module>cli</module>
   </modules>
 

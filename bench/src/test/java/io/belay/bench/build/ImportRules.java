@@ -37,6 +37,7 @@ final class ImportRules
         entry("testkit", new Component(
             "engine/testkit", "wire", "journal", "driver", "transport", "client", "fanout", "runner", "node")),
         entry("kv", new Component("engine/kv", "wire", "wake", "journal", "driver", "transport", "clock", "client", "fanout")),
+        entry("redis", new Component("engine/redis", "wire", "client", "fanout", "kv")),
         entry("coordination",
         new Component("engine/coordination", "wire", "wake", "journal", "transport", "clock", "replication")),
         entry("node", new Component(
@@ -44,7 +45,7 @@ final class ImportRules
             "files", "kv", "runner", "coordination")),
         entry("cli", new Component(
             "engine/cli", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
-            "files", "kv", "runner", "coordination", "node")),
+            "files", "kv", "redis", "runner", "coordination", "node")),
         entry("simulator", new Component(
             "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "runner", "coordination")),
@@ -52,7 +53,7 @@ final class ImportRules
             "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination", "node", "cli", "bench")),
         entry("bench", new Component(
             "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout", "files",
-            "kv", "runner", "coordination", "node", "cli")));
+            "kv", "redis", "runner", "coordination", "node", "cli")));
 
     /** Libraries that a few rooms keep to themselves, so that they can be replaced there. */
     private static final Map<String, List<String>> KEEPERS_BY_LIBRARY = Map.of(
