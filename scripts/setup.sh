@@ -54,6 +54,27 @@ install_packages()
     run_apt install -y --no-install-recommends $PACKAGES || fail "installation failed; try as root: apt-get install -y $PACKAGES"
 }
 
+# Installs the Redis clients that the tests of the gateway use. Those tests are skipped without them, so a failure is only reported.
+# The package redis-server is not needed, and would start a service: the package of tools contains the server's program.
+install_test_tools()
+{
+    PACKAGES=
+    command -v redis-check-rdb >/dev/null || command -v valkey-check-rdb >/dev/null || PACKAGES=redis-tools
+    /usr/bin/python3 -c 'import redis' 2>/dev/null || PACKAGES="${PACKAGES:+$PACKAGES }python3-redis"
+    [ -n "$PACKAGES" ] || return 0
+
+    AS_ROOT=
+    if command -v apt-get >/dev/null && { [ "$(id -u)" -eq 0 ] || { AS_ROOT=sudo && command -v sudo >/dev/null; }; }
+    then
+        say "installing the missing test tools ($PACKAGES) with apt"
+        # PACKAGES is unquoted on purpose, so that it is split into words.
+        # shellcheck disable=SC2086
+        run_apt update && run_apt install -y --no-install-recommends $PACKAGES && return
+    fi
+
+    say "some tests of the Redis gateway will be skipped, because these packages could not be installed: $PACKAGES"
+}
+
 run_apt()
 {
     say "${AS_ROOT:+$AS_ROOT }apt-get $*"

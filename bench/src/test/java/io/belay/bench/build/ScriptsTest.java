@@ -78,6 +78,23 @@ class ScriptsTest
     }
 
     @Test
+    void shouldInstallTheRedisToolsOnlyForTestsAndRunTheTestsIfThatFails() throws IOException, InterruptedException
+    {
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD)
+            .program("id", "echo 0").program("apt-get", "case $* in *install*) exit 100 ;; esac");
+        system.run(belay, "demo");
+        assertFalse(system.calls().toString().contains("apt-get"), system.calls()::toString);
+
+        final FakeSystem.Outcome outcome = system.run(system.project().resolve("scripts/test").toString());
+
+        assertEquals(0, outcome.exitCode(), outcome.err());
+        assertTrue(system.calls().toString().contains(" install -y --no-install-recommends redis-tools"),
+            system.calls()::toString);
+        assertTrue(outcome.err().contains("could not be installed: redis-tools"), outcome.err());
+        assertTrue(lastCall().endsWith(" verify"), lastCall());
+    }
+
+    @Test
     void shouldTakeANewerJdkWhenTheSystemHasNo17() throws IOException, InterruptedException
     {
         system.program("id", "echo 0").program("apt-get", "").program("apt-cache", "[ \"$2\" = openjdk-21-jdk-headless ]");
