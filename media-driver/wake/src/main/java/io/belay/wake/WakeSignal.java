@@ -31,6 +31,7 @@ final class WakeSignal implements AutoCloseable
     private final ByteBuffer signalBytes = ByteBuffer.allocateDirect(64);
     private final Consumer<SelectionKey> readyHandler = this::onReady;
     private boolean isSignalled;
+    private volatile boolean isSignalledLocally;
 
     /** A connection whose byte woke the thread and has not been read yet. */
     private SocketChannel unread;
@@ -65,6 +66,7 @@ final class WakeSignal implements AutoCloseable
     /** Wakes the thread from another thread of the same process. */
     void signal()
     {
+        isSignalledLocally = true;
         selector.wakeup();
     }
 
@@ -79,6 +81,11 @@ final class WakeSignal implements AutoCloseable
     {
         isSignalled = false;
         selector.select(readyHandler, timeoutMs);
+        if (isSignalledLocally)
+        {
+            isSignalledLocally = false;
+            return true;
+        }
 
         return isSignalled;
     }

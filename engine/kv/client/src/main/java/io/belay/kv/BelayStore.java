@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.client.BelayClient;
 import io.belay.driver.LinkConfig;
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.sbe.kv.OpKind;
@@ -511,10 +512,28 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long submitGet(final byte[] key)
     {
+        return queueGet(key, true);
+    }
+
+    /**
+     * Like {@link #submitGet}, but the read does not wait for this client's writes that are in flight, and may not see them. It
+     * is still linearizable. This suits a server that shares one client among independent requests. Gets are sent in order, so
+     * one that follows a {@link #submitGet} waits for the same writes.
+     *
+     * @param key the key, 1 to 500 bytes.
+     * @return the request id, which {@link Answer#ticket} repeats, or {@link #TRY_LATER} if too many gets are in flight.
+     */
+    public long submitUnorderedGet(final byte[] key)
+    {
+        return queueGet(key, false);
+    }
+
+    private long queueGet(final byte[] key, final boolean isAfterWrites)
+    {
         connection.lock.acquireToSubmit();
         try
         {
-            return connection.submitGet(Keys.checked(key));
+            return connection.submitGet(Keys.checked(key), isAfterWrites);
         }
         finally
         {
@@ -578,6 +597,45 @@ public final class BelayStore extends Reads implements AutoCloseable
     public int await(final long waitNs)
     {
         return connection.awaitResponses(waitNs);
+    }
+
+    /** Makes the current call of {@link #await} return, or else the next one. Never blocks, and may be called by any thread. */
+    public void wakeUp()
+    {
+        connection.wakeUp();
+    }
+
+    /**
+     * Describes why a submitted batch or get has failed, and what to do. Must not be called from the answer handler.
+     *
+     * @param answer a response of this client whose result is not {@link Result#DONE}.
+     * @return the message that a blocking call would have thrown.
+     */
+    public String explain(final Answer answer)
+    {
+        return connection.toException(answer).getMessage();
+    }
+
+    /**
+     * Tells to which shard this client would send a key now, which can be outdated while the key's range moves. Submitted batches
+     * for one shard take effect in order. Blocks only while another thread uses the store.
+     *
+     * @param key the key.
+     * @return an identifier that is equal for the keys of one shard; see {@link #ownerOf} for the shard's market.
+     */
+    public String routeOf(final byte[] key)
+    {
+        connection.lock.acquireUninterruptibly();
+        try
+        {
+            final RangeMap<String> routes = connection.router.routes();
+
+            return routes.value(1 == routes.size() ? 0 : routes.indexOf(key));
+        }
+        finally
+        {
+            connection.lock.release();
+        }
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -45,6 +46,7 @@ final class Connection implements AutoCloseable
     private final BelayStore.Context context;
     private final ClientEnvironment environment;
     private final CommandRouter commands;
+    private final AtomicBoolean isWakeUpRequested = new AtomicBoolean();
     private final Answer awaited = new Answer();
     /** The responses that have arrived for the tickets from {@link #firstCollected} to {@link #lastCollected}. */
     private final Map<Long, Answer> collected = new HashMap<>();
@@ -294,7 +296,7 @@ final class Connection implements AutoCloseable
         return Math.max(0, count);
     }
 
-    /** Returns the number of responses delivered, or -1 if there was none but a watch has changes. */
+    /** Returns the number of responses delivered, or -1 if there was none but the wait should end. */
     private int awaitResponsesOnce(final long timeoutNs, final boolean wasOpen, final boolean isFirstRound)
     {
         if (!lock.tryAcquireToWait(isFirstRound))
@@ -309,7 +311,8 @@ final class Connection implements AutoCloseable
                 awaitBriefly(hasDelivered, timeoutNs);
             }
 
-            final int count = 0 == deliveredCount && hasChanges ? -1 : deliveredCount;
+            final boolean isWoken = isWakeUpRequested.get() && isWakeUpRequested.getAndSet(false);
+            final int count = 0 == deliveredCount && (hasChanges || isWoken) ? -1 : deliveredCount;
             deliveredCount = 0;
             hasChanges = false;
 
@@ -323,7 +326,14 @@ final class Connection implements AutoCloseable
 
     private boolean hasDelivered()
     {
-        return deliveredCount > 0 || hasChanges;
+        return deliveredCount > 0 || hasChanges || isWakeUpRequested.get();
+    }
+
+    /** Ends the current or the next {@link #awaitResponses}. Needs no lock. */
+    void wakeUp()
+    {
+        isWakeUpRequested.set(true);
+        environment.wake();
     }
 
     /** Notes that a watch has a page for its next poll. */
@@ -499,11 +509,11 @@ final class Connection implements AutoCloseable
     }
 
     /** Queues a get and returns its ticket, or {@link BelayStore#TRY_LATER}. */
-    long submitGet(final byte[] key)
+    long submitGet(final byte[] key, final boolean isAfterCommands)
     {
         requireUsable();
 
-        return cycle.pendingGets.isFull() ? BelayStore.TRY_LATER : cycle.pendingGets.add(key.clone());
+        return cycle.pendingGets.isFull() ? BelayStore.TRY_LATER : cycle.pendingGets.add(key.clone(), isAfterCommands);
     }
 
     long nextPinId()

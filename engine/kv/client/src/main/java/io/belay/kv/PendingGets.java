@@ -117,13 +117,17 @@ final class PendingGets
         return count;
     }
 
-    /** Queues a get, takes ownership of the key, and returns the ticket. The window must not be full. */
-    long add(final byte[] key)
+    /**
+     * Queues a get, takes ownership of the key, and returns the ticket. The window must not be full.
+     *
+     * @param isAfterCommands false if the get need not wait for the commands that are in flight.
+     */
+    long add(final byte[] key, final boolean isAfterCommands)
     {
         final Get get = slot(next);
         get.ticket = next++;
         get.key = key;
-        get.lastCommand = commands.lastTicket();
+        get.lastCommand = isAfterCommands ? commands.lastTicket() : 0;
         get.isPending = true;
         get.receivedLength = 0;
         get.read.lock = null;

@@ -27,7 +27,7 @@ class PendingGetsTest
 
     private long get(final String key)
     {
-        final long ticket = gets.add(key.getBytes(UTF_8));
+        final long ticket = gets.add(key.getBytes(UTF_8), true);
         store.run(0);
 
         return ticket;
@@ -101,7 +101,7 @@ class PendingGetsTest
     @Test
     void shouldBeFullUntilTheOldestGetIsComplete()
     {
-        IntStream.range(0, PendingGets.WINDOW).forEach((i) -> gets.add(("key" + i).getBytes(UTF_8)));
+        IntStream.range(0, PendingGets.WINDOW).forEach((i) -> gets.add(("key" + i).getBytes(UTF_8), true));
         store.run(0);
         assertEquals(IntStream.range(0, PendingGets.WINDOW).mapToObj((i) -> "key" + i).toList(), alpha.keys());
 

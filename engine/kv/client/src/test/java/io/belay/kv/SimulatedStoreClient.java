@@ -113,7 +113,7 @@ public final class SimulatedStoreClient
 
     public long submitGet(final byte[] key)
     {
-        return cycle.pendingGets.add(key);
+        return cycle.pendingGets.add(key, true);
     }
 
     /** @param durationMs 0 to release the pin. */
