@@ -1,0 +1,82 @@
+package io.belay.redis.keys;
+
+import io.belay.redis.command.Arguments;
+import io.belay.redis.command.CommandException;
+import java.util.Locale;
+
+/** The options of {@code SET} and {@code GETEX}. An option may be repeated, but not combined with one that contradicts it. */
+final class SetOptions
+{
+    boolean onlyIfAbsent;
+    boolean onlyIfPresent;
+    boolean returnsOldValue;
+
+    private final Arguments arguments;
+    private String expiryOption;
+    private int timeIndex;
+
+    private SetOptions(final Arguments arguments)
+    {
+        this.arguments = arguments;
+    }
+
+    static SetOptions ofSet(final Arguments arguments)
+    {
+        return parse(arguments, 3, true);
+    }
+
+    static SetOptions ofGetEx(final Arguments arguments)
+    {
+        return parse(arguments, 2, false);
+    }
+
+    private static SetOptions parse(final Arguments arguments, final int first, final boolean isSet)
+    {
+        final SetOptions options = new SetOptions(arguments);
+        int index = first;
+        while (index < arguments.count())
+        {
+            final String option = arguments.word(index++);
+            final boolean isValid = switch (option)
+            {
+                case "nx", "xx", "get" -> isSet && options.addCondition(option);
+                case "keepttl" -> isSet && options.setExpiry(option, 0);
+                case "persist" -> !isSet && options.setExpiry(option, 0);
+                case "ex", "px", "exat", "pxat" -> index < arguments.count() && options.setExpiry(option, index++);
+                default -> false;
+            };
+            if (!isValid)
+            {
+                throw CommandException.syntax();
+            }
+        }
+
+        return options;
+    }
+
+    private boolean addCondition(final String option)
+    {
+        onlyIfAbsent |= "nx".equals(option);
+        onlyIfPresent |= "xx".equals(option);
+        returnsOldValue |= "get".equals(option);
+        return !(onlyIfAbsent && onlyIfPresent);
+    }
+
+    private boolean setExpiry(final String option, final int index)
+    {
+        final boolean isValid = null == expiryOption || expiryOption.equals(option);
+        expiryOption = option;
+        timeIndex = index;
+        return isValid;
+    }
+
+    Expiry expiry(final Expiry byDefault, final long nowMs)
+    {
+        if (0 != timeIndex)
+        {
+            return Expiry.parsePositive(arguments, timeIndex, Expiry.Unit.valueOf(expiryOption.toUpperCase(Locale.ROOT)), nowMs);
+        }
+
+        return null == expiryOption ? byDefault : "keepttl".equals(expiryOption) ? Expiry.KEEP : Expiry.NEVER;
+    }
+}
