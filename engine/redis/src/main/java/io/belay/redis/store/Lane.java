@@ -1,0 +1,47 @@
+package io.belay.redis.store;
+
+import java.util.ArrayDeque;
+
+/**
+ * The operations of one connection, which must take effect in order. Several run at once only if the store keeps their order,
+ * which it does for the writes of one shard and for the gets of one shard. Only the executor's thread uses a lane's state.
+ */
+public final class Lane
+{
+    final ArrayDeque<StoreJob> waiting = new ArrayDeque<>(2);
+
+    /** Whether the lane is in a queue of lanes, from which it will be advanced. */
+    boolean isQueued;
+
+    private int runningCount;
+    private Group running;
+
+    /** Operations that can run together: gets or writes without conditions, in one shard. */
+    record Group(boolean isWrite, String route)
+    {
+    }
+
+    /** @param group null for an operation that must run alone. */
+    boolean admits(final Group group)
+    {
+        return 0 == runningCount || (null != group && group.equals(running));
+    }
+
+    void onStarted(final Group group)
+    {
+        runningCount++;
+        running = group;
+    }
+
+    void onFinished()
+    {
+        runningCount--;
+    }
+
+    /** Returns whether only one operation is running, and then admits no other beside it, so that it may be tried again. */
+    boolean isolate()
+    {
+        running = 1 == runningCount ? null : running;
+        return 1 == runningCount;
+    }
+}
