@@ -1,0 +1,283 @@
+package io.belay.redis.streams;
+
+import io.belay.client.BelayClient;
+import io.belay.fanout.ReaderException;
+import io.belay.redis.command.Arguments;
+import io.belay.redis.command.CommandException;
+import io.belay.redis.command.GatewayRuntime;
+import io.belay.redis.command.Job;
+import io.belay.redis.command.WorkerPool;
+import io.belay.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Parses the commands on streams, and passes them to the threads that append and read. Only the network thread calls it. */
+public final class StreamCommands
+{
+    private static final String NO_GROUPS =
+        "ERR Belay has no consumer groups: read with XREAD, and store the id of the last entry with your own state";
+
+    private static final String NO_DELETES = "ERR a market is append-only, and its retention is a setting of the nodes";
+    private static final int STREAMS_MAX = 1_024;
+
+    /** The commands on streams that do not map to markets, and the error of each. */
+    public static final Map<String, String> REFUSALS = Map.of(
+        "xgroup", NO_GROUPS, "xreadgroup", NO_GROUPS, "xack", NO_GROUPS, "xpending", NO_GROUPS, "xclaim", NO_GROUPS,
+        "xautoclaim", NO_GROUPS, "xdel", NO_DELETES, "xtrim", NO_DELETES, "xsetid", NO_DELETES,
+        "xrevrange", "ERR a market can only be read forwards: XINFO STREAM returns its last entry");
+
+    private final Set<String> readable;
+    private final Set<String> writable;
+    private final GatewayRuntime runtime;
+    private final MarketAppender appender;
+    private final StreamReader reader;
+    private final WorkerPool<JournalReads> idLookups;
+
+    /** The last frame of each market that this gateway has acknowledged. Later reads wait for it, even beside a standby. */
+    private final Map<String, AtomicLong> acknowledgedTxids = new HashMap<>();
+
+    public StreamCommands(
+        final Set<String> readable,
+        final ReaderSource source,
+        final Set<String> writable,
+        final Supplier<BelayClient.Context> clients,
+        final GatewayRuntime runtime)
+    {
+        this.readable = readable;
+        this.writable = writable;
+        this.runtime = runtime;
+        Stream.concat(readable.stream(), writable.stream()).forEach((market) -> acknowledgedTxids.put(market, new AtomicLong()));
+        idLookups = new WorkerPool<>(runtime, "ids", 1, () -> new JournalReads(source, new CursorCache(), runtime));
+        reader = readable.isEmpty() ? null : new StreamReader(source, new CursorCache(), readable, runtime);
+        appender = writable.isEmpty() ? null : new MarketAppender(clients, runtime, this::onCommitted);
+    }
+
+    /** Wakes the thread that appends, after a series of calls of {@link #add}. */
+    public void signal()
+    {
+        if (null != appender)
+        {
+            appender.signal();
+        }
+    }
+
+    private static String market(final Arguments arguments, final int index, final Set<String> exposed, final String option)
+    {
+        final String name = arguments.text(index);
+        if (!exposed.contains(name))
+        {
+            throw new CommandException("ERR no such stream '" + name + "': streams are the markets that 'belay redis' was " +
+                "started with in " + option);
+        }
+
+        return name;
+    }
+
+    private String readableMarket(final Arguments arguments, final int index)
+    {
+        return market(arguments, index, readable, "--read-markets");
+    }
+
+    /** Starts {@code XADD}. Like the other commands, it either throws {@link CommandException} or completes the job later. */
+    public void add(final Arguments arguments, final Job job)
+    {
+        final String market = market(arguments, 1, writable, "--write-markets");
+        final int idIndex = "nomkstream".equals(arguments.word(2)) ? 3 : 2;
+        final String id = arguments.word(idIndex);
+        if ("maxlen".equals(id) || "minid".equals(id))
+        {
+            throw new CommandException(NO_DELETES);
+        }
+
+        if (!"*".equals(id))
+        {
+            throw new CommandException("ERR the id must be *, because it is the timestamp that the market's owner assigns");
+        }
+
+        final int fieldArguments = arguments.count() - idIndex - 1;
+        if (0 == fieldArguments || 0 != fieldArguments % 2)
+        {
+            throw CommandException.wrongArity("xadd");
+        }
+
+        if (fieldArguments > 2 || !StreamEntry.FIELD.equals(arguments.text(idIndex + 1)))
+        {
+            throw new CommandException("ERR an entry must have exactly one field, named 'data', because a frame is one string " +
+                "of bytes: XADD " + market + " * data BYTES");
+        }
+
+        appender.submit(job, market, arguments.bytes(idIndex + 2));
+    }
+
+    /** Runs on the appender's thread. */
+    private void onCommitted(final Job job, final String market, final long txid, final long id)
+    {
+        final AtomicLong acknowledged = acknowledgedTxids.get(market);
+        acknowledged.lazySet(Math.max(acknowledged.get(), txid));
+        if (0 != id)
+        {
+            job.complete(Reply.bulk(StreamIds.text(id)));
+        }
+        else
+        {
+            final long deadlineNs = System.nanoTime() + runtime.timeoutNs();
+            idLookups.execute((journal) -> lookUpId(journal, job, market, txid, deadlineNs));
+        }
+    }
+
+    private static void lookUpId(
+        final JournalReads journal, final Job job, final String market, final long txid, final long deadlineNs)
+    {
+        final String committed = "an XADD is committed as txid " + txid + " of market '" + market + "', but its id is unknown: ";
+        try
+        {
+            final StreamEntry entry = journal.retrying(() -> job.requester().isGone() || System.nanoTime() - deadlineNs >= 0,
+                () -> journal.committedEntryAt(market, txid));
+            job.complete(Reply.bulk(StreamIds.text(entry.id)));
+        }
+        catch (final ReaderException | UnavailableException ex)
+        {
+            job.abandon(committed + ex.getMessage());
+        }
+    }
+
+    public void range(final Arguments arguments, final Job job)
+    {
+        final long firstId = rangeStart(arguments.text(2));
+        final long lastId = rangeEnd(arguments.text(3));
+        long count = Long.MAX_VALUE;
+        for (int i = 4; i < arguments.count(); i += 2)
+        {
+            if (!"count".equals(arguments.word(i)) || i + 1 == arguments.count())
+            {
+                throw CommandException.syntax();
+            }
+
+            count = arguments.integer(i + 1);
+        }
+
+        final String market = readableMarket(arguments, 1);
+        if (count <= 0)
+        {
+            job.complete(Reply.NULL_ARRAY);
+        }
+        else
+        {
+            submit(new RangeRead(job, market, firstId, lastId, count));
+        }
+    }
+
+    private static long rangeStart(final String bound)
+    {
+        return switch (bound)
+        {
+            case "-" -> JournalReads.OLDEST;
+            case "+" -> StreamIds.MAX;
+            default -> bound.startsWith("(") ? StreamIds.floor(bound.substring(1), false) + 1 : StreamIds.ceiling(bound, false);
+        };
+    }
+
+    private static long rangeEnd(final String bound)
+    {
+        return switch (bound)
+        {
+            case "-" -> 0;
+            case "+" -> StreamIds.MAX;
+            default -> bound.startsWith("(") ? StreamIds.ceiling(bound.substring(1), true) - 1 : StreamIds.floor(bound, true);
+        };
+    }
+
+    public void read(final Arguments arguments, final Job job)
+    {
+        long count = 0;
+        long blockMs = FollowingRead.NO_BLOCK;
+        int index = 1;
+        for (; index + 1 < arguments.count() && !"streams".equals(arguments.word(index)); index += 2)
+        {
+            switch (arguments.word(index))
+            {
+                case "count" -> count = arguments.integer(index + 1);
+                case "block" -> blockMs = blockMs(arguments, index + 1);
+                default -> throw CommandException.syntax();
+            }
+        }
+
+        final int rest = arguments.count() - index - 1;
+        if (rest <= 0)
+        {
+            throw CommandException.syntax();
+        }
+
+        if (0 != rest % 2 || rest / 2 > STREAMS_MAX)
+        {
+            throw new CommandException(0 == rest % 2 ? "ERR XREAD can read at most " + STREAMS_MAX + " streams" :
+                "ERR Unbalanced 'xread' list of streams: for each stream key an ID or '$' must be specified.");
+        }
+
+        final List<String> markets = new ArrayList<>();
+        final long[] firstIds = new long[rest / 2];
+        for (int i = 0; i < firstIds.length; i++)
+        {
+            final String id = arguments.text(index + 1 + firstIds.length + i);
+            firstIds[i] = "$".equals(id) ? FollowingRead.NEW_FRAMES : StreamIds.floor(id, false) + 1;
+            markets.add(readableMarket(arguments, index + 1 + i));
+        }
+
+        submit(new FollowingRead(job, markets, firstIds, count <= 0 ? Long.MAX_VALUE : count, blockMs));
+    }
+
+    private static long blockMs(final Arguments arguments, final int index)
+    {
+        final long millis;
+        try
+        {
+            millis = arguments.integer(index);
+        }
+        catch (final CommandException ex)
+        {
+            throw new CommandException("ERR timeout is not an integer or out of range");
+        }
+
+        if (millis < 0)
+        {
+            throw new CommandException("ERR timeout is negative");
+        }
+
+        return millis;
+    }
+
+    public void length(final Arguments arguments, final Job job)
+    {
+        submit(new SummaryRead(job, readableMarket(arguments, 1), true));
+    }
+
+    public void info(final Arguments arguments, final Job job)
+    {
+        if (!"stream".equals(arguments.word(1)))
+        {
+            throw Set.of("groups", "consumers").contains(arguments.word(1)) ?
+                new CommandException(NO_GROUPS) : arguments.unknownSubcommand("XINFO STREAM");
+        }
+
+        arguments.requireSubcommandCount(3, Integer.MAX_VALUE);
+        if (arguments.count() > 3)
+        {
+            throw new CommandException("ERR XINFO STREAM has no options here: read the entries with XRANGE");
+        }
+
+        submit(new SummaryRead(job, readableMarket(arguments, 2), false));
+    }
+
+    private void submit(final StreamRead read)
+    {
+        Arrays.setAll(read.requiredTxids, (i) -> acknowledgedTxids.get(read.markets.get(i)).get());
+        reader.submit(read);
+    }
+}

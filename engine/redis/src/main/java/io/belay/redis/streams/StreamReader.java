@@ -1,0 +1,334 @@
+package io.belay.redis.streams;
+
+import io.belay.fanout.ReaderException;
+import io.belay.redis.command.CommandException;
+import io.belay.redis.command.GatewayRuntime;
+import io.belay.redis.command.Inbox;
+import io.belay.redis.command.RedisStatistic;
+import io.belay.redis.command.WorkerPool;
+import io.belay.redis.resp.Reply;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The thread that executes the reads of streams. It serves them from the newest frames where it can, and otherwise passes them to
+ * threads that read the journal. It follows the markets only while clients read them.
+ */
+final class StreamReader
+{
+    private static final int JOURNAL_THREADS = 2;
+    private static final long FOLLOW_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long SWEEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A new command cannot end the reader's wait for frames, so that wait is short. */
+    private static final long FRAME_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final GatewayRuntime runtime;
+    private final Inbox<Runnable> inbox = new Inbox<>();
+    private final MarketTails tails;
+    private final WorkerPool<JournalReads> journals;
+
+    /** The commands to run when the tails are up to date. */
+    private final ArrayDeque<StreamRead> runnable = new ArrayDeque<>();
+
+    /** The commands that wait for a change of a tail. The value is true if they may wait for longer than the timeout. */
+    private final Map<StreamRead, Boolean> waiting = new LinkedHashMap<>();
+
+    private String problem = "";
+    private long lastCommandNs;
+    private long sweptNs = System.nanoTime();
+
+    StreamReader(final ReaderSource source, final CursorCache cursors, final Set<String> markets, final GatewayRuntime runtime)
+    {
+        this.runtime = runtime;
+        tails = new MarketTails(source, markets, this::wakeWaiters);
+        journals = new WorkerPool<>(runtime, "journal", JOURNAL_THREADS, () -> new JournalReads(source, cursors, runtime));
+        runtime.start("streams", this::run);
+    }
+
+    /** Thread-safe. */
+    void submit(final StreamRead read)
+    {
+        inbox.send(() -> runnable.add(read));
+    }
+
+    private void run()
+    {
+        try (tails)
+        {
+            boolean isCaughtUp = false;
+            while (runtime.isRunning())
+            {
+                for (Runnable event = inbox.poll(); null != event; event = inbox.poll())
+                {
+                    event.run();
+                }
+
+                final long nowNs = System.nanoTime();
+                final boolean hasCommands = !runnable.isEmpty() || !waiting.isEmpty();
+                lastCommandNs = hasCommands ? nowNs : lastCommandNs;
+                if (hasCommands || (tails.isOpen() && nowNs - lastCommandNs < FOLLOW_NS))
+                {
+                    isCaughtUp = follow(isCaughtUp && runnable.isEmpty() && hasCommands);
+                    sweep();
+                    pause(isCaughtUp);
+                }
+                else
+                {
+                    tails.close();
+                    inbox.await(FOLLOW_NS);
+                }
+            }
+        }
+    }
+
+    /** Polls the markets, runs the commands if the tails are up to date, and returns whether they are. */
+    private boolean follow(final boolean mayWait)
+    {
+        try
+        {
+            if (tails.poll(mayWait ? FRAME_WAIT_NS : 0))
+            {
+                problem = "";
+                for (int count = runnable.size(); count > 0 && !runtime.isBackedUp(); count--)
+                {
+                    advance(runnable.remove());
+                }
+
+                return true;
+            }
+        }
+        catch (final ReaderException ex)
+        {
+            problem = ex.getMessage();
+            runtime.warn("the markets cannot be read", problem);
+            if (!JournalReads.isTransient(ex))
+            {
+                restart(problem);
+            }
+        }
+        catch (final UnavailableException ex)
+        {
+            restart(ex.getMessage());
+        }
+
+        if (!tails.isOpen())
+        {
+            List.copyOf(waiting.keySet()).forEach(this::wake); // Silence must not pass for a market without new frames.
+        }
+
+        return false;
+    }
+
+    /** The commands that have begun may refer to where the old tails ended, so they fail. */
+    private void restart(final String reason)
+    {
+        List.copyOf(waiting.keySet()).forEach(this::wake);
+        runnable.forEach((read) -> read.job.failTemporarily(reason));
+        runnable.clear();
+        tails.close();
+    }
+
+    private void pause(final boolean isCaughtUp)
+    {
+        if (!tails.isOpen())
+        {
+            LockSupport.parkNanos(RETRY_NS);
+        }
+        else if (isCaughtUp && runnable.isEmpty() && waiting.isEmpty())
+        {
+            inbox.await(SWEEP_NS);
+        }
+        else if (isCaughtUp ? runtime.isBackedUp() : tails.isStalled())
+        {
+            LockSupport.parkNanos(FRAME_WAIT_NS / 10);
+        }
+    }
+
+    /** Ends the waits that have timed out, and the commands that have not been able to run in time. */
+    private void sweep()
+    {
+        final long nowNs = System.nanoTime();
+        if (nowNs - sweptNs < SWEEP_NS)
+        {
+            return;
+        }
+
+        sweptNs = nowNs;
+        waiting.entrySet().stream()
+            .filter((each) -> each.getValue() ? each.getKey().hasWaitedEnough(nowNs) : each.getKey().isOverdue())
+            .map(Map.Entry::getKey).toList().forEach(this::wake);
+        runnable.removeIf((read) ->
+        {
+            final boolean isOverdue = read.isOverdue();
+            if (isOverdue)
+            {
+                read.job.failTemporarily(problem.isEmpty() ?
+                    "the gateway's node has not caught up with the market: check 'belay status'" : problem);
+            }
+
+            return isOverdue;
+        });
+    }
+
+    private void advance(final StreamRead read)
+    {
+        final List<MarketTail> own = read.markets.stream().map(tails::get).toList();
+        if (IntStream.range(0, own.size()).anyMatch((i) -> own.get(i).lastTxid < read.requiredTxids[i]))
+        {
+            park(read, own, false);
+            return;
+        }
+
+        read.begin(own);
+        if (own.stream().anyMatch((tail) -> MarketTail.UNKNOWN == tail.startId))
+        {
+            own.forEach(this::lookUpStart);
+            park(read, own, false);
+            return;
+        }
+
+        final StreamRead.Step step = read.run(own);
+        if (null != step.reply())
+        {
+            read.job.complete(step.reply());
+        }
+        else if (null != step.journalRead())
+        {
+            journals.execute((journal) -> readJournal(journal, read, step.journalRead()));
+        }
+        else
+        {
+            park(read, own, true);
+        }
+    }
+
+    private void park(final StreamRead read, final List<MarketTail> own, final boolean isBlocked)
+    {
+        waiting.put(read, isBlocked);
+        own.forEach((tail) -> tail.waiters.add(read));
+        runtime.add(RedisStatistic.BLOCKED_CONNECTIONS, isBlocked ? 1 : 0);
+    }
+
+    private void wakeWaiters(final MarketTail tail)
+    {
+        while (!tail.waiters.isEmpty())
+        {
+            wake(tail.waiters.iterator().next());
+        }
+    }
+
+    private void wake(final StreamRead read)
+    {
+        if (waiting.remove(read))
+        {
+            runtime.add(RedisStatistic.BLOCKED_CONNECTIONS, -1);
+            read.deadlineNs = System.nanoTime() + runtime.timeoutNs();
+        }
+
+        read.markets.forEach((market) -> tails.get(market).waiters.remove(read));
+        runnable.add(read);
+    }
+
+    /** Finds the id at which a tail begins. A node that has just started reports every market as empty, so that is verified. */
+    private void lookUpStart(final MarketTail tail)
+    {
+        if (MarketTail.UNKNOWN != tail.startId || tail.isLookingUp)
+        {
+            return;
+        }
+
+        tail.isLookingUp = true;
+        final long deadlineNs = System.nanoTime() + runtime.timeoutNs();
+        journals.execute((journal) ->
+        {
+            try
+            {
+                final StreamEntry entry = journal.retrying(() -> System.nanoTime() - deadlineNs >= 0,
+                    () -> 0 == tail.startTxid ? journal.oldest(tail.market) : journal.entryAt(tail.market, tail.startTxid));
+                inbox.send(() -> onStartFound(tail, entry));
+            }
+            catch (final ReaderException | UnavailableException ex)
+            {
+                inbox.send(() -> restart(ex.getMessage()));
+            }
+        });
+    }
+
+    private void onStartFound(final MarketTail tail, final StreamEntry entry)
+    {
+        if (!tail.equals(tails.get(tail.market)))
+        {
+            return;
+        }
+
+        if (0 != tail.startTxid)
+        {
+            tail.startId = null == entry ? MarketTail.DELETED : entry.id;
+        }
+        else if (null == entry || 0 != tail.lastTxid)
+        {
+            tail.startId = 0;
+        }
+        else if (1 == entry.txid && !tail.isStartDoubted)
+        {
+            tail.isStartDoubted = true; // The first frame may have been committed a moment ago, which the next poll shows.
+            tail.isLookingUp = false;
+        }
+        else
+        {
+            restart("the node did not yet know where market '" + tail.market + "' ends");
+            return;
+        }
+
+        wakeWaiters(tail);
+    }
+
+    /** Runs on a thread of the journal pool. */
+    private void readJournal(final JournalReads journal, final StreamRead read, final Function<JournalReads, Reply> step)
+    {
+        try
+        {
+            final Reply reply = read.isOverdue() ? null : journal.retrying(read::isOverdue, () -> step.apply(journal));
+            if (null != reply)
+            {
+                read.job.complete(reply);
+            }
+            else if (read.isOverdue())
+            {
+                read.job.failTemporarily("the journal was not read in time, because other clients are reading it");
+            }
+            else
+            {
+                submit(read);
+            }
+        }
+        catch (final CommandException ex)
+        {
+            read.job.complete(ex.reply());
+        }
+        catch (final UnavailableException ex)
+        {
+            read.job.failTemporarily(ex.getMessage());
+        }
+        catch (final ReaderException ex)
+        {
+            if (JournalReads.isTransient(ex))
+            {
+                read.job.failTemporarily(ex.getMessage());
+            }
+            else
+            {
+                read.job.complete(Reply.error("ERR " + ex.getMessage()));
+            }
+        }
+    }
+}
