@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The settings of a {@link RedisGateway}. Each setter returns this object. It must not be changed once the gateway has started. */
+/**
+ * The settings of a {@link RedisGateway}. Each setter returns this object. It must not be changed once the gateway has started.
+ */
 public final class RedisConfig
 {
     /** The default port, which is that of Redis. */
@@ -32,6 +34,7 @@ public final class RedisConfig
     Supplier<BelayReader.Context> reader = BelayReader.Context::new;
     Set<String> readableMarkets = Set.of();
     Set<String> writableMarkets = Set.of();
+    String servers;
     Path passwordFile;
     Path certificateFile;
     Path keyFile;
@@ -74,15 +77,29 @@ public final class RedisConfig
         return this;
     }
 
+    /** Exposes markets to the commands that read streams. */
+    public RedisConfig readableMarkets(final Set<String> markets)
+    {
+        readableMarkets = Set.copyOf(markets);
+        return this;
+    }
+
     /**
-     * Exposes markets to the commands that read streams.
+     * Says where markets are read. Writable markets need that too, because the id of an append that was resent is read from the
+     * log.
      *
      * @param contexts returns a new context at each call, which selects a node on this machine.
      */
-    public RedisConfig readableMarkets(final Set<String> markets, final Supplier<BelayReader.Context> contexts)
+    public RedisConfig reader(final Supplier<BelayReader.Context> contexts)
     {
-        readableMarkets = Set.copyOf(markets);
         reader = contexts;
+        return this;
+    }
+
+    /** Names the {@code belay serve} servers to read from while this machine has no running node, as {@code HOST:PORT,...}. */
+    public RedisConfig servers(final String endpoints)
+    {
+        servers = endpoints;
         return this;
     }
 

@@ -1,12 +1,51 @@
 package io.belay.redis;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.belay.redis.access.PemFiles;
+import io.belay.redis.access.Users;
+import io.belay.redis.access.WatchedFiles;
+import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.RedisStatistic;
+import io.belay.redis.server.Server;
+import io.belay.redis.server.ServerSettings;
+import io.belay.redis.store.StoreExecutor;
+import io.belay.redis.streams.ReaderSource;
+import io.belay.redis.streams.StreamCommands;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.Inet4Address;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.agrona.CloseHelper;
 
 /** Serves a store and markets to Redis clients. Thread-safe. */
 public final class RedisGateway implements AutoCloseable
 {
+    /** The kernel lowers this to {@code net.core.somaxconn}. */
+    private static final int BACKLOG = 16_384;
+
+    /** The file descriptors that are left for the gateway's own files and sockets. */
+    private static final int RESERVED_FILES = 512;
+
+    private static final long MEMORY_BYTES_MIN = 1 << 20;
+    private static final long RELOAD_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final GatewayRuntime runtime;
+    private final Server server;
+
+    private RedisGateway(final GatewayRuntime runtime, final Server server)
+    {
+        this.runtime = runtime;
+        this.server = server;
+    }
+
     /**
      * Starts listening. The store and the nodes need not be running: commands wait for them.
      *
@@ -15,30 +54,117 @@ public final class RedisGateway implements AutoCloseable
      */
     public static RedisGateway start(final RedisConfig config) throws IOException
     {
-        throw new UnsupportedOperationException();
+        check(config);
+        final ServerSettings settings = new ServerSettings(users(config), tls(config), connectionsMax(config), config.memoryBytes,
+            config.stallTimeout.toNanos(), config.isFlushAllowed, config.version);
+        final ServerSocketChannel listener = config.address.getAddress() instanceof Inet4Address ?
+            ServerSocketChannel.open(StandardProtocolFamily.INET) : ServerSocketChannel.open();
+        final GatewayRuntime runtime = new GatewayRuntime(config.timeout.toNanos(), config.log);
+        try
+        {
+            listener.bind(config.address, BACKLOG);
+            final StreamCommands streams = new StreamCommands(config.readableMarkets, new ReaderSource(config.reader,
+                config.servers),
+                config.writableMarkets, config.client, runtime);
+            final Server server =
+                new Server(listener, settings, null == config.store ? null : new StoreExecutor(config.store, runtime), streams,
+                    runtime);
+            server.start();
+            runtime.start("files", () -> reloadFiles(settings, runtime));
+            return new RedisGateway(runtime, server);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            CloseHelper.quietCloseAll(listener, runtime);
+            throw ex;
+        }
+    }
+
+    private static void check(final RedisConfig config)
+    {
+        if (config.address.isUnresolved())
+        {
+            throw new IllegalArgumentException("the host '" + config.address.getHostString() + "' is unknown");
+        }
+
+        if ((null == config.certificateFile) != (null == config.keyFile))
+        {
+            throw new IllegalArgumentException("TLS needs both a certificate (--tls-cert) and its key (--tls-key)");
+        }
+
+        final boolean isEncryptedOrTrusted = null != config.certificateFile || config.isNetworkTrusted;
+        if (!config.address.getAddress().isLoopbackAddress() && (null == config.passwordFile || !isEncryptedOrTrusted))
+        {
+            throw new IllegalArgumentException("other machines can reach " + Server.text(config.address) + ", so the gateway " +
+                "needs " +
+                "a password file (--password-file), and either TLS (--tls-cert and --tls-key) or --trusted-network");
+        }
+
+        if (config.connectionsMax < 1 || config.memoryBytes < MEMORY_BYTES_MIN || config.timeout.toMillis() < 1)
+        {
+            throw new IllegalArgumentException("the gateway needs at least 1 connection, 1 MiB of memory and a timeout of 1 ms");
+        }
+    }
+
+    private static WatchedFiles<Users> users(final RedisConfig config)
+    {
+        return null == config.passwordFile ? null :
+            new WatchedFiles<>(List.of(config.passwordFile), (contents) -> new Users(config.passwordFile, contents.get(0)));
+    }
+
+    private static WatchedFiles<SSLContext> tls(final RedisConfig config)
+    {
+        return null == config.certificateFile ? null : new WatchedFiles<>(List.of(config.certificateFile, config.keyFile),
+            (contents) -> PemFiles.context(config.certificateFile, contents.get(0), config.keyFile, contents.get(1)));
+    }
+
+    private static int connectionsMax(final RedisConfig config)
+    {
+        final long filesMax = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system ?
+            system.getMaxFileDescriptorCount() : Long.MAX_VALUE;
+        final int possible = (int)Math.max(1, Math.min(config.connectionsMax, filesMax - RESERVED_FILES));
+        if (possible < config.connectionsMax)
+        {
+            config.log.accept("warning: the process may open " + filesMax + " files, so it accepts only " + possible +
+                " connections: raise the limit with 'ulimit -n' or LimitNOFILE");
+        }
+
+        return possible;
+    }
+
+    private static void reloadFiles(final ServerSettings settings, final GatewayRuntime runtime)
+    {
+        final List<WatchedFiles<?>> files = Stream.of(settings.users(), settings.tls()).filter(Objects::nonNull).toList();
+        while (!files.isEmpty() && runtime.isRunning())
+        {
+            files.forEach((each) -> each.reload(runtime::log));
+            LockSupport.parkNanos(RELOAD_NS);
+        }
     }
 
     /** Returns the address that the gateway listens on. */
     public InetSocketAddress address()
     {
-        throw new UnsupportedOperationException();
+        return server.address();
     }
 
     /** Returns the current value of a gauge or a counter. */
     public long get(final RedisStatistic statistic)
     {
-        throw new UnsupportedOperationException();
+        return runtime.get(statistic);
     }
 
     /** Returns the error that has stopped one of the gateway's threads, or null. After such an error it must be closed. */
     public Throwable failure()
     {
-        throw new UnsupportedOperationException();
+        return runtime.failure();
     }
 
     /** Stops accepting requests, waits up to 5 s for the replies to commands that have started, and closes all connections. */
     @Override
     public void close()
     {
+        server.stop();
+        runtime.close();
     }
 }

@@ -1,0 +1,101 @@
+package io.belay.redis.access;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.belay.support.text.InputText;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The content of a password file. A user may have several lines, so that a password can be replaced gradually. Immutable. */
+public final class Users
+{
+    private static final String HASH_PREFIX = "sha256:";
+    private static final Pattern NAME = Pattern.compile("[!-~]{1,64}");
+    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+
+    private final Map<String, List<User>> linesByName = new HashMap<>();
+
+    /**
+     * Parses a password file.
+     *
+     * @throws IllegalArgumentException if it is invalid. The message never quotes the file, which holds secrets.
+     */
+    public Users(final Path file, final byte[] content)
+    {
+        final List<String> lines = WatchedFiles.text(content).lines().map(InputText::stripped).toList();
+        for (int i = 0; i < lines.size(); i++)
+        {
+            if (!lines.get(i).isEmpty() && !lines.get(i).startsWith("#"))
+            {
+                final User user = parse(lines.get(i), file + ", line " + (i + 1) + ": ");
+                linesByName.computeIfAbsent(user.name(), (name) -> new ArrayList<>()).add(user);
+            }
+        }
+
+        if (linesByName.isEmpty())
+        {
+            throw new IllegalArgumentException(file + " has no users: add a line such as 'default read-write PASSWORD'");
+        }
+    }
+
+    private static User parse(final String line, final String where)
+    {
+        final String[] fields = line.split("[\\s\\p{Z}]+", 3);
+        if (fields.length < 3 || !Set.of("read-only", "read-write").contains(fields[1]))
+        {
+            throw new IllegalArgumentException(where + "expected NAME ROLE PASSWORD, where ROLE is read-only or read-write");
+        }
+
+        if (!NAME.matcher(fields[0]).matches())
+        {
+            throw new IllegalArgumentException(where + "a user name must have 1 to 64 printable ASCII characters");
+        }
+
+        if (fields[2].indexOf('\uFFFD') >= 0)
+        {
+            throw new IllegalArgumentException(where + "the password is not valid UTF-8: save the file in that encoding");
+        }
+
+        final String hash = fields[2].startsWith(HASH_PREFIX) ?
+            fields[2].substring(HASH_PREFIX.length()).toLowerCase(Locale.ROOT) : User.hash(fields[2].getBytes(UTF_8));
+        if (!HASH.matcher(hash).matches())
+        {
+            throw new IllegalArgumentException(where + HASH_PREFIX + " must be followed by 64 hexadecimal digits and nothing " +
+                "else");
+        }
+
+        return new User(fields[0], "read-write".equals(fields[1]), hash);
+    }
+
+    public boolean hasName(final String name)
+    {
+        return linesByName.containsKey(name);
+    }
+
+    /** Returns the line that has this name and password, or null. */
+    public User authenticate(final String name, final byte[] password)
+    {
+        return find(name, User.hash(password));
+    }
+
+    /** Returns the line that has the name and the password of a user of an earlier version of the file, or null. */
+    public User renew(final User user)
+    {
+        return find(user.name(), user.passwordHash());
+    }
+
+    private User find(final String name, final String hash)
+    {
+        return linesByName.getOrDefault(name, List.of()).stream()
+            .filter((user) -> MessageDigest.isEqual(hash.getBytes(US_ASCII), user.passwordHash().getBytes(US_ASCII)))
+            .findFirst().orElse(null);
+    }
+}

@@ -1,0 +1,113 @@
+package io.belay.redis.access;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A value that is parsed from files, and again whenever their content has changed. One thread reloads, and any may read. */
+public final class WatchedFiles<T> implements Supplier<T>
+{
+    private static final int BYTES_MAX = 4 << 20;
+
+    private final List<Path> files;
+    private final Function<List<byte[]>, T> parser;
+    private List<byte[]> contents;
+    private String lastProblem = "";
+    private volatile T value;
+
+    /**
+     * Reads the files. The last of them holds a secret, so not everybody may be able to read it.
+     *
+     * @throws IllegalArgumentException if a file cannot be read or parsed.
+     */
+    public WatchedFiles(final List<Path> files, final Function<List<byte[]>, T> parser)
+    {
+        this.files = files;
+        this.parser = parser;
+        contents = readAll();
+        value = parser.apply(contents);
+    }
+
+    @Override
+    public T get()
+    {
+        return value;
+    }
+
+    /** Reads the files again, and logs each change once. The previous value stays in use if the new content is invalid. */
+    public void reload(final Consumer<String> log)
+    {
+        try
+        {
+            final List<byte[]> current = readAll();
+            if (!Arrays.deepEquals(current.toArray(), contents.toArray()))
+            {
+                value = parser.apply(current);
+                contents = current;
+                log.accept("reloaded " + files.stream().map(Path::toString).collect(Collectors.joining(" and ")));
+            }
+
+            lastProblem = "";
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            if (!lastProblem.equals(ex.getMessage()))
+            {
+                lastProblem = ex.getMessage();
+                log.accept("warning: the previous content stays in use: " + lastProblem);
+            }
+        }
+    }
+
+    private List<byte[]> readAll()
+    {
+        return IntStream.range(0, files.size()).mapToObj((i) -> read(files.get(i), files.size() - 1 == i)).toList();
+    }
+
+    private static byte[] read(final Path file, final boolean isSecret)
+    {
+        try
+        {
+            if (!Files.isRegularFile(file.toRealPath()) || Files.size(file) > BYTES_MAX)
+            {
+                throw new IllegalArgumentException(file + " is not a regular file of at most " + (BYTES_MAX >> 20) + " MiB");
+            }
+
+            final Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
+            if (isSecret && (mode.contains(PosixFilePermission.OTHERS_READ) || mode.contains(PosixFilePermission.OTHERS_WRITE)))
+            {
+                throw new IllegalArgumentException(file + " holds a secret, but every user has access to it: run chmod o= " +
+                    file);
+            }
+
+            return Files.readAllBytes(file);
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalArgumentException("cannot read " + file + ": " + (ex instanceof NoSuchFileException ?
+                "no such file" :
+                ex instanceof AccessDeniedException ? "permission denied" : ex.getMessage()), ex);
+        }
+    }
+
+    /** Decodes UTF-8, or UTF-16 with a byte-order mark, as Windows programs may save it. */
+    static String text(final byte[] content)
+    {
+        final boolean isUtf16 = content.length >= 2 && (content[0] & 0xFE) == 0xFE && (content[1] & 0xFE) == 0xFE;
+        return new String(content, isUtf16 ? UTF_16 : UTF_8);
+    }
+}

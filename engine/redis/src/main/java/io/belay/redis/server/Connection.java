@@ -1,0 +1,385 @@
+package io.belay.redis.server;
+
+import io.belay.redis.command.Arguments;
+import io.belay.redis.command.GatewayRuntime;
+import io.belay.redis.command.Job;
+import io.belay.redis.command.RedisStatistic;
+import io.belay.redis.command.Requester;
+import io.belay.redis.resp.MalformedRequestException;
+import io.belay.redis.resp.Reply;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.agrona.CloseHelper;
+
+/**
+ * A client's connection. It executes requests as far as their order and the limits allow, and sends the replies in order. Only
+ * the network thread uses it, except where stated.
+ */
+final class Connection
+{
+    /** The total weight of the commands that may be in flight; see {@link Command#weight}. */
+    static final int WINDOW = 1_024;
+
+    private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
+    private static final long READ_AHEAD_BYTES = 64 << 10;
+
+    /**
+     * Requests wait while this much of the replies is unsent. Input is then read without limit, because many clients write a
+     * whole pipeline before they read, and would otherwise wait for the gateway while it waits for them.
+     */
+    private static final long UNSENT_BYTES_MAX = 8 << 20;
+
+    /** Closing a socket with unread input resets it, which can destroy the last replies, so the client gets time to close. */
+    private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long LOGIN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    final long id;
+    final InetSocketAddress address;
+    final long acceptedNs = System.nanoTime();
+    final Session session;
+
+    /** Whether the connection is in the server's queue of connections to serve. */
+    boolean isScheduled;
+
+    /** The memory that the server has counted for this connection. */
+    long countedBytes;
+
+    private final Server server;
+    private final GatewayRuntime runtime;
+    private final RequestQueue requests = new RequestQueue();
+    private final ReplyQueue replies = new ReplyQueue();
+    private Transport transport;
+    private SelectionKey key;
+    private State state = State.OPEN;
+    private Object inFlightOrder;
+    private int inFlightWeight;
+    private long inFlightBytes;
+    private long requestSinceNs = acceptedNs;
+    private long sendSinceNs = acceptedNs;
+    private boolean hasUnknownOutcome;
+    private volatile boolean isGone;
+    private volatile boolean hasEndedInput;
+
+    private enum State
+    {
+        OPEN,
+
+        /** No further request is executed, and the remaining replies are being sent. */
+        FINISHING,
+
+        /** All replies are sent, and input is discarded until the client closes. */
+        LINGERING,
+
+        CLOSED
+    }
+
+    /** A command in flight, and the thread-safe view of the connection that the other threads get with it. */
+    private final class InFlight implements Requester
+    {
+        private final int weight;
+        private final long bytes;
+        private ReplyQueue.Slot slot;
+
+        InFlight(final int weight, final long bytes)
+        {
+            this.weight = weight;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public boolean isGone()
+        {
+            return isGone;
+        }
+
+        @Override
+        public boolean hasEndedInput()
+        {
+            return hasEndedInput;
+        }
+
+        @Override
+        public void onCompleted(final Job job)
+        {
+            if (null == job.reply())
+            {
+                isGone = true; // Immediately, because the replies to later commands could not be sent.
+            }
+
+            server.post(() -> onJobCompleted(this, job));
+        }
+    }
+
+    Connection(final Server server, final long id, final InetSocketAddress address)
+    {
+        this.server = server;
+        this.id = id;
+        this.address = address;
+        runtime = server.runtime;
+        session = new Session(this, server);
+    }
+
+    void open(final Transport newTransport, final SelectionKey newKey)
+    {
+        transport = newTransport;
+        key = newKey;
+    }
+
+    boolean isClosed()
+    {
+        return State.CLOSED == state;
+    }
+
+    /** Returns whether the client has completed the TLS handshake and has authenticated, where those are required. */
+    boolean isLoggedIn()
+    {
+        return transport.isEstablished() && session.hasAuthenticated();
+    }
+
+    long memoryBytes()
+    {
+        return isClosed() ? 0 :
+            requests.memoryBytes() + inFlightBytes + replies.memoryBytes() + session.memoryBytes() + transport.memoryBytes();
+    }
+
+    /** Reads, executes and sends what is possible without blocking. */
+    void serve(final boolean isReadable)
+    {
+        try
+        {
+            if (State.LINGERING == state && isReadable && transport.channel.read(server.inputBuffer.clear()) < 0)
+            {
+                close();
+            }
+
+            if (State.OPEN == state || State.FINISHING == state)
+            {
+                exchange(isReadable);
+            }
+        }
+        catch (final SSLException ex)
+        {
+            runtime.add(RedisStatistic.PROTOCOL_ERRORS, 1);
+            runtime.warn("a TLS connection has failed", describe() + ": " + ex.getMessage());
+            linger();
+        }
+        catch (final IOException ex)
+        {
+            close(); // Usually the client has reset the connection.
+        }
+
+        if (!isClosed())
+        {
+            key.interestOps(State.LINGERING == state ? SelectionKey.OP_READ :
+                (wantsInput() ? SelectionKey.OP_READ : 0) | (transport.isWriteBlocked() ? SelectionKey.OP_WRITE : 0));
+        }
+    }
+
+    private void exchange(final boolean isReadable) throws IOException
+    {
+        if ((isReadable || transport.hasBufferedInput()) && wantsInput())
+        {
+            requestSinceNs = requests.isWaitingForRest() ? requestSinceNs : server.nowNs;
+            final ByteBuffer input = server.inputBuffer.clear();
+            hasEndedInput = !transport.read(input);
+            runtime.add(RedisStatistic.RECEIVED_BYTES, input.position());
+            requests.borrow(State.OPEN == state ? input.flip() : null);
+        }
+
+        execute();
+        requests.release();
+        final boolean wasUnsentFull = isUnsentFull();
+        final long sent = replies.send(transport, server.outputBuffer);
+        runtime.add(RedisStatistic.SENT_BYTES, sent);
+        sendSinceNs = sent > 0 || !transport.isWriteBlocked() ? server.nowNs : sendSinceNs;
+        if ((wasUnsentFull && !isUnsentFull()) || (transport.hasBufferedInput() && wantsInput()))
+        {
+            server.schedule(this);
+        }
+
+        final boolean hasNoMoreRequests = State.FINISHING == state || (hasEndedInput && !requests.hasMore());
+        if (hasNoMoreRequests && replies.isFinished() && !transport.isWriteBlocked())
+        {
+            linger();
+        }
+    }
+
+    private boolean isUnsentFull()
+    {
+        return replies.memoryBytes() >= UNSENT_BYTES_MAX;
+    }
+
+    private boolean wantsInput()
+    {
+        return !hasEndedInput && transport.mayRead() && (requests.unparsedBytes() < READ_AHEAD_BYTES || isUnsentFull());
+    }
+
+    private void execute()
+    {
+        try
+        {
+            while (State.OPEN == state && !isGone && !isUnsentFull())
+            {
+                final Arguments arguments = requests.peek(session.isAuthenticated());
+                if (null == arguments || !session.tryExecute(arguments))
+                {
+                    return;
+                }
+
+                requests.remove();
+                requestSinceNs = server.nowNs;
+                runtime.add(RedisStatistic.COMMANDS, 1);
+            }
+        }
+        catch (final MalformedRequestException ex)
+        {
+            runtime.add(RedisStatistic.PROTOCOL_ERRORS, 1);
+            reply(Reply.error(ex.getMessage()));
+            finish();
+        }
+    }
+
+    /** Adds the reply to the current request. */
+    void reply(final Reply reply)
+    {
+        replies.add(counted(reply.encode(session.isResp3)));
+    }
+
+    private byte[] counted(final byte[] reply)
+    {
+        runtime.add(RedisStatistic.ERROR_REPLIES, '-' == reply[0] ? 1 : 0);
+        return reply;
+    }
+
+    /**
+     * Returns whether a command may start now.
+     *
+     * @param order identifies the queue that will execute it. Only the commands of one queue take effect in order.
+     */
+    boolean mayStart(final Object order, final int weight)
+    {
+        return 0 == inFlightWeight ||
+            (order.equals(inFlightOrder) && inFlightWeight + weight <= WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX);
+    }
+
+    /** Starts the current request, unless the starter throws. Its job supplies the reply. */
+    void start(final Object order, final int weight, final long bytes, final Consumer<Job> starter)
+    {
+        final InFlight command = new InFlight(weight, bytes);
+        starter.accept(new Job(command, session.isResp3, runtime));
+        command.slot = replies.reserve();
+        inFlightOrder = order;
+        inFlightWeight += weight;
+        inFlightBytes += bytes;
+    }
+
+    private void onJobCompleted(final InFlight command, final Job job)
+    {
+        inFlightWeight -= command.weight;
+        inFlightBytes -= command.bytes;
+        runtime.addUndeliveredBytes(null == job.reply() ? 0 : -job.reply().length);
+        if (isClosed())
+        {
+            server.orphanedBytes -= command.bytes;
+            return;
+        }
+
+        if (null == job.reply() && !hasUnknownOutcome)
+        {
+            hasUnknownOutcome = true;
+            runtime.add(RedisStatistic.UNKNOWN_OUTCOMES, 1);
+            runtime.warn("closing a connection, because a write may or may not have taken effect",
+                describe() + ": " + job.unknownOutcome());
+            finish();
+        }
+
+        replies.fill(command.slot, null == job.reply() ? null : counted(job.reply()));
+        server.schedule(this);
+    }
+
+    /** Executes no further request, and closes the connection once the replies to the earlier ones are sent. */
+    void finish()
+    {
+        if (State.OPEN == state)
+        {
+            state = State.FINISHING;
+            requests.clear();
+        }
+    }
+
+    /** Like {@link #finish}, and ends a blocked read, because the gateway is stopping. */
+    void finishSoon()
+    {
+        finish();
+        hasEndedInput = true;
+        server.schedule(this);
+    }
+
+    private void linger()
+    {
+        state = State.LINGERING;
+        isGone = true;
+        sendSinceNs = server.nowNs;
+        requests.clear();
+        try
+        {
+            transport.endOutput();
+        }
+        catch (final IOException ex)
+        {
+            close();
+        }
+    }
+
+    /** Closes the connection if the client has taken too long for something. */
+    void checkTimeouts(final long timeoutNs)
+    {
+        final long nowNs = server.nowNs;
+        if (State.LINGERING == state)
+        {
+            if (nowNs - sendSinceNs >= LINGER_NS)
+            {
+                close();
+            }
+
+            return;
+        }
+
+        final String omission =
+            !isLoggedIn() && nowNs - acceptedNs >= Math.min(timeoutNs, LOGIN_NS_MAX) ? "authenticate" :
+            transport.isWriteBlocked() && nowNs - sendSinceNs >= timeoutNs ? "read its replies" :
+            !hasEndedInput && requests.isWaitingForRest() && nowNs - requestSinceNs >= timeoutNs ? "finish a request" : null;
+        if (null != omission)
+        {
+            runtime.add(RedisStatistic.STALLED_CONNECTIONS, 1);
+            runtime.warn("closing a stalled connection", describe() + " did not " + omission + " in time");
+            close();
+        }
+    }
+
+    String describe()
+    {
+        return "client " + Server.text(address) + (session.name.isEmpty() ? "" : " (" + session.name + ")");
+    }
+
+    void close()
+    {
+        if (!isClosed())
+        {
+            state = State.CLOSED;
+            isGone = true;
+            requests.clear();
+            replies.clear();
+            session.discardTransaction();
+            CloseHelper.quietClose(transport.channel);
+            server.orphanedBytes += inFlightBytes;
+            server.onClosed(this);
+        }
+    }
+}

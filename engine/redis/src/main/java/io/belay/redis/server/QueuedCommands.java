@@ -1,0 +1,94 @@
+package io.belay.redis.server;
+
+import io.belay.redis.command.Arguments;
+import io.belay.redis.command.CommandException;
+import io.belay.redis.keys.KeyCommand;
+import io.belay.redis.keys.LimitException;
+import io.belay.redis.keys.Operation;
+import io.belay.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The commands between {@code MULTI} and {@code EXEC}. Not thread-safe. */
+final class QueuedCommands
+{
+    private static final long BYTES_MAX = 16 << 20;
+    private static final int OVERHEAD_BYTES = 96;
+
+    private final List<Queued> commands = new ArrayList<>();
+    private long memoryBytes;
+    private boolean hasFailed;
+
+    private record Queued(Command command, Arguments arguments)
+    {
+    }
+
+    void add(final Command command, final Arguments arguments)
+    {
+        if (!hasFailed)
+        {
+            commands.add(new Queued(command, arguments));
+            memoryBytes += arguments.memoryBytes() + OVERHEAD_BYTES;
+        }
+
+        if (memoryBytes > BYTES_MAX)
+        {
+            throw new CommandException("ERR the commands of this transaction need more than " + (BYTES_MAX >> 20) +
+                " MiB: split it");
+        }
+    }
+
+    /** Notes that a command was refused, so that {@code EXEC} executes none. */
+    void fail()
+    {
+        hasFailed = true;
+        commands.clear();
+        memoryBytes = 0;
+    }
+
+    boolean hasFailed()
+    {
+        return hasFailed;
+    }
+
+    long memoryBytes()
+    {
+        return memoryBytes;
+    }
+
+    /** Returns the operations for the store. The commands that use no keys are executed now. */
+    List<Operation> operations(final Session session)
+    {
+        final List<Operation> operations = new ArrayList<>(commands.size());
+        for (final Queued queued : commands)
+        {
+            operations.add(queued.command() instanceof Command.OnKeys onKeys ? onKeys.definition().bind(queued.arguments()) :
+                constant(session, (Command.Local)queued.command(), queued.arguments()));
+        }
+
+        return operations;
+    }
+
+    private Operation constant(final Session session, final Command.Local command, final Arguments arguments)
+    {
+        Reply reply;
+        try
+        {
+            reply = command.handler().apply(session, arguments);
+        }
+        catch (final CommandException ex)
+        {
+            reply = ex.reply();
+        }
+
+        // Commands such as INFO have replies that are much longer than they are.
+        final Reply result = reply;
+        memoryBytes += result.encode(session.isResp3).length;
+        if (memoryBytes > BYTES_MAX + Reply.BYTES_MAX)
+        {
+            throw new CommandException(LimitException.tooMuchData().getMessage());
+        }
+
+        return new KeyCommand(command.syntax(), (keys, unused) -> result).bind(arguments);
+    }
+}
