@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * The settings of a {@link RedisGateway}. Each setter returns this object. It must not be changed once the gateway has started.
- */
+/** The settings of a {@link RedisGateway}, which must not change once it has started. Each setter returns this object. */
 public final class RedisConfig
 {
     /** The default port, which is that of Redis. */
@@ -85,8 +83,7 @@ public final class RedisConfig
     }
 
     /**
-     * Says where markets are read. Writable markets need that too, because the id of an append that was resent is read from the
-     * log.
+     * Says where markets are read. Writable markets need that too, because the id of a resent append is read from the log.
      *
      * @param contexts returns a new context at each call, which selects a node on this machine.
      */

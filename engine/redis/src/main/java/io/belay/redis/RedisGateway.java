@@ -63,12 +63,11 @@ public final class RedisGateway implements AutoCloseable
         try
         {
             listener.bind(config.address, BACKLOG);
-            final StreamCommands streams = new StreamCommands(config.readableMarkets, new ReaderSource(config.reader,
-                config.servers),
-                config.writableMarkets, config.client, runtime);
-            final Server server =
-                new Server(listener, settings, null == config.store ? null : new StoreExecutor(config.store, runtime), streams,
-                    runtime);
+            final ReaderSource readers = new ReaderSource(config.reader, config.servers);
+            final StreamCommands streams =
+                new StreamCommands(config.readableMarkets, readers, config.writableMarkets, config.client, runtime);
+            final StoreExecutor store = null == config.store ? null : new StoreExecutor(config.store, runtime);
+            final Server server = new Server(listener, settings, store, streams, runtime);
             server.start();
             runtime.start("files", () -> reloadFiles(settings, runtime));
             return new RedisGateway(runtime, server);
@@ -96,8 +95,7 @@ public final class RedisGateway implements AutoCloseable
         if (!config.address.getAddress().isLoopbackAddress() && (null == config.passwordFile || !isEncryptedOrTrusted))
         {
             throw new IllegalArgumentException("other machines can reach " + Server.text(config.address) + ", so the gateway " +
-                "needs " +
-                "a password file (--password-file), and either TLS (--tls-cert and --tls-key) or --trusted-network");
+                "needs a password file (--password-file), and either TLS (--tls-cert and --tls-key) or --trusted-network");
         }
 
         if (config.connectionsMax < 1 || config.memoryBytes < MEMORY_BYTES_MIN || config.timeout.toMillis() < 1)

@@ -64,8 +64,7 @@ public final class PemFiles
         catch (final GeneralSecurityException | IOException ex)
         {
             throw new IllegalArgumentException(
-                "the key in " + keyFile + " cannot be used with the certificate in " + certificateFile + ": " + ex.getMessage(),
-                    ex);
+                "the key in " + keyFile + " does not suit the certificate in " + certificateFile + ": " + ex.getMessage(), ex);
         }
     }
 
@@ -75,12 +74,12 @@ public final class PemFiles
         final Matcher block = BLOCK.matcher(WatchedFiles.text(content));
         try
         {
+            final CertificateFactory factory = CertificateFactory.getInstance("X.509");
             while (block.find())
             {
                 if ("CERTIFICATE".equals(block.group(1)))
                 {
-                    chain.add(CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der(file,
-                        block))));
+                    chain.add(factory.generateCertificate(new ByteArrayInputStream(der(file, block))));
                 }
             }
         }
@@ -91,8 +90,7 @@ public final class PemFiles
 
         if (chain.isEmpty())
         {
-            throw new IllegalArgumentException(file + " has no certificate in PEM form, which begins with -----BEGIN " +
-                "CERTIFICATE");
+            throw new IllegalArgumentException(file + " has no certificate in PEM form (-----BEGIN CERTIFICATE-----)");
         }
 
         return chain.toArray(new Certificate[0]);

@@ -68,8 +68,7 @@ public final class Users
             fields[2].substring(HASH_PREFIX.length()).toLowerCase(Locale.ROOT) : User.hash(fields[2].getBytes(UTF_8));
         if (!HASH.matcher(hash).matches())
         {
-            throw new IllegalArgumentException(where + HASH_PREFIX + " must be followed by 64 hexadecimal digits and nothing " +
-                "else");
+            throw new IllegalArgumentException(where + HASH_PREFIX + " must be followed by exactly 64 hexadecimal digits");
         }
 
         return new User(fields[0], "read-write".equals(fields[1]), hash);

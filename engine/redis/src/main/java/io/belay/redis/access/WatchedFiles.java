@@ -90,17 +90,16 @@ public final class WatchedFiles<T> implements Supplier<T>
             final Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
             if (isSecret && (mode.contains(PosixFilePermission.OTHERS_READ) || mode.contains(PosixFilePermission.OTHERS_WRITE)))
             {
-                throw new IllegalArgumentException(file + " holds a secret, but every user has access to it: run chmod o= " +
-                    file);
+                throw new IllegalArgumentException(file + " holds a secret, but all users can access it: chmod o= " + file);
             }
 
             return Files.readAllBytes(file);
         }
         catch (final IOException ex)
         {
-            throw new IllegalArgumentException("cannot read " + file + ": " + (ex instanceof NoSuchFileException ?
-                "no such file" :
-                ex instanceof AccessDeniedException ? "permission denied" : ex.getMessage()), ex);
+            final String reason = ex instanceof NoSuchFileException ? "no such file" :
+                ex instanceof AccessDeniedException ? "permission denied" : ex.getMessage();
+            throw new IllegalArgumentException("cannot read " + file + ": " + reason, ex);
         }
     }
 

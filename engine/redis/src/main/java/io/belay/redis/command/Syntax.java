@@ -4,8 +4,7 @@ package io.belay.redis.command;
  * The name and the shape of a command, in the terms of the Redis command {@code COMMAND}.
  *
  * @param arity   the number of arguments including the name, or the negated minimum if it can vary.
- * @param lastKey the index of the last key, -1 if the keys continue to the end, or 0 if there are none. The first key has index
- *                1.
+ * @param lastKey the index of the last key, -1 if the keys continue to the end, or 0 if there are none. Keys begin at index 1.
  * @param keyStep the distance between keys.
  */
 public record Syntax(String name, int arity, boolean isWrite, int lastKey, int keyStep)

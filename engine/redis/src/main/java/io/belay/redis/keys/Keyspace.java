@@ -16,8 +16,7 @@ import java.util.function.Consumer;
 import org.agrona.collections.MutableLong;
 
 /**
- * The keys as one evaluation of an operation sees them: the stored data that has been read so far, and the operation's own
- * writes.
+ * The keys as one evaluation of an operation sees them: the data that has been read so far, and the operation's own writes.
  * <p>
  * A key that has not been read yet appears to have no value, and is recorded as <em>missing</em>. Such an evaluation is
  * discarded, and repeated with the missing keys. A write whose reply does not depend on the old value reads nothing, and so
@@ -229,8 +228,8 @@ public final class Keyspace
                 final Item item = isFlushed ? null : version.item();
                 entry.isValueKnown = true;
                 entry.value = null == item ? null : item.value();
-                entry.expiryMs = null == item || 0 == item.expiry() ? NO_EXPIRY :
-                    Timestamps.instant(item.expiry()).toEpochMilli();
+                entry.expiryMs =
+                    null == item || 0 == item.expiry() ? NO_EXPIRY : Timestamps.instant(item.expiry()).toEpochMilli();
             }
         }
 

@@ -57,8 +57,8 @@ final class KeyspaceCommands
 
     private static Reply exists(final Keyspace keys, final Arguments arguments)
     {
-        return Reply.integer(IntStream.range(1, arguments.count()).filter((i) ->
-            keys.exists(new Key(arguments.bytes(i)))).count());
+        return Reply.integer(
+            IntStream.range(1, arguments.count()).filter((i) -> keys.exists(new Key(arguments.bytes(i)))).count());
     }
 
     private static Reply type(final Keyspace keys, final Arguments arguments)

@@ -53,8 +53,8 @@ final class Authenticator
         }
 
         final Connection connection = session.connection;
-        final GuessLimiter.Source source = new GuessLimiter.Source(connection.address.getAddress(), users.hasName(name) ? name :
-            "");
+        final GuessLimiter.Source source =
+            new GuessLimiter.Source(connection.address.getAddress(), users.hasName(name) ? name : "");
         if (!limiter.allows(source, session.server.nowNs))
         {
             delayed.add(connection);

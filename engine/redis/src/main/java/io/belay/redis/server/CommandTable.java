@@ -20,8 +20,8 @@ final class CommandTable
     private static final int VALUE_WEIGHT = Connection.WINDOW / 32;
 
     private static final Set<String> SHORT_REPLIES = Set.of(
-        "setex", "psetex", "mset", "del", "unlink", "incr", "decr", "incrby", "decrby", "expire", "pexpire", "expireat",
-            "pexpireat");
+        "setex", "psetex", "mset", "del", "unlink", "incr", "decr", "incrby", "decrby",
+        "expire", "pexpire", "expireat", "pexpireat");
 
     private static final Set<String> LONG_REPLIES = Set.of("mget", "keys", "scan");
     private static final int QUOTED_ARGUMENTS_LENGTH = 128;
@@ -50,9 +50,9 @@ final class CommandTable
         onKeys.forEach(this::add);
         if (!isFlushAllowed)
         {
-            List.of("flushall", "flushdb", "function").forEach((name) -> refuse(name, "function".equals(name) ? null :
-                "ERR " + name.toUpperCase(Locale.ROOT) + " would delete all keys of the store, and is disabled unless " +
-                "'belay redis' is started with --allow-flush"));
+            commands.remove("function");
+            List.of("flushall", "flushdb").forEach((name) -> refuse(name, "ERR " + name.toUpperCase(Locale.ROOT) +
+                " would delete all keys of the store, and is disabled unless 'belay redis' is started with --allow-flush"));
         }
 
         if (!hasStore)
@@ -72,7 +72,6 @@ final class CommandTable
         commands.put(command.syntax().name(), command);
     }
 
-    /** @param error null to treat the command as unknown. */
     private void refuse(final String name, final String error)
     {
         commands.remove(name);

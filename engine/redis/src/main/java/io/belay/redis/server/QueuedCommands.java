@@ -33,8 +33,7 @@ final class QueuedCommands
 
         if (memoryBytes > BYTES_MAX)
         {
-            throw new CommandException("ERR the commands of this transaction need more than " + (BYTES_MAX >> 20) +
-                " MiB: split it");
+            throw new CommandException("ERR the transaction needs more than " + (BYTES_MAX >> 20) + " MiB: split it");
         }
     }
 

@@ -47,9 +47,9 @@ public final class StoreExecutor
     public StoreExecutor(final Supplier<BelayStore.Context> contexts, final GatewayRuntime runtime)
     {
         this.runtime = runtime;
-        transactionWorkers = new WorkerPool<>(runtime, "transaction", TRANSACTION_THREADS, () -> new StoreWorker(contexts,
-            runtime));
-        scanWorkers = new WorkerPool<>(runtime, "scan", SCAN_THREADS, () -> new StoreWorker(contexts, runtime));
+        final Supplier<StoreWorker> workers = () -> new StoreWorker(contexts, runtime);
+        transactionWorkers = new WorkerPool<>(runtime, "transaction", TRANSACTION_THREADS, workers);
+        scanWorkers = new WorkerPool<>(runtime, "scan", SCAN_THREADS, workers);
         pipeline = new StorePipeline(contexts, runtime, new StorePipeline.Listener()
         {
             @Override
@@ -318,8 +318,8 @@ public final class StoreExecutor
     {
         if (job.operation.isSingleCommand() || !job.mayAddUnread)
         {
-            fail(job, Result.OVERFLOW == outcome.result() ? CounterCommands.OVERFLOW :
-                CommandException.notAnInteger().getMessage());
+            fail(job,
+                Result.OVERFLOW == outcome.result() ? CounterCommands.OVERFLOW : CommandException.notAnInteger().getMessage());
         }
         else
         {

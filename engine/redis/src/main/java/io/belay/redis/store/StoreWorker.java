@@ -80,8 +80,8 @@ final class StoreWorker implements WorkerPool.Resource
         catch (final StoreException ex)
         {
             final boolean isOnlyRead = Result.UNKNOWN == ex.result() && !job.keyspace.hasWrites();
-            return isOnlyRead ? AttemptResult.failure(Result.NO_OWNER, "the store did not confirm the read in time") :
-                AttemptResult.of(ex);
+            return isOnlyRead ?
+                AttemptResult.failure(Result.NO_OWNER, "the store did not confirm the read in time") : AttemptResult.of(ex);
         }
     }
 
@@ -102,8 +102,7 @@ final class StoreWorker implements WorkerPool.Resource
 
     /**
      * Evaluates the operation on one snapshot, which cannot conflict with writers. Returns false if its keys are in several
-     * shards, because such a snapshot is not linearizable. Scans accept that, since they would otherwise conflict with every
-     * write.
+     * shards, because such a snapshot is not linearizable. Scans accept that, or they would conflict with every write.
      */
     private boolean tryReadSnapshot(final StoreJob job)
     {

@@ -39,8 +39,8 @@ final class JournalCursor implements AutoCloseable
     {
         this.market = market;
         nextTxid = txid;
-        reader = source.open((context) -> context.markets(market).polled(true).positions(Map.of(market,
-            ReadPosition.before(txid))));
+        reader = source.open(
+            (context) -> context.markets(market).polled(true).positions(Map.of(market, ReadPosition.before(txid))));
     }
 
     private void onFrame(final CommittedFrame frame)

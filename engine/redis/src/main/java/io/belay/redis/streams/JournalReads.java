@@ -151,8 +151,8 @@ final class JournalReads implements WorkerPool.Resource
 
     private JournalCursor cursorNear(final String market, final long txid)
     {
-        final JournalCursor cached = cache.take(market, (cursor) ->
-            cursor.nextTxid <= txid && txid - cursor.nextTxid <= SKIPPED_MAX);
+        final JournalCursor cached =
+            cache.take(market, (cursor) -> cursor.nextTxid <= txid && txid - cursor.nextTxid <= SKIPPED_MAX);
         return null == cached ? new JournalCursor(source, market, txid) : cached;
     }
 

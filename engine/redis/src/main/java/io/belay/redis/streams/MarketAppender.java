@@ -59,9 +59,7 @@ final class MarketAppender
     /** Receives the appends that are committed, and completes their jobs. */
     interface Listener
     {
-        /**
-         * @param id the frame's timestamp, or 0 if the owner has recognised a resent append, whose timestamp it does not keep.
-         */
+        /** @param id the frame's timestamp, or 0 for a resent append, whose timestamp the owner does not keep. */
         void onCommitted(Job job, String market, long txid, long id);
     }
 
@@ -322,8 +320,8 @@ final class MarketAppender
         final String reason = "market '" + append.market + "' has refused the frame with " + code;
         switch (code)
         {
-            case FRAME_TOO_LONG, UNKNOWN_MARKET, BAD_REQUEST, UNSUPPORTED_VERSION -> append.job.complete(Reply.error("ERR " +
-                reason));
+            case FRAME_TOO_LONG, UNKNOWN_MARKET, BAD_REQUEST, UNSUPPORTED_VERSION ->
+                append.job.complete(Reply.error("ERR " + reason));
             default -> append.job.failTemporarily(reason + ": check 'belay status'");
         }
     }

@@ -31,8 +31,8 @@ final class SummaryRead extends StreamRead
                 return Reply.integer(length);
             }
 
-            return info(length, lastTxid, first, null == first || null != cachedLast ? cachedLast : journal.entryAt(market,
-                lastTxid));
+            final StreamEntry last = null == first || null != cachedLast ? cachedLast : journal.entryAt(market, lastTxid);
+            return info(length, lastTxid, first, last);
         });
     }
 
