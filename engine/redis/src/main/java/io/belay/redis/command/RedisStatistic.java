@@ -11,7 +11,7 @@ public enum RedisStatistic
     ACCEPTED_CONNECTIONS(true, "Connections that were accepted."),
     REJECTED_CONNECTIONS(true, "Connections that were rejected at the limit of connections."),
     EVICTED_CONNECTIONS(true, "Connections that were closed at the limit of memory."),
-    STALLED_CONNECTIONS(true, "Connections that were closed because they did not authenticate, finish a request or read in time."),
+    STALLED_CONNECTIONS(true, "Connections that were closed because they did not log in, finish a request or read in time."),
     PROTOCOL_ERRORS(true, "Connections that were closed because of a malformed request or a TLS error."),
     AUTHENTICATION_FAILURES(true, "Attempts to authenticate with a wrong user name or password."),
     COMMANDS(true, "Commands that were received."),
