@@ -103,9 +103,11 @@ launch()
     COMPILERS="-XX:-UseDynamicNumberOfCompilerThreads -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
     COMPILERS="$COMPILERS -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0 -XX:-OmitStackTraceInFastThrow"
     HEAP=-Xms256m
+    YOUNG=-Xmn8m
     NICE=
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
+        redis) YOUNG=-Xmn64m ;; # The gateway allocates for each request.
         metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # Monitoring only.
     esac
     case "${1:-} ${2:-}" in
@@ -128,7 +130,7 @@ launch()
     # The user's flags are unquoted so that they are split into words, and come last so that they override the defaults.
     # shellcheck disable=SC2086
     exec $NICE "$JAVA" $UNSAFE_MEMORY ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
-        -XX:+UseSerialGC $HEAP -Xmx1g -Xmn8m -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
+        -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
 }

@@ -49,6 +49,7 @@ import io.belay.cli.kv.KvCommand;
 import io.belay.cli.readers.ReadCommand;
 import io.belay.cli.readers.ReadersCommand;
 import io.belay.cli.readers.ServeCommand;
+import io.belay.cli.redis.RedisCommand;
 import io.belay.cli.service.CoordinatorCommand;
 import io.belay.cli.service.DriverCommand;
 import io.belay.cli.service.LinkCommand;
@@ -104,7 +105,7 @@ public final class Belay implements Callable<Integer>
     /** The built-in commands, in the order in which the help lists them. */
     private static final Map<HelpGroup, List<Class<?>>> COMMANDS = new EnumMap<>(Map.of(
         HelpGroup.SERVICES,
-        List.of(DriverCommand.class, NodeCommand.class, CoordinatorCommand.class, ServeCommand.class),
+        List.of(DriverCommand.class, NodeCommand.class, CoordinatorCommand.class, ServeCommand.class, RedisCommand.class),
         HelpGroup.APPEND_AND_READ,
         List.of(AppendCommand.class, ReadCommand.class, ReadersCommand.class),
         HelpGroup.MONITORING,
@@ -134,7 +135,8 @@ public final class Belay implements Callable<Integer>
     private static final Set<String> STREAMING_KV_COMMANDS = Set.of("watch", "history");
 
     /** Long-running commands. Their standard error is a log, which needs timestamps when it is written to a file. */
-    private static final Set<String> SERVICES = Set.of("node", "driver", "coordinator", "serve", "metrics", "dashboard");
+    private static final Set<String> SERVICES = Set.of(
+        "node", "driver", "coordinator", "serve", "redis", "metrics", "dashboard");
     /** The environment variable that systemd sets if output goes to its journal, which adds its own timestamps. */
     private static final String SYSTEMD_JOURNAL = "JOURNAL_STREAM";
 

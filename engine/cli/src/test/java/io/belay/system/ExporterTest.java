@@ -21,6 +21,7 @@ import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
+import io.belay.cli.watch.RedisMetrics;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
 import io.belay.fanout.BelayReader;
@@ -73,7 +74,8 @@ class ExporterTest
             final ExpectedResources expected = new ExpectedResources(none);
             final MonitoredNodes nodes = new MonitoredNodes(List.of(cluster.directoryOf(ALPHA)), null);
             final Supplier<List<String>> readers = () ->
-                Metrics.of(nodes.sample(), expected, new CoordinatorMetrics(List.of(), none), MonitoredStores.Sample.NONE, false)
+                Metrics.of(nodes.sample(), expected, new CoordinatorMetrics(List.of(), none), MonitoredStores.Sample.NONE,
+                    new RedisMetrics(null, null), false)
                 .lines().filter((line) -> line.startsWith("belay_expected_reader")).toList();
             final RunningNode alpha = cluster.start(ALPHA);
             BelayReader.connect(reader(cluster).name("risk")).close();

@@ -17,6 +17,7 @@ import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
+import io.belay.cli.watch.RedisMetrics;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
@@ -91,7 +92,8 @@ class KvMonitoringTest
         final List<MonitoredNodes.NodeSample> nodes =
             new MonitoredNodes(Stream.of(ALPHA, BETA).map(kv.cluster::directoryOf).toList(), null).sample();
         final String text =
-            Metrics.of(nodes, new ExpectedResources(none), new CoordinatorMetrics(List.of(), none), stores.sample(nodes), false);
+            Metrics.of(nodes, new ExpectedResources(none), new CoordinatorMetrics(List.of(), none), stores.sample(nodes),
+                new RedisMetrics(null, null), false);
         assertTrue(System.nanoTime() - startNs < SCRAPE_TIMEOUT_NS, "the scrape took too long");
 
         return text;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -26,6 +27,8 @@ import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
+import io.belay.cli.watch.RedisMetrics;
+import io.belay.cli.watch.RedisStatusFile;
 import io.belay.fanout.BelayReader;
 import io.belay.files.FilesDirectory;
 import io.belay.files.cold.RecoveryPoint;
@@ -91,6 +94,7 @@ class MetricsPageTest
         closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, ALPHA)));
         reportOldBackup(owner.directory());
         imitateDownloader(owner.directory().resolve("files"));
+        imitateRedisGateway(Path.of(cluster.aeronDirectory()));
 
         awaitSamples(owner.directory(), Set.of("belay_error_last_time_seconds"));
         standby.crash(); // The owner logs an error.
@@ -131,6 +135,14 @@ class MetricsPageTest
             Stream.of(DownloadCounter.values()).map(DownloadCounter::key)).map((key) -> key + "=0").toList());
     }
 
+    private void imitateRedisGateway(final Path driver) throws IOException
+    {
+        final RedisStatusFile status = new RedisStatusFile(driver, new InetSocketAddress(0), true);
+        closeables.push(status);
+        status.write(System.currentTimeMillis(), (statistic) -> 0);
+        scrape(directory.resolve(ALPHA)); // The status soon becomes too old.
+    }
+
     /** Scrapes until every metric has had a sample, apart from the given ones. */
     private void awaitSamples(final Path node, final Set<String> exceptions)
     {
@@ -147,7 +159,8 @@ class MetricsPageTest
         final Settings settings = new Settings();
         final List<MonitoredNodes.NodeSample> nodes = new MonitoredNodes(List.of(node), null).sample();
         final String text = Metrics.of(nodes, new ExpectedResources(settings),
-            new CoordinatorMetrics(List.of(directory.resolve("c1")), settings), stores.sample(nodes), false);
+            new CoordinatorMetrics(List.of(directory.resolve("c1")), settings), stores.sample(nodes),
+            new RedisMetrics(null, null), false);
         FAMILY.matcher(text).results().forEach((found) ->
         {
             final Family family = families.computeIfAbsent(

@@ -28,6 +28,7 @@ import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
+import io.belay.cli.watch.RedisMetrics;
 import io.belay.node.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
@@ -90,7 +91,7 @@ class ReplicaMonitoringTest
     private String scrape()
     {
         return Metrics.of(new MonitoredNodes(Stream.of(ALPHA, BETA).map(cluster::directoryOf).toList(), null).sample(), expected,
-            new CoordinatorMetrics(List.of(), none), MonitoredStores.Sample.NONE, false);
+            new CoordinatorMetrics(List.of(), none), MonitoredStores.Sample.NONE, new RedisMetrics(null, null), false);
     }
 
     private String dashboard()

@@ -23,6 +23,7 @@ import io.belay.node.config.Endpoint;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.config.KvKeys;
 import io.belay.node.config.LinkSettings;
+import io.belay.node.config.RedisKeys;
 import io.belay.node.operators.OperatorGroup;
 import io.belay.replication.MarketDefinition;
 import io.belay.transport.Channels;
@@ -329,6 +330,7 @@ public record NodeConfig(
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         FilesKeys.check(settings);
+        RedisKeys.check(settings);
         settings.text(EXPECTED_READERS, "");
         ClusterStatusMode.from(settings); // Marks the key as known, because commands read the same file.
         settings.refuseUnknown();

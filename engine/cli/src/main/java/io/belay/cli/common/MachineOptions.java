@@ -54,6 +54,12 @@ public final class MachineOptions
         return new MonitoredNodes(
             directories.isEmpty() && !isDriverNamed && settings.has("belay.dir") ?
                 List.of(settings.path("belay.dir")) : directories,
-            Path.of(DriverNodes.driverDirectory(isDriverNamed ? aeronDirectory : settings.aeron().get("aeron.dir"))));
+            driverDirectory(settings));
+    }
+
+    public Path driverDirectory(final Settings settings)
+    {
+        return Path.of(DriverNodes.driverDirectory(
+            SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.aeron().get("aeron.dir")));
     }
 }

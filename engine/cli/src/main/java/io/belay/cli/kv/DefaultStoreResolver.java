@@ -14,7 +14,7 @@ import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.DriverNodes;
 
 /** Determines the store for a command that has no {@code --store} option. */
-final class DefaultStoreResolver
+public final class DefaultStoreResolver
 {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final LivenessLocks LOCKS = new LivenessLocks();
@@ -28,7 +28,7 @@ final class DefaultStoreResolver
      *
      * @param waitNs how long to wait for a store to be served if none is configured.
      */
-    static String of(final List<String> configured, final String driverDirectory, final long waitNs)
+    public static String of(final List<String> configured, final String driverDirectory, final long waitNs)
     {
         final Path driver = Path.of(DriverNodes.driverDirectory(driverDirectory));
         final long startNs = System.nanoTime();

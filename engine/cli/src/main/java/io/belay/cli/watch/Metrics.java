@@ -94,6 +94,7 @@ public final class Metrics
         final ExpectedResources expected,
         final CoordinatorMetrics coordinators,
         final MonitoredStores.Sample stores,
+        final RedisMetrics redis,
         final boolean isOpenMetrics)
     {
         final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
@@ -110,6 +111,7 @@ public final class Metrics
         PullerMetrics.write(nodes, metrics.out);
         StoreMetrics.write(stores, metrics.out);
         RunnerMetrics.write(expected.sampleReplicas(nodes), metrics.out);
+        redis.write(nodes, metrics.out);
 
         return metrics.out.end();
     }

@@ -18,9 +18,11 @@ import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.Readiness;
+import io.belay.cli.watch.RedisMetrics;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.RedisKeys;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,11 +88,16 @@ public final class MetricsCommand implements Callable<Integer>
         final MonitoredNodes nodes = options.nodes(settings);
         final ExpectedResources expected = new ExpectedResources(settings);
         final CoordinatorMetrics coordinators = new CoordinatorMetrics(coordinatorDirectories, settings);
+        // A machine that only runs a coordinator shares the nodes' configuration file, but not their services.
+        final boolean isGatewayExpected =
+            settings.has(RedisKeys.LISTEN) && (!nodes.directories().isEmpty() || coordinators.directories().isEmpty());
+        final RedisMetrics redis =
+            new RedisMetrics(options.driverDirectory(settings), isGatewayExpected ? RedisKeys.listen(settings) : null);
         final Function<Boolean, String> scrape = (isOpenMetrics) ->
         {
             final List<MonitoredNodes.NodeSample> sample = nodes.sample();
 
-            return Metrics.of(sample, expected, coordinators, stores.sample(sample), isOpenMetrics);
+            return Metrics.of(sample, expected, coordinators, stores.sample(sample), redis, isOpenMetrics);
         };
         if (nodes.directories().isEmpty() && coordinators.directories().isEmpty())
         {

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Lets a long operation stop gracefully. On SIGINT or SIGTERM a shutdown hook asks the worker to stop, and delays the exit for up
- * to 1.5 s so that the worker can print its final output. The thread that creates the instance is the worker.
+ * to 1.5 s, by default, so that the worker can print its final output. The thread that creates the instance is the worker.
  */
 public final class GracefulStop implements AutoCloseable
 {
@@ -18,10 +18,18 @@ public final class GracefulStop implements AutoCloseable
     private final Thread worker = Thread.currentThread();
     private final ShutdownHook hook = new ShutdownHook("belay-stop", this::onSignal);
     private final CountDownLatch done = new CountDownLatch(1);
+    private final long timeoutMs;
     private volatile boolean isSignalled;
 
     public GracefulStop()
     {
+        this(SHUTDOWN_TIMEOUT_MS);
+    }
+
+    /** @param timeoutMs how long the exit waits for the worker. */
+    public GracefulStop(final long timeoutMs)
+    {
+        this.timeoutMs = timeoutMs;
         hook.register();
     }
 
@@ -29,7 +37,7 @@ public final class GracefulStop implements AutoCloseable
     {
         isSignalled = true;
         LockSupport.unpark(worker);
-        Interrupts.await(() -> done.await(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)); // The output may be blocked forever.
+        Interrupts.await(() -> done.await(timeoutMs, TimeUnit.MILLISECONDS)); // The output may be blocked forever.
     }
 
     /** Returns whether the worker should stop, because of a signal or because its thread was interrupted. */
