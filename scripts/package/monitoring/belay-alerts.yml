@@ -215,6 +215,15 @@ groups:
           summary: "The state machine of market {{ $labels.market }} has {{ $value | printf \"%.0f\" }} outputs
             that are not yet in its output market."
           runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#outputs-are-stuck"
+      # The range keeps a gateway that fails soon after each start from resetting "for".
+      - alert: BelayRedisGatewayDown
+        expr: belay_redis_up == 0 or avg_over_time(belay_redis_up[1m]) < 0.5 and belay_redis_up
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The Redis gateway at {{ $labels.address }} on {{ $labels.instance }} is not running, or does not respond."
+          runbook: "/usr/share/doc/belay/manual/runbooks/redis-gateway.md#a-gateway-is-down"
   - name: belay-ticket
     rules:
       # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
@@ -453,6 +462,30 @@ groups:
         annotations:
           summary: "The state machine of market {{ $labels.market }} has stored no snapshot for {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#the-snapshot-is-old"
+      # A failover that ends within belay.redis.timeout fails no command.
+      - alert: BelayRedisCommandsFailing
+        expr: |-
+          label_replace(increase(belay_redis_unavailable_replies_total[15m]) > 0, "what", "unavailable", "", "")
+          or label_replace(increase(belay_redis_unknown_outcomes_total[15m]) > 0, "what", "unknown outcome", "", "")
+        for: 0s
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Commands fail at the Redis gateway at {{ $labels.address }} on {{ $labels.instance }}: {{ $labels.what }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/redis-gateway.md#commands-fail"
+      # The counters show a limit that was reached between two scrapes.
+      - alert: BelayRedisNearLimit
+        expr: |-
+          label_replace(belay_redis_connections > 0.8 * belay_redis_connections_max
+            or increase(belay_redis_rejected_connections_total[15m]) > 0, "what", "connections", "", "")
+          or label_replace(belay_redis_memory_bytes > 0.8 * belay_redis_memory_max_bytes
+            or increase(belay_redis_evicted_connections_total[15m]) > 0, "what", "memory", "", "")
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The Redis gateway at {{ $labels.address }} on {{ $labels.instance }} is near its limit of {{ $labels.what }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/redis-gateway.md#a-limit-is-near"
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0

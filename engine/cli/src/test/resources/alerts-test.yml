@@ -1250,3 +1250,42 @@ tests:
       - expr: count(ALERTS{alertname="BelayStateMachineSnapshotOld",alertstate="firing"})
         eval_time: 8m
         exp_samples: [{ value: 1 }]
+  - name: One Redis gateway restarts, and later another stays down
+    interval: 15s
+    input_series:
+      - { series: 'belay_redis_up{job="belay",instance="a",address="0.0.0.0:6379"}', values: 1x3 0 1x20 }
+      - { series: 'belay_redis_up{job="belay",instance="b",address="0.0.0.0:6379"}', values: 1x12 0x12 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayRedisGatewayDown",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayRedisGatewayDown",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+  - name: A Redis gateway restarts with counters of 0, and later fails commands in both ways
+    interval: 1m
+    input_series:
+      - { series: 'belay_redis_unavailable_replies_total{job="belay",instance="a",address="0.0.0.0:6379"}', values: 7x2 0x2 40x20 }
+      - { series: 'belay_redis_unknown_outcomes_total{job="belay",instance="a",address="0.0.0.0:6379"}', values: 2x2 0x2 1x20 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayRedisCommandsFailing",alertstate="firing"})
+        eval_time: 5m
+      - expr: count(ALERTS{alertname="BelayRedisCommandsFailing",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 2 }]
+      - expr: count(ALERTS{alertname="BelayRedisCommandsFailing",alertstate="firing"})
+        eval_time: 25m
+  - name: One Redis gateway approaches both limits, and another reaches both between two scrapes
+    interval: 1m
+    input_series:
+      - { series: 'belay_redis_connections{job="belay",instance="a",address="0.0.0.0:6379"}', values: 700x9 900x10 }
+      - { series: 'belay_redis_connections_max{job="belay",instance="a",address="0.0.0.0:6379"}', values: 1000x20 }
+      - { series: 'belay_redis_memory_bytes{job="belay",instance="a",address="0.0.0.0:6379"}', values: 10 95 10x7 90x10 }
+      - { series: 'belay_redis_memory_max_bytes{job="belay",instance="a",address="0.0.0.0:6379"}', values: 100x20 }
+      - { series: 'belay_redis_rejected_connections_total{job="belay",instance="b",address="0.0.0.0:6379"}', values: 0x9 3x10 }
+      - { series: 'belay_redis_evicted_connections_total{job="belay",instance="b",address="0.0.0.0:6379"}', values: 0x9 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayRedisNearLimit",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayRedisNearLimit",alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{ value: 4 }]
