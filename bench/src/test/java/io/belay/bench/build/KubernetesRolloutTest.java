@@ -63,8 +63,10 @@ class KubernetesRolloutTest
         assertEquals(0, new ProcessBuilder(JavaCommand.ofThisProcess().running(Belay.class, List.of("link", "new")))
             .redirectOutput(secret.toFile()).start().onExit().join().exitValue());
         plane.kubectl("create", "secret", "generic", "link", "--from-file=secret=" + secret);
-        final String output = plane.kubectl("apply", "--validate=strict", "--recursive", "-f",
-            Repository.root().resolve("scripts/package/kubernetes").toString());
+        final Path manifests = Repository.root().resolve("scripts/package/kubernetes");
+        final String output = plane.kubectl(
+            "apply", "--validate=strict", "-f", manifests.resolve("admin").toString(), "-f", manifests.toString()) +
+            plane.kubectl("apply", "--validate=strict", "--dry-run=server", "-f", manifests.resolve("redis").toString());
         assertFalse(output.contains("Warning"), output);
         awaitSettled();
     }

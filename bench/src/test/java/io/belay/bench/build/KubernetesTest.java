@@ -1,6 +1,7 @@
 package io.belay.bench.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,11 +20,13 @@ import io.belay.cli.Belay;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
+import io.belay.node.config.RedisKeys;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -48,7 +51,7 @@ class KubernetesTest
         final List<String> texts = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Repository.root().resolve("scripts/package/kubernetes")))
         {
-            for (final Path file : files.filter(Files::isRegularFile).toList())
+            for (final Path file : files.filter((each) -> each.toString().endsWith(".yaml")).toList())
             {
                 texts.add(Files.readString(file));
             }
@@ -123,24 +126,67 @@ class KubernetesTest
     @Test
     void shouldRunCommandsOfThisVersionOnVolumesThatAreThere() throws IOException
     {
-        final String pom = Files.readString(Repository.root().resolve("pom.xml"));
         for (final String role : ROLES)
         {
-            final Map<String, String> media = new HashMap<>();
-            set(role).getVolumeClaimTemplates().forEach((claim) -> media.put(claim.getMetadata().getName(), ""));
-            pod(role).getVolumes().forEach((volume) ->
-                media.put(volume.getName(), null == volume.getEmptyDir() ? "" : volume.getEmptyDir().getMedium()));
-            for (final Container container : containers(role))
-            {
-                final String[] words = container.getArgs().toArray(String[]::new);
-                Belay.commandLineFor(words).parseArgs(words);
-                assertTrue(pom.contains(container.getImage().replace("belay:", "\n  <version>") + "<"), container.getImage());
-                assertTrue(container.getVolumeMounts().stream().allMatch((mount) -> media.containsKey(mount.getName())));
-                assertEquals(List.of("Memory"), container.getVolumeMounts().stream()
-                    .filter((mount) -> "/dev/shm".equals(mount.getMountPath())).map((mount) -> media.get(mount.getName()))
-                    .toList());
-            }
+            assertRunnable(containers(role), pod(role), claims(role));
         }
+
+        assertRunnable(gatewayPod().getInitContainers(), gatewayPod(), List.of());
+        assertRunnable(gatewayPod().getContainers(), gatewayPod(), List.of());
+        assertRunnable(nodeServices(), pod("node"), claims("node"));
+    }
+
+    private static void assertRunnable(final List<Container> containers, final PodSpec pod, final List<String> claims)
+        throws IOException
+    {
+        final String pom = Files.readString(Repository.root().resolve("pom.xml"));
+        final Map<String, String> media = new HashMap<>();
+        claims.forEach((claim) -> media.put(claim, ""));
+        pod.getVolumes().forEach((volume) ->
+            media.put(volume.getName(), null == volume.getEmptyDir() ? "" : volume.getEmptyDir().getMedium()));
+        for (final Container container : containers)
+        {
+            final String[] words = container.getArgs().toArray(String[]::new);
+            Belay.commandLineFor(words).parseArgs(words);
+            assertTrue(pom.contains(container.getImage().replace("belay:", "\n  <version>") + "<"), container.getImage());
+            assertTrue(container.getVolumeMounts().stream().allMatch((mount) -> media.containsKey(mount.getName())));
+            assertEquals(List.of("Memory"), container.getVolumeMounts().stream()
+                .filter((mount) -> "/dev/shm".equals(mount.getMountPath())).map((mount) -> media.get(mount.getName()))
+                .toList());
+        }
+    }
+
+    @Test
+    void shouldConfigureTheRedisGatewayForItsServiceItsSecretsAndTheNodes() throws IOException
+    {
+        final Path file = Files.writeString(folder.resolve("gateway.properties"),
+            manifests.named(ConfigMap.class, "belay").getData().get("belay.properties")
+                .replaceAll("(?m)^#(belay\\.(kv|node|redis)\\.)", "$1").replace("belay.markets=", "belay.markets=limits,"));
+        final Container gateway = gatewayPod().getContainers().get(0);
+        final Map<String, String> environment = new HashMap<>();
+        gateway.getEnv().forEach((variable) -> environment.put(variable.getName(), variable.getValue()));
+        final Settings settings = Settings.load(List.of(file), environment, new Properties());
+        final RedisKeys keys = RedisKeys.from(settings);
+
+        assertEquals(List.of(), settings.warnings());
+        assertEquals(gateway.getEnv().subList(0, 1), gatewayPod().getContainers().get(1).getEnv());
+        assertTrue(gateway.getVolumeMounts().stream().map((mount) -> Path.of(mount.getMountPath())).toList().containsAll(
+            Stream.of(keys.passwordFile(), keys.certificateFile(), keys.keyFile()).map(Path::getParent).toList()));
+        final String port = nodeServices().get(1).getArgs().get(2).replaceFirst(".*:", ":");
+        assertEquals(host("node", 0) + port + "," + host("node", 1) + port, keys.servers());
+        assertEquals("node-0", NodeConfig.from(
+            Settings.load(List.of(file), Map.of("BELAY_NODE", "node-0", "BELAY_DIR", "/none"), new Properties())).self().name());
+        assertEquals(pod("node").getContainers().get(0).getEnv(), nodeServices().get(0).getEnv());
+
+        final ServiceSpec service = manifests.named(Service.class, "redis").getSpec();
+        final JsonNode policy = manifests.policy("NetworkPolicy", "redis").get("spec");
+        assertEquals(manifests.named(Deployment.class, "redis").getSpec().getTemplate().getMetadata().getLabels(),
+            service.getSelector());
+        service.getSelector().forEach((key, value) ->
+            assertEquals(value, policy.at("/podSelector/matchLabels").path(key).asText()));
+        assertEquals(keys.listen().getPort(), service.getPorts().get(0).getPort());
+        assertEquals(List.of(Integer.toString(keys.listen().getPort()), "9464"), policy.findValuesAsText("port"));
+        policy.get("ingress").forEach((rule) -> assertFalse(rule.path("from").isEmpty(), "an empty list admits everything"));
     }
 
     @Test
@@ -185,6 +231,25 @@ class KubernetesTest
     private static List<Container> containers(final String role)
     {
         return Stream.concat(pod(role).getInitContainers().stream(), pod(role).getContainers().stream()).toList();
+    }
+
+    /** Returns the containers that the patch for the Redis gateway adds to the nodes' pods. */
+    private static List<Container> nodeServices() throws IOException
+    {
+        final String patch = Files.readString(Repository.root().resolve("scripts/package/kubernetes/redis/node-services.patch"));
+
+        return Manifests.parse("apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: node}\n" + patch)
+            .named(StatefulSet.class, "node").getSpec().getTemplate().getSpec().getContainers();
+    }
+
+    private static PodSpec gatewayPod()
+    {
+        return manifests.named(Deployment.class, "redis").getSpec().getTemplate().getSpec();
+    }
+
+    private static List<String> claims(final String role)
+    {
+        return set(role).getVolumeClaimTemplates().stream().map((claim) -> claim.getMetadata().getName()).toList();
     }
 
     private static PodSpec pod(final String role)

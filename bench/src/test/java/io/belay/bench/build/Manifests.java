@@ -19,6 +19,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 
@@ -34,7 +35,7 @@ record Manifests(List<HasMetadata> objects, List<JsonNode> policies)
         "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy",
         "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding");
     private static final List<Class<? extends HasMetadata>> TYPES =
-        List.of(ConfigMap.class, Service.class, StatefulSet.class, PodDisruptionBudget.class);
+        List.of(ConfigMap.class, Service.class, StatefulSet.class, Deployment.class, PodDisruptionBudget.class);
     private static final ObjectMapper YAML = YAMLMapper.builder()
         .annotationIntrospector(new NoOtherFields())
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -125,7 +125,8 @@ class PackageTest
         final List<String> verify = new ArrayList<>(List.of("systemd-analyze", "verify"));
         for (final String name : List.of(
             "belay-driver.service", "belay-node@.service", "belay-serve.service", "belay-coordinator@.service",
-            "belay-files@.service", "belay-kv@.service", "belay-metrics.service", "belay-dashboard.service"))
+            "belay-files@.service", "belay-kv@.service", "belay-metrics.service", "belay-dashboard.service",
+            "belay-redis.service"))
         {
             final Path copy = Files.createDirectories(folder.resolve("units")).resolve(name);
             Files.writeString(copy, unit(name, root.resolve("usr/bin/belay")).textWithProgram());
