@@ -220,10 +220,10 @@ final class LocalFrames implements FrameSource
                 "the entries in between, or the position is from another cluster. Undo what was read, and start over");
         }
 
-        if (0 == from.position() && (isLive || 0 != from.txid()))
+        if (0 == from.position() && (isLive || 0 != from.txid() || !context.isWholeEntries))
         {
             // A node that has just started may not know the committed txid; starting in the last file is then sufficient.
-            log.includeAfter(live.marketId(row), 0 == from.txid() ? Long.MAX_VALUE : from.txid());
+            log.includeAfter(live.marketId(row), isLive && 0 == from.txid() ? Long.MAX_VALUE : from.txid());
         }
         else
         {
