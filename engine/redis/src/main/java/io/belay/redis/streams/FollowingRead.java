@@ -18,10 +18,14 @@ final class FollowingRead extends StreamRead
     /** A reply ends once it has this size, but has at least one entry of each stream until it has {@link Reply#BYTES_MAX}. */
     private static final long BYTES_MAX = 4 << 20;
 
+    private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final long[] firstIds;
     private final long count;
     private final long blockNs;
     private final long startNs = System.nanoTime();
+    private final long startMs = System.currentTimeMillis();
+    private long lateId = StreamIds.MAX;
 
     FollowingRead(final Job job, final List<String> markets, final long[] firstIds, final long count, final long blockMs)
     {
@@ -36,7 +40,12 @@ final class FollowingRead extends StreamRead
     {
         for (int i = 0; i < firstIds.length; i++)
         {
-            firstIds[i] = NEW_FRAMES == firstIds[i] ? tails.get(i).nextId() : firstIds[i];
+            if (NEW_FRAMES == firstIds[i])
+            {
+                // If the gateway had to open the market first, the frames since the command's arrival are new too.
+                lateId = System.nanoTime() - startNs > LATE_NS ? StreamIds.firstOf(startMs + 1) : lateId;
+                firstIds[i] = Math.min(tails.get(i).nextId(), lateId);
+            }
         }
     }
 
@@ -49,7 +58,7 @@ final class FollowingRead extends StreamRead
         for (int i = 0; i < firstIds.length; i++)
         {
             final MarketTail tail = tails.get(i);
-            firstIds[i] = MarketTail.UNKNOWN == firstIds[i] ? tail.idAfterStart() : firstIds[i];
+            firstIds[i] = MarketTail.UNKNOWN == firstIds[i] ? Math.min(tail.idAfterStart(), lateId) : firstIds[i];
             lastTxids[i] = tail.lastTxid;
             if (tail.covers(firstIds[i]))
             {

@@ -16,13 +16,12 @@ final class MarketTail
 
     final String market;
 
-    /** The last frame when the gateway began to follow the market. Its id must be looked up in the journal. */
+    /** The frame after which the gateway has begun to follow the market. Its id must be looked up in the journal. */
     final long startTxid;
 
     final Set<StreamRead> waiters = new LinkedHashSet<>();
-    long startId = UNKNOWN;
+    long startId;
     boolean isLookingUp;
-    boolean isStartDoubted;
     long lastTxid;
 
     private final NavigableMap<Long, StreamEntry> entries = new TreeMap<>();
@@ -33,6 +32,7 @@ final class MarketTail
     {
         this.market = market;
         this.startTxid = startTxid;
+        startId = 0 == startTxid ? 0 : UNKNOWN;
         lastTxid = startTxid;
     }
 

@@ -66,8 +66,12 @@ final class MarketTails implements AutoCloseable
     {
         if (null == reader)
         {
-            reader = source.open((context) -> context.markets(markets).liveOnly(true).positions(positions));
-            reader.positions().forEach((market, position) -> tails.putIfAbsent(market, new MarketTail(market, position.txid())));
+            if (tails.isEmpty())
+            {
+                findEnds();
+            }
+
+            reader = source.open((context) -> context.markets(markets).positions(positions));
         }
 
         try
@@ -86,6 +90,19 @@ final class MarketTails implements AutoCloseable
         }
 
         return null != reader && reader.isCaughtUp();
+    }
+
+    /** The txids that a node reports are only lower bounds, so the frames after them are read rather than skipped. */
+    private void findEnds()
+    {
+        final Map<String, ReadPosition> starts = new HashMap<>();
+        try (BelayReader probe = source.open((context) -> context.markets(markets).polled(true).liveOnly(true)))
+        {
+            probe.positions().forEach((market, end) -> starts.put(market, ReadPosition.before(end.txid() + 1)));
+        }
+
+        starts.forEach((market, start) -> tails.put(market, new MarketTail(market, start.txid())));
+        positions = starts;
     }
 
     private void onFrame(final CommittedFrame frame)

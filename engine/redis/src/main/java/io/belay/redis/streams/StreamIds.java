@@ -22,6 +22,12 @@ final class StreamIds
         return (timestamp >>> COUNTER_BITS) + "-" + (timestamp & COUNTER_MAX);
     }
 
+    /** Returns the lowest timestamp of a millisecond. */
+    static long firstOf(final long millis)
+    {
+        return millis << COUNTER_BITS;
+    }
+
     static Instant time(final long timestamp)
     {
         return Instant.ofEpochMilli(timestamp >>> COUNTER_BITS);

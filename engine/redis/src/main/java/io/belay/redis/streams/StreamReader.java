@@ -238,7 +238,7 @@ final class StreamReader
         runnable.add(read);
     }
 
-    /** Finds the id at which a tail begins. A node that has just started reports every market as empty, so that is verified. */
+    /** Finds the id at which a tail begins. */
     private void lookUpStart(final MarketTail tail)
     {
         if (MarketTail.UNKNOWN != tail.startId || tail.isLookingUp)
@@ -252,8 +252,8 @@ final class StreamReader
         {
             try
             {
-                final StreamEntry entry = journal.retrying(() -> System.nanoTime() - deadlineNs >= 0,
-                    () -> 0 == tail.startTxid ? journal.oldest(tail.market) : journal.entryAt(tail.market, tail.startTxid));
+                final StreamEntry entry = journal.retrying(
+                    () -> System.nanoTime() - deadlineNs >= 0, () -> journal.entryAt(tail.market, tail.startTxid));
                 inbox.send(() -> onStartFound(tail, entry));
             }
             catch (final ReaderException | UnavailableException ex)
@@ -270,25 +270,7 @@ final class StreamReader
             return;
         }
 
-        if (0 != tail.startTxid)
-        {
-            tail.startId = null == entry ? MarketTail.DELETED : entry.id;
-        }
-        else if (null == entry || 0 != tail.lastTxid)
-        {
-            tail.startId = 0;
-        }
-        else if (1 == entry.txid && !tail.isStartDoubted)
-        {
-            tail.isStartDoubted = true; // The first frame may have been committed a moment ago, which the next poll shows.
-            tail.isLookingUp = false;
-        }
-        else
-        {
-            restart("the node did not yet know where market '" + tail.market + "' ends");
-            return;
-        }
-
+        tail.startId = null == entry ? MarketTail.DELETED : entry.id;
         wakeWaiters(tail);
     }
 
