@@ -38,6 +38,12 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-sbe-schemas</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

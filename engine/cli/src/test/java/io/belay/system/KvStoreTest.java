@@ -324,6 +324,18 @@ class KvStoreTest
     }
 
     @Test
+    void shouldEndAWaitOnceWhenWokenAndExplainASubmittedFailure()
+    {
+        store.wakeUp();
+        assertEquals(0, store.await(Long.MAX_VALUE));
+
+        store.put("woken/text", "no number");
+        store.submit(new Batch().add(bytes("woken/text"), 1));
+        assertEquals(1, store.await(Long.MAX_VALUE));
+        assertTrue(store.explain(answers.get(0)).contains("adds to key 'woken/text'"));
+    }
+
+    @Test
     void shouldGiveEachOfTheThreadsThatShareItItsOwnAnswers()
     {
         final ExecutorService threads = Executors.newCachedThreadPool();

@@ -180,6 +180,23 @@ class SleeperTest
         }
     }
 
+    @Test
+    void shouldKeepSleepingAfterManyWakeUpsFromItsOwnProcess() throws IOException
+    {
+        final WakeTable table = WakeTable.open(directory);
+        try (Sleeper sleeper = agent())
+        {
+            for (int i = 0; i < 100; i++)
+            {
+                sleeper.idle(0);
+                assertTrue(table.isAsleep(0), "it parks instead");
+                sleeper.wake();
+                sleeper.idle(0);
+                sleeper.idle(1);
+            }
+        }
+    }
+
     /** As clients of an earlier version. */
     @Test
     void shouldSleepForLongOnlyWhenAllWritersRing()

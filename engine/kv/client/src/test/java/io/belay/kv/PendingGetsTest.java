@@ -71,6 +71,16 @@ class PendingGetsTest
     }
 
     @Test
+    void shouldSendAnUnorderedGetWhileCommandsAreInFlight()
+    {
+        store.cycle.commands.submit(new Batch().put("a", "1"), 0, 0);
+        gets.add("unordered".getBytes(UTF_8), false);
+        store.run(0);
+
+        assertEquals(List.of("unordered"), alpha.keys());
+    }
+
+    @Test
     void shouldReadAllPartsOfALongValueAtOneTimestamp()
     {
         get("a");
