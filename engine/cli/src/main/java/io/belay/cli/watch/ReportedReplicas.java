@@ -36,9 +36,9 @@ public final class ReportedReplicas
     static void write(final String json, final JsonLine line)
     {
         final JsonElement list = listIn(json);
-        if (list instanceof JsonArray replicas && replicas.asList().stream().allMatch(ReportedReplicas::isFlatObject))
+        if (isWellFormed(list))
         {
-            line.nested(ObservedReplica.JSON_KEY, replicas.toString());
+            line.nested(ObservedReplica.JSON_KEY, list.toString());
         }
         else if (null != list)
         {
@@ -55,9 +55,9 @@ public final class ReportedReplicas
     public static List<Row> rows(final String json)
     {
         final JsonElement list = listIn(json);
-        if (list instanceof JsonArray replicas && replicas.asList().stream().allMatch(ReportedReplicas::isFlatObject))
+        if (isWellFormed(list))
         {
-            return replicas.asList().stream().map(JsonElement::getAsJsonObject).map((replica) -> new Row(
+            return list.getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject).map((replica) -> new Row(
                 text(replica, "replica", "?"), text(replica, "role", "UNKNOWN"), text(replica, "txid", "?"),
                 text(replica, "problem", ""))).toList();
         }
@@ -81,6 +81,11 @@ public final class ReportedReplicas
         {
             return new JsonObject();
         }
+    }
+
+    private static boolean isWellFormed(final JsonElement list)
+    {
+        return list instanceof JsonArray replicas && replicas.asList().stream().allMatch(ReportedReplicas::isFlatObject);
     }
 
     private static boolean isFlatObject(final JsonElement element)
