@@ -80,7 +80,7 @@ public final class Keyspace
         this.mayAddUnread = mayAddUnread;
         usedBytes = stored.bytes();
 
-        // The store's clock stands still while nothing is written, and runs ahead after a failover.
+        // The store's clock does not advance while nothing is written, and runs ahead after a failover.
         nowMs = Math.max(System.currentTimeMillis(), Timestamps.instant(stored.highestTimestamp()).toEpochMilli());
     }
 

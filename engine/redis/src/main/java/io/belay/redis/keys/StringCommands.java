@@ -145,7 +145,7 @@ final class StringCommands
         final byte[] value = keys.get(key);
         if (null != value)
         {
-            // Removing a TTL that the key does not have is no change, and must not abort a WATCH.
+            // Removing a TTL that the key does not have changes nothing, and must not abort a WATCH.
             final Expiry expiry = options.expiry(Expiry.KEEP, keys.nowMs());
             keys.expire(key, Expiry.NEVER.equals(expiry) && Keyspace.NO_EXPIRY == keys.expiryMs(key) ? Expiry.KEEP : expiry);
         }
