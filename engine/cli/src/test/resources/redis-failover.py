@@ -67,7 +67,8 @@ for _, own in results:
 for index, gateway in enumerate(gateways):
     expect("the counter at gateway %d" % index, [len(all_counts)], [int(gateway.get("counter"))])
     # Another gateway may have made the last append, and this one's reader learns of its commit a moment later.
-    gateway.xread({MARKET: all_entries[-2][0]}, block=30000)
+    if not gateway.xread({MARKET: all_entries[-2][0]}, block=30000):
+        sys.exit("FAILED: gateway %d does not deliver the last entry" % index)
     expect("the stream at gateway %d" % index, all_entries, [(key, fields[b"data"]) for key, fields in gateway.xrange(MARKET)])
 
 print("VERIFIED", len(all_counts), "increments and", len(all_entries), "appends")
