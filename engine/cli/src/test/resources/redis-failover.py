@@ -25,11 +25,12 @@ def write(number):
     counts, entries = [], []
 
     def one_round():
-        # Half of the threads only append, because a thread that waits in INCR has no XADD in flight.
+        # Each thread sends only one kind of command, so that both kinds are in flight at each gateway when the owner dies.
         if number < len(clients) // 2:
             counts.append(client.incr("counter"))
-        payload = b"%d:%d" % (number, len(entries))
-        entries.append((client.xadd(MARKET, {"data": payload}), payload))
+        else:
+            payload = b"%d:%d" % (number, len(entries))
+            entries.append((client.xadd(MARKET, {"data": payload}), payload))
 
     try:
         for _ in range(ROUNDS):
@@ -40,7 +41,7 @@ def write(number):
         for _ in range(ROUNDS):
             one_round()
     except BaseException as error:
-        print("FAILED in thread", number, "after", len(entries), "rounds:", repr(error), flush=True)
+        print("FAILED in thread", number, "after", len(counts) + len(entries), "commands:", repr(error), flush=True)
         os._exit(1)
     return counts, entries
 
