@@ -54,7 +54,7 @@ install_packages()
     run_apt install -y --no-install-recommends $PACKAGES || fail "installation failed; try as root: apt-get install -y $PACKAGES"
 }
 
-# Installs the Redis clients that the tests of the gateway use. Those tests are skipped without them, so a failure is only reported.
+# Installs the Redis clients that the tests of the gateway use. A failure is only reported, and those tests are then skipped.
 # The package redis-server is not needed, and would start a service: the package of tools contains the server's program.
 install_test_tools()
 {
