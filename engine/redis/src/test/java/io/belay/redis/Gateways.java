@@ -1,0 +1,179 @@
+package io.belay.redis;
+
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.belay.kv.BelayStore;
+import io.belay.redis.command.RedisStatistic;
+import io.belay.transport.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Starts gateways and clients for a test, and closes them after it. All tests of a JVM share one {@link Site} and one gateway for
+ * each of its stores, which are started on first use. Tests that use them must not run in parallel.
+ */
+final class Gateways implements BeforeEachCallback, AfterEachCallback
+{
+    /** A store with one shard. */
+    static final String PLAIN = "plain";
+    /** A store with three shards, which is split at the keys "g" and "t". */
+    static final String SHARDED = "sharded";
+    /** A store with a capacity of 16 MiB. */
+    static final String SMALL = "small";
+
+    /** Markets that all tests may append to. */
+    static final String TICKS = "ticks";
+    static final String ORDERS = "orders";
+    /** A market that stays empty. */
+    static final String EMPTY = "empty";
+
+    private final Deque<AutoCloseable> closeables = new ConcurrentLinkedDeque<>();
+    private final List<RedisGateway> used = new ArrayList<>();
+    private ExtensionContext.Store rootStore;
+
+    @Override
+    public void beforeEach(final ExtensionContext context)
+    {
+        rootStore = context.getRoot().getStore(ExtensionContext.Namespace.create(Gateways.class));
+    }
+
+    @Override
+    public void afterEach(final ExtensionContext context)
+    {
+        final List<Throwable> failures = used.stream().map(RedisGateway::failure).toList();
+        CloseHelper.closeAll(closeables);
+        failures.forEach((failure) -> assertNull(failure, "a thread of the gateway has failed"));
+    }
+
+    private Shared shared()
+    {
+        return rootStore.computeIfAbsent(Shared.class, (key) -> new Shared(), Shared.class);
+    }
+
+    Site site()
+    {
+        return shared().site;
+    }
+
+    /** Returns the shared gateway of a store, after deleting all keys. It also exposes the three markets. */
+    RedisGateway emptied(final String store)
+    {
+        final RedisGateway gateway = shared().gateways.computeIfAbsent(store, (name) -> launch(config(name)));
+        used.add(gateway);
+        try (RespClient client = connect(gateway))
+        {
+            client.expect("FLUSHALL", "+OK");
+        }
+
+        return gateway;
+    }
+
+    /** Returns the settings of the shared gateway of a store. */
+    RedisConfig config(final String store)
+    {
+        return site().withStreams(site().config(store), TICKS, ORDERS, EMPTY).allowFlush(true);
+    }
+
+    /** Starts a gateway for this test only. */
+    RedisGateway start(final RedisConfig config)
+    {
+        final RedisGateway gateway = closeLater(launch(config));
+        used.add(gateway);
+
+        return gateway;
+    }
+
+    private static RedisGateway launch(final RedisConfig config)
+    {
+        try
+        {
+            return RedisGateway.start(config);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    Socket socket(final RedisGateway gateway) throws IOException
+    {
+        return closeLater(new Socket(InetAddress.getLoopbackAddress(), gateway.address().getPort()));
+    }
+
+    RespClient connect(final RedisGateway gateway)
+    {
+        try
+        {
+            return RespClient.of(socket(gateway));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Closes a resource after the test, before those that were registered earlier. */
+    <T extends AutoCloseable> T closeLater(final T resource)
+    {
+        closeables.push(resource);
+
+        return resource;
+    }
+
+    static void await(final RedisGateway gateway, final RedisStatistic statistic, final long value)
+    {
+        Await.until(statistic + " is " + value, () -> value == gateway.get(statistic), () -> gateway.get(statistic));
+    }
+
+    /** JUnit closes it after the last test. */
+    private static final class Shared implements AutoCloseable
+    {
+        private final Map<String, RedisGateway> gateways = new HashMap<>();
+        private final Path directory;
+        private final Site site;
+
+        Shared()
+        {
+            try
+            {
+                directory = Files.createTempDirectory("belay-redis");
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+
+            site = new Site(directory, TICKS, ORDERS, EMPTY)
+                .withStore(PLAIN, "256m").withStore(SHARDED, "64m", "second", "third").withStore(SMALL, "64m")
+                .startNodes().startStores();
+            try (BelayStore store = site.connect(SHARDED))
+            {
+                Site.split(store, "t");
+                Site.split(store, "g");
+            }
+        }
+
+        @Override
+        public void close()
+        {
+            CloseHelper.closeAll(gateways.values());
+            site.close();
+            IoUtil.delete(directory.toFile(), true);
+        }
+    }
+}
