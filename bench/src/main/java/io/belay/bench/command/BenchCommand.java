@@ -11,6 +11,7 @@ import io.belay.bench.compare.LinksCommand;
 import io.belay.bench.engine.EngineCommand;
 import io.belay.bench.files.FilesCommand;
 import io.belay.bench.kv.KvCommand;
+import io.belay.bench.redis.RedisCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
 import io.belay.bench.watch.WatchCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Spec;
         FilesCommand.class,
         KvCommand.class,
         EngineCommand.class,
+        RedisCommand.class,
         WatchCommand.class,
         PartsCommand.class,
         ReportCommand.class,

@@ -9,7 +9,6 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.PartsBenchmark;
 import io.belay.bench.run.QuickDefault;
-import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.wire.StoreFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,7 +63,6 @@ public final class KvCommand extends PartsBenchmark
         MovePart.NAME, PairsPart.NAME, SamplerPart.NAME, RoutingPart.NAME);
     /** Each part starts its own processes, so a quick run has no time for all of them. */
     private static final List<String> OMITTED_WHEN_QUICK = List.of("add", "watch", "failover");
-    private static final long COMMIT_WAIT_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
 
     @QuickDefault("1s")
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "15s", converter = Duration.class,
@@ -158,7 +156,7 @@ public final class KvCommand extends PartsBenchmark
         }
 
         final AlternatingRunner turns =
-            new AlternatingRunner(warmup.ns(), settle.ns(), duration.ns(), found.isQuick() ? 0 : COMMIT_WAIT_NS);
+            new AlternatingRunner(warmup.ns(), settle.ns(), duration.ns(), found.isQuick() ? 0 : KvFixture.COMMIT_WAIT_NS);
         final List<Part<KvFixture>> parts = List.of(
             new PutPart(turns, keys),
             new GetPart(turns, keys),

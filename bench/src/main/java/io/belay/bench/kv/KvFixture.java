@@ -11,6 +11,7 @@ import io.belay.bench.system.BelaySettings;
 import io.belay.bench.system.BelaySystem;
 import io.belay.kv.Answer;
 import io.belay.kv.BelayStore;
+import io.belay.kv.lmdb.LmdbStore;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,13 +26,15 @@ import java.util.stream.Stream;
  * The fixture of one key-value part: a pair of nodes with store replicas, the etcd clusters, or a standalone replica. All
  * processes stop when the cluster is closed.
  */
-final class KvFixture
+public final class KvFixture
 {
-    static final String STORE = "bench";
+    public static final String STORE = "bench";
     /** The prefix of the store's settings. */
     static final String KEYS = "belay.kv." + STORE;
-    static final String PLAIN_MARKET = BelaySystem.marketName(0);
-    static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+    public static final String PLAIN_MARKET = BelaySystem.marketName(0);
+    public static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+    /** The time after which a replica has committed what it has applied. */
+    public static final long COMMIT_WAIT_NS = LmdbStore.COMMIT_NS + LmdbStore.COMMIT_NS / 10;
     /** Size of a replica's file per version. The data may use only a quarter of the file. */
     static final long FILE_BYTES_PER_VERSION = 896;
     static final long FILE_BYTES_MIN = 64 << 20;
@@ -41,14 +44,14 @@ final class KvFixture
     private final LocalCluster cluster;
     private final BelaySettings settings;
 
-    KvFixture(final LocalCluster cluster, final BelaySettings settings)
+    public KvFixture(final LocalCluster cluster, final BelaySettings settings)
     {
         this.cluster = cluster;
         this.settings = settings;
     }
 
     /** Starts the nodes and the store, sized for the given number of keys and load duration. Returns their settings. */
-    Map<String, String> start(final int keys, final long loadNs) throws RunException, IOException, InterruptedException
+    public Map<String, String> start(final int keys, final long loadNs) throws RunException, IOException, InterruptedException
     {
         return start(keys, loadNs, List.of());
     }
@@ -108,26 +111,27 @@ final class KvFixture
     }
 
     /** Fails if a process has exited, because a store that has lost a replica is not the system to be measured. */
-    void requireServing() throws RunException, InterruptedException
+    public void requireServing() throws RunException, InterruptedException
     {
         cluster.requireAlive();
     }
 
     /** Waits until the replicas have applied and committed everything, so that this work does not slow another system. */
-    void awaitIdle(final StoreClient client, final long commitWaitNs) throws RunException, IOException, InterruptedException
+    public void awaitIdle(final StoreClient client, final long commitWaitNs)
+        throws RunException, IOException, InterruptedException
     {
         cluster.await("the store's replicas have not caught up", 20, TIMEOUT_NS, client::areReplicasCaughtUp);
         TimeUnit.NANOSECONDS.sleep(commitWaitNs); // Replicas do not report their commits.
         awaitQuietDisk();
     }
 
-    void awaitQuietDisk() throws IOException
+    public void awaitQuietDisk() throws IOException
     {
         new IdleDiskWaiter().await(directory());
     }
 
     /** Returns a directory on the measured disk, which is deleted with the cluster. */
-    Path directory() throws IOException
+    public Path directory() throws IOException
     {
         return Files.createDirectories(cluster.directories().data());
     }
@@ -142,12 +146,12 @@ final class KvFixture
         return settings;
     }
 
-    LocalCluster cluster()
+    public LocalCluster cluster()
     {
         return cluster;
     }
 
-    RunProcesses processes()
+    public RunProcesses processes()
     {
         return cluster.processes();
     }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Issues the measured requests through an ordinary store client in this process. An exception fails the current part. */
-final class StoreClient implements AutoCloseable
+public final class StoreClient implements AutoCloseable
 {
     /** Length of the frame of one put. */
     static final int PUT_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + KvTransactionEncoder.BLOCK_LENGTH +
@@ -44,7 +44,7 @@ final class StoreClient implements AutoCloseable
     private Consumer<Answer> answerHandler = (answer) -> { };
     private long completedCount;
 
-    StoreClient(final KvFixture site, final int keys)
+    public StoreClient(final KvFixture site, final int keys)
     {
         this(site, KvFixture.STORE, keys);
     }
@@ -70,7 +70,7 @@ final class StoreClient implements AutoCloseable
     }
 
     /** Warms up with puts, and then writes each key once. */
-    void warmAndFill(final AlternatingRunner turns) throws RunException
+    public void warmAndFill(final AlternatingRunner turns) throws RunException
     {
         turns.warm(puts());
         fill();
@@ -138,7 +138,7 @@ final class StoreClient implements AutoCloseable
         return BlockingCallTarget.guarded(() -> store.count(Range.of(Workload.key(number), Workload.key(Integer.MAX_VALUE))));
     }
 
-    void put()
+    public void put()
     {
         final int number = workload.draw();
         timestamps[number] = BlockingCallTarget.guarded(() -> store.put(key(number), workload.value()));

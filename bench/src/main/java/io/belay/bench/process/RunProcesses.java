@@ -34,6 +34,19 @@ public final class RunProcesses implements AutoCloseable
     public static final List<String> FILES_ADD_FLAGS = List.of(
         "-XX:Tier4InvocationThreshold=500000", "-XX:Tier4MinInvocationThreshold=500000", "-XX:Tier4BackEdgeThreshold=5000000");
 
+    /** The JVM flags that {@code launch.sh} adds for {@code redis}. */
+    public static final List<String> REDIS_FLAGS = List.of("-Xmn64m");
+
+    /**
+     * Replaces the shell with the program in its arguments, and leaves a subshell that kills the program when standard input
+     * closes.
+     */
+    private static final String GUARD_SCRIPT = """
+        exec 3<&0
+        { read -r line <&3; kill -s KILL $$; } >/dev/null 2>&1 &
+        exec "$@" </dev/null 3<&-
+        """;
+
     private static final String NICE = "nice";
     private static final List<String> MONITORING_PREFIX = List.of(NICE, "-n", "19");
     private static final List<String> BACKGROUND_PREFIX = List.of(NICE, "-n", "10");
@@ -113,6 +126,27 @@ public final class RunProcesses implements AutoCloseable
         commandLine.addAll(java.asChild(command));
 
         return startProcess(name, commandLine, ChildMain.READY, IGNORE);
+    }
+
+    /** Starts {@code belay redis} with the JVM flags that the launcher gives it. Its lines are kept for {@link #awaitLine}. */
+    public ChildProcess startRedisGateway(final String name, final List<String> command) throws RunException
+    {
+        return startProcess(name, java.withFlags(REDIS_FLAGS).asChild(command), ChildMain.READY, null);
+    }
+
+    /**
+     * Starts a program other than {@code belay}, which is killed if this process dies.
+     *
+     * @param command  the program and its arguments.
+     * @param listener receives each output line, on a separate thread.
+     */
+    public ChildProcess startProgram(final String name, final List<String> command, final Consumer<String> listener)
+        throws RunException
+    {
+        final List<String> commandLine = new ArrayList<>(List.of("sh", "-c", GUARD_SCRIPT, name));
+        commandLine.addAll(command);
+
+        return startProcess(name, commandLine, ChildProcess.END, listener);
     }
 
     private synchronized ChildProcess startProcess(

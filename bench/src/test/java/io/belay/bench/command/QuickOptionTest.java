@@ -36,7 +36,7 @@ class QuickOptionTest
     @ParameterizedTest
     @ValueSource(strings = {
         "latency", "throughput", "sweep", "floor", "compare --only belay", "changes", "recovery", "fanout", "links", "files",
-        "kv", "engine", "watch"})
+        "kv", "engine", "redis", "watch"})
     void shouldAnnounceTheTimeAndUnderTwoMinutesWhenQuick(final String command) throws IOException
     {
         final String full = firstLine(command);
