@@ -355,6 +355,9 @@ class ScriptsTest
 
         system.run(belay, "files", "add");
         assertEquals(RunProcesses.FILES_ADD_FLAGS, lastFlagsBeyond(ofAll));
+
+        system.run(belay, "redis");
+        assertEquals(RunProcesses.REDIS_FLAGS, lastFlagsBeyond(ofAll));
     }
 
     private List<String> lastFlagsBeyond(final List<String> usual) throws IOException
