@@ -54,7 +54,7 @@ class RedisFailoverTest
             final Child owner = machines.opened(Child.belay("node", config(ALPHA)));
             Stream.of(ALPHA, BETA).forEach((node) -> machines.opened(Child.belay("kv", "serve", "--config", config(node))));
             final RunningNode standby = machines.start(BETA);
-            final Child onOwner = gateway(ALPHA, "--from", machines.serve(BETA));
+            final Child onOwner = gateway(ALPHA, "--from", machines.serve(ALPHA) + "," + machines.serve(BETA));
             final Child onStandby = gateway(BETA);
             Stream.of(BTC, STORE).forEach((market) -> standby.awaitState(market, "FOLLOWING"));
             awaitReplicas();

@@ -92,6 +92,7 @@ public final class RemoteFrames
     private long frameCount;
     private long sessionFrameCount;
     private long startCount;
+    private long noNodeCount;
 
     /** The current position in one market. */
     private static final class MarketCursor
@@ -477,7 +478,10 @@ public final class RemoteFrames
         }
 
         final ReadCode code = decoder.code();
-        final boolean isTransient = ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && startCount > 0);
+        noNodeCount += ReadCode.NO_NODE == code ? 1 : 0;
+        // A reader that has never started gives up, but only after it has tried each server.
+        final boolean isTransient =
+            ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && (startCount > 0 || noNodeCount < servers.size()));
         if (isTransient)
         {
             switchServer(clock.nanoTime());

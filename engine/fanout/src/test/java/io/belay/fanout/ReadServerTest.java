@@ -342,6 +342,37 @@ class ReadServerTest
         assertEquals(List.of("1 a", "2 b"), read);
     }
 
+    @Test
+    void shouldStartAtTheNextServerIfTheFirstHasNoNode()
+    {
+        final ReadServer withoutNode = new ReadServer(network.inbound(ELSEWHERE, STREAM, SourceListener.NONE), this::open,
+            this::open, () -> nowNs, errors::add);
+        answers = network.inbound(READER + "10.0.0.9:1", STREAM, SourceListener.NONE);
+        final RemoteFrames reader = new RemoteFrames(new BelayReader.Context(),
+            List.of(at(ELSEWHERE, "10.0.0.9:1"), at(REQUESTS, "10.0.0.9:1")), () -> nowNs, () -> nextSession++);
+        append("a");
+        refusal = new ReaderException(ReaderException.Code.NO_NODE, "no node runs");
+        run(reader, 10);
+        withoutNode.doWork();
+        withoutNode.doWork();
+        refusal = null;
+
+        run(reader, 1_000);
+
+        assertEquals(List.of("1 a"), read);
+    }
+
+    @Test
+    void shouldNotStartIfNoServerHasANode()
+    {
+        answers = network.inbound(READER + "10.0.0.9:1", STREAM, SourceListener.NONE);
+        final RemoteFrames reader = new RemoteFrames(new BelayReader.Context(),
+            List.of(at(REQUESTS, "10.0.0.9:1"), at(REQUESTS, "10.0.0.9:1")), () -> nowNs, () -> nextSession++);
+        refusal = new ReaderException(ReaderException.Code.NO_NODE, "no node runs");
+
+        assertEquals(ReaderException.Code.NO_NODE, assertThrows(ReaderException.class, () -> run(reader, 1_000)).code());
+    }
+
     /** Both disks were emptied there, and all numbers are the same again. */
     @Test
     void shouldRefuseAPlaceInAHistoryThatHasEnded()
