@@ -17,7 +17,7 @@ class NameLookupsTest
     /** These ask on a thread of their own, or before anything runs. */
     private static final Set<String> MAY_WAIT = Set.of(
         "DoctorCommand.java", "Coordinator.java", "HostAddress.java", "HostLookup.java", "CachedHost.java", "LocalEndpoint.java",
-        "CachingNameResolver.java", "WebServer.java",
+        "CachingNameResolver.java", "WebServer.java", "RedisSettings.java",
         // The doctor passes addresses that are already resolved.
         "HostResolver.java", "PortChecks.java",
         // Benchmarks: the first two parse an option or a setting, and the others pass addresses that are already resolved.
