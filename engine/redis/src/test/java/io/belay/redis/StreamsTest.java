@@ -254,6 +254,17 @@ class StreamsTest
     }
 
     @Test
+    void shouldForgetABlockedClientThatDisconnectsAfterALongPipeline()
+    {
+        final RespClient leaving = blocked("XREAD BLOCK 0 STREAMS empty $", 0);
+        leaving.write(RespClient.request("GET", "a").repeat(8000));
+
+        leaving.close();
+
+        Gateways.await(gateway, BLOCKED_CONNECTIONS, 0);
+    }
+
+    @Test
     void shouldResumeAtAnotherGatewayWithoutAGapOrADuplicate()
     {
         final RespClient ofStandby = gateways.connect(gateways.start(

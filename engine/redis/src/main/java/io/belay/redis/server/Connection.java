@@ -60,6 +60,7 @@ final class Connection
     private Object inFlightOrder;
     private int inFlightWeight;
     private long inFlightBytes;
+    private boolean isBlocked;
     private long requestSinceNs = acceptedNs;
     private long sendSinceNs = acceptedNs;
     private boolean hasUnknownOutcome;
@@ -217,7 +218,8 @@ final class Connection
 
     private boolean wantsInput()
     {
-        return !hasEndedInput && transport.mayRead() && (requests.unparsedBytes() < READ_AHEAD_BYTES || isUnsentFull());
+        return !hasEndedInput && transport.mayRead() &&
+            (requests.unparsedBytes() < READ_AHEAD_BYTES || isUnsentFull() || isBlocked);
     }
 
     private void execute()
@@ -279,8 +281,18 @@ final class Connection
         inFlightBytes += bytes;
     }
 
+    /**
+     * Notes that the only command in flight may wait without a limit. All input is read until it completes, because the end of
+     * the input is the only sign that the client has left.
+     */
+    void onBlocked()
+    {
+        isBlocked = true;
+    }
+
     private void onJobCompleted(final InFlight command, final Job job)
     {
+        isBlocked = false;
         inFlightWeight -= command.weight;
         inFlightBytes -= command.bytes;
         runtime.addUndeliveredBytes(null == job.reply() ? 0 : -job.reply().length);

@@ -234,6 +234,10 @@ final class Session
         if (command instanceof Command.OnStreams onStreams)
         {
             connection.start(order, weight, bytes, (job) -> server.admit(job, () -> onStreams.starter().accept(arguments, job)));
+            if ("xread".equals(command.syntax().name()) && hasWord(arguments, 1, "block"))
+            {
+                connection.onBlocked();
+            }
         }
         else
         {
@@ -248,13 +252,20 @@ final class Session
     /** Returns whether a command is a {@code SET} without the option {@code GET}, whose reply is short. */
     private static boolean isPlainSet(final Command command, final Arguments arguments)
     {
-        boolean isPlain = "set".equals(command.syntax().name());
-        for (int i = 3; isPlain && i < arguments.count(); i++)
+        return "set".equals(command.syntax().name()) && !hasWord(arguments, 3, "get");
+    }
+
+    private static boolean hasWord(final Arguments arguments, final int firstIndex, final String word)
+    {
+        for (int i = firstIndex; i < arguments.count(); i++)
         {
-            isPlain = !"get".equals(arguments.word(i));
+            if (word.equals(arguments.word(i)))
+            {
+                return true;
+            }
         }
 
-        return isPlain;
+        return false;
     }
 
     private WatchedKeys watchedKeys()
