@@ -251,6 +251,7 @@ class AccessTest
         Await.until("the new password is accepted",
             () -> !gateways.connect(gateway).run("AUTH risk another-secret-of-risk").isError());
         gateways.connect(gateway).expect(AS_TRADER, WRONG_PASSWORD);
+        client.expectClose();
 
         // A file with an error must neither lock everybody out nor let everybody in.
         log.clear();

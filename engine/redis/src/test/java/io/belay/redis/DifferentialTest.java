@@ -91,6 +91,25 @@ class DifferentialTest
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({ "plain", "sharded" })
+    void shouldReplyLikeARealServerToCommandsWithThousandsOfKeys(final String store) throws IOException
+    {
+        final Pair pair = connect(gateways.emptied(store), 2);
+        final List<String> keys = IntStream.range(0, 1500).mapToObj((i) -> "amx".charAt(i % 3) + Integer.toString(i)).toList();
+        final String all = String.join(" ", keys);
+        final List<String> batch = new ArrayList<>(List.of("MSETNX " + String.join(" 1 ", keys.subList(0, 1000)) + " 1",
+            "WATCH " + all, "MULTI"));
+        keys.forEach((key) -> batch.add("INCR " + key));
+        batch.addAll(List.of("EXEC", "MULTI"));
+        keys.forEach((key) -> batch.add("INCR " + key));
+        batch.addAll(List.of("EXEC", "MGET " + all, "EXISTS " + all, "KEYS *1*", "DBSIZE", "DEL " + all, "DBSIZE"));
+
+        Stream.of(pair.reference, pair.gateway).forEach((client) -> client.send(batch.toArray(String[]::new)));
+
+        batch.forEach((command) -> compareNext(0, pair, List.of(command.split(" ", 3))));
+    }
+
     @Test
     void shouldRejectInvalidArgumentsAndMalformedRequestsLikeARealServer() throws IOException
     {

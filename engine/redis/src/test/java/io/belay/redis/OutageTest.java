@@ -5,10 +5,12 @@ import static io.belay.node.Cluster.BETA;
 import static io.belay.redis.Gateways.PLAIN;
 import static io.belay.redis.Gateways.TICKS;
 import static io.belay.redis.RespClient.assertError;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.node.JournalContent;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.transport.Await;
 import java.nio.file.Path;
@@ -157,6 +159,29 @@ class OutageTest
             .map((entry) -> entry.item(1).item(1).text()).sorted().toList());
         awaitSuccess(impatient, "SET a 1");
         awaitSuccess(impatient, "XADD ticks * data last");
+    }
+
+    @Test
+    void shouldKeepConnectionsAndResolveWritesWhileTheMediaDriverRestarts()
+    {
+        final String start = awaitSuccess(patient, "XADD ticks * data start").text();
+        final RespClient reader = sent(patient, "XREAD BLOCK 0 STREAMS ticks " + start);
+        Gateways.await(patient, RedisStatistic.BLOCKED_CONNECTIONS, 1);
+        site.beta.crash();
+        final RespClient counter = sent(patient, "INCR driver", "GET driver");
+        final RespClient appender = sent(patient, "XADD ticks * data driver");
+        Await.until("the owner has logged the frame", () -> JournalContent.of(site.alpha.directory()).frames(TICKS).stream()
+            .anyMatch((frame) -> "driver".equals(new String(frame.bytes(), US_ASCII))));
+
+        site.stopStores();
+        site.alpha.crash();
+        site.cluster.restartDriver();
+        site.startNodes().startStores();
+
+        counter.expectReplies(":1", "$1");
+        final List<String> ids = List.of(appender.read().text());
+        assertEquals(ids, StreamsTest.ids(reader.read().item(0).item(1)));
+        assertEquals(ids, StreamsTest.ids(reader.run("XRANGE ticks (" + start + " +")));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.belay.node.Cluster.ALPHA;
 import static io.belay.node.Cluster.BETA;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.client.BelayClient;
 import io.belay.fanout.BelayReader;
 import io.belay.kv.BelayStore;
 import io.belay.kv.serve.ProcessConfig;
@@ -33,11 +34,13 @@ final class Site implements AutoCloseable
     RunningNode alpha;
     RunningNode beta;
     private final List<String> markets = new ArrayList<>();
+    private final String driverDirectory;
     private StoreProcess stores;
 
     Site(final Path directory, final String... markets)
     {
         cluster = Cluster.withDriver(directory).with("belay.replica.timeout", "60s");
+        driverDirectory = cluster.aeronDirectory();
         this.markets.addAll(List.of(markets));
     }
 
@@ -102,12 +105,12 @@ final class Site implements AutoCloseable
 
     private BelayStore.Context storeContext(final String store)
     {
-        return new BelayStore.Context(store).aeronDirectoryName(cluster.aeronDirectory());
+        return new BelayStore.Context(store).aeronDirectoryName(driverDirectory);
     }
 
     BelayReader.Context readerContext(final String node)
     {
-        return new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(node);
+        return new BelayReader.Context().aeronDirectoryName(driverDirectory).node(node);
     }
 
     /** Returns the settings of a gateway on a free port of the loopback address, without a store or markets. */
@@ -125,7 +128,8 @@ final class Site implements AutoCloseable
     /** Exposes markets for both reading and writing. */
     RedisConfig withStreams(final RedisConfig config, final String... names)
     {
-        return config.readableMarkets(Set.of(names)).writableMarkets(Set.of(names), () -> cluster.context(ALPHA));
+        return config.readableMarkets(Set.of(names)).writableMarkets(Set.of(names),
+            () -> new BelayClient.Context().aeronDirectoryName(driverDirectory).node(ALPHA));
     }
 
     @Override
