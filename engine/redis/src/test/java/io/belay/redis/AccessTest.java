@@ -172,8 +172,7 @@ class AccessTest
     @Test
     void shouldCloseClientsThatDoNotAuthenticateInTime()
     {
-        final RedisConfig config = config().passwordFile(users).stallTimeout(Duration.ofMillis(500));
-        final RedisGateway gateway = gateways.start(config);
+        final RedisGateway gateway = gateways.start(config().passwordFile(users).stallTimeout(Duration.ofMillis(500)));
         final RespClient withoutHandshake = gateways.connect(gateways.start(
             config().tls(elliptic.certificate(), elliptic.key()).stallTimeout(Duration.ofMillis(500))));
         final RespClient silent = gateways.connect(gateway);
@@ -293,8 +292,8 @@ class AccessTest
         Gateways.await(gateway, RedisStatistic.CONNECTIONS, 0);
 
         assertEquals("5\n", Programs.run(directory, Programs.tool("cli", gateway,
-            "--tls", "--cacert", rsa.certificate().toString(),
-            "--user", "trader", "--pass", "secret-of-the-trader", "--no-auth-warning", "append", "a", "value"), ""));
+            "--tls", "--cacert", rsa.certificate().toString(), "--user", "trader",
+            "--pass", "secret-of-the-trader", "--no-auth-warning", "append", "a", "value"), ""));
     }
 
     @Test

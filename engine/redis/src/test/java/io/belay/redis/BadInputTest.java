@@ -123,10 +123,10 @@ class BadInputTest
         assertEquals("+QUEUED", unfinished.pipeline("MULTI", "SET a queued").toString());
         unfinished.close();
         final RespClient slow = gateways.connect(gateway);
-        for (final char c : request.toCharArray())
+        for (int i = 0; i < request.length(); i++)
         {
             client.expect("GET a", "$nil");
-            slow.write(Character.toString(c));
+            slow.write(request.substring(i, i + 1));
         }
 
         slow.expectReplies("+OK");
