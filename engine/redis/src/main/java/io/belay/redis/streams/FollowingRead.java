@@ -25,7 +25,7 @@ final class FollowingRead extends StreamRead
     private final long blockNs;
     private final long startNs = System.nanoTime();
     private final long startMs = System.currentTimeMillis();
-    private long lateId = StreamIds.MAX;
+    private boolean isLate;
 
     FollowingRead(final Job job, final List<String> markets, final long[] firstIds, final long count, final long blockMs)
     {
@@ -42,9 +42,8 @@ final class FollowingRead extends StreamRead
         {
             if (NEW_FRAMES == firstIds[i])
             {
-                // If the gateway had to open the market first, the frames since the command's arrival are new too.
-                lateId = System.nanoTime() - startNs > LATE_NS ? StreamIds.firstOf(startMs + 1) : lateId;
-                firstIds[i] = Math.min(tails.get(i).nextId(), lateId);
+                isLate = System.nanoTime() - startNs > LATE_NS;
+                firstIds[i] = Math.min(tails.get(i).nextId(), firstIdAfterArrival(i));
             }
         }
     }
@@ -58,7 +57,8 @@ final class FollowingRead extends StreamRead
         for (int i = 0; i < firstIds.length; i++)
         {
             final MarketTail tail = tails.get(i);
-            firstIds[i] = MarketTail.UNKNOWN == firstIds[i] ? Math.min(tail.idAfterStart(), lateId) : firstIds[i];
+            firstIds[i] =
+                MarketTail.UNKNOWN == firstIds[i] ? Math.min(tail.idAfterStart(), firstIdAfterArrival(i)) : firstIds[i];
             lastTxids[i] = tail.lastTxid;
             if (tail.covers(firstIds[i]))
             {
@@ -78,6 +78,12 @@ final class FollowingRead extends StreamRead
 
         final Reply reply = reply(pages);
         return null != reply ? Step.of(reply) : hasWaitedEnough(System.nanoTime()) ? Step.of(Reply.NULL_ARRAY) : Step.WAIT;
+    }
+
+    /** If the gateway had to open a market first, the frames since the command's arrival are new too. */
+    private long firstIdAfterArrival(final int index)
+    {
+        return isLate ? Math.max(StreamIds.firstOf(startMs + 1), acknowledged[index].id() + 1) : StreamIds.MAX;
     }
 
     private Page newPage()

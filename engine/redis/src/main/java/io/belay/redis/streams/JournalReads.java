@@ -4,6 +4,7 @@ import io.belay.fanout.ReaderException;
 import io.belay.redis.command.CommandException;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.WorkerPool;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,10 @@ final class JournalReads implements WorkerPool.Resource
             try
             {
                 return read.get();
+            }
+            catch (final UncheckedIOException ex)
+            {
+                throw new UnavailableException("the journal cannot be read: " + ex.getMessage());
             }
             catch (final ReaderException | UnavailableException ex)
             {

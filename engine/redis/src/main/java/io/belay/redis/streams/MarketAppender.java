@@ -23,12 +23,12 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The thread that appends the frames of {@code XADD} through one client, which resends them during a failover. Each market has a
- * queue of its own, so one without an owner does not stop the others.
+ * The thread that appends the frames of {@code XADD} through one client, which resends them during a failover. Its markets share
+ * the client's window, so one without an owner can delay the others.
  */
 final class MarketAppender
 {
-    private static final int RESEND_BYTES = 8 << 20;
+    private static final int RESEND_BYTES = 4 << 20;
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 

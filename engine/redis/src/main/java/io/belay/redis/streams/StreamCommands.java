@@ -14,9 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Parses the commands on streams, and passes them to the threads that append and read. Only the network thread calls it. */
 public final class StreamCommands
@@ -27,6 +27,9 @@ public final class StreamCommands
     private static final String NO_DELETES = "ERR a market is append-only, and its retention is a setting of the nodes";
     private static final int STREAMS_MAX = 1_024;
 
+    /** Up to this number, each market has a thread and a client of its own, so that one without an owner delays no other. */
+    private static final int APPENDERS_MAX = 8;
+
     /** The commands on streams that do not map to markets, and the error of each. */
     public static final Map<String, String> REFUSALS = Map.of(
         "xgroup", NO_GROUPS, "xreadgroup", NO_GROUPS, "xack", NO_GROUPS, "xpending", NO_GROUPS, "xclaim", NO_GROUPS,
@@ -36,12 +39,13 @@ public final class StreamCommands
     private final Set<String> readable;
     private final Set<String> writable;
     private final GatewayRuntime runtime;
-    private final MarketAppender appender;
+    private final List<MarketAppender> appenders = new ArrayList<>();
+    private final Map<String, MarketAppender> appendersByMarket = new HashMap<>();
     private final StreamReader reader;
     private final WorkerPool<JournalReads> idLookups;
 
     /** The last frame of each market that this gateway has acknowledged. Later reads wait for it, even beside a standby. */
-    private final Map<String, AtomicLong> acknowledgedTxids = new HashMap<>();
+    private final Map<String, Acknowledged> acknowledged = new ConcurrentHashMap<>();
 
     public StreamCommands(
         final Set<String> readable,
@@ -53,19 +57,23 @@ public final class StreamCommands
         this.readable = readable;
         this.writable = writable;
         this.runtime = runtime;
-        Stream.concat(readable.stream(), writable.stream()).forEach((market) -> acknowledgedTxids.put(market, new AtomicLong()));
         idLookups = new WorkerPool<>(runtime, "ids", 1, () -> new JournalReads(source, new CursorCache(), runtime));
         reader = readable.isEmpty() ? null : new StreamReader(source, new CursorCache(), readable, runtime);
-        appender = writable.isEmpty() ? null : new MarketAppender(clients, runtime, this::onCommitted);
+        for (final String market : new TreeSet<>(writable))
+        {
+            if (appenders.size() < APPENDERS_MAX)
+            {
+                appenders.add(new MarketAppender(clients, runtime, this::onCommitted));
+            }
+
+            appendersByMarket.put(market, appenders.get(appendersByMarket.size() % APPENDERS_MAX));
+        }
     }
 
-    /** Wakes the thread that appends, after a series of calls of {@link #add}. */
+    /** Wakes the threads that append, after a series of calls of {@link #add}. */
     public void signal()
     {
-        if (null != appender)
-        {
-            appender.signal();
-        }
+        appenders.forEach(MarketAppender::signal);
     }
 
     private static String market(final Arguments arguments, final int index, final Set<String> exposed, final String option)
@@ -113,14 +121,13 @@ public final class StreamCommands
                 "of bytes: XADD " + market + " * data BYTES");
         }
 
-        appender.submit(job, market, arguments.bytes(idIndex + 2));
+        appendersByMarket.get(market).submit(job, market, arguments.bytes(idIndex + 2));
     }
 
-    /** Runs on the appender's thread. */
+    /** Runs on the thread of the market's appender. */
     private void onCommitted(final Job job, final String market, final long txid, final long id)
     {
-        final AtomicLong acknowledged = acknowledgedTxids.get(market);
-        acknowledged.lazySet(Math.max(acknowledged.get(), txid));
+        acknowledged.put(market, new Acknowledged(txid, id));
         if (0 != id)
         {
             job.complete(Reply.bulk(StreamIds.text(id)));
@@ -277,7 +284,7 @@ public final class StreamCommands
 
     private void submit(final StreamRead read)
     {
-        Arrays.setAll(read.requiredTxids, (i) -> acknowledgedTxids.get(read.markets.get(i)).get());
+        Arrays.setAll(read.acknowledged, (i) -> acknowledged.getOrDefault(read.markets.get(i), Acknowledged.NONE));
         reader.submit(read);
     }
 }

@@ -12,7 +12,7 @@ abstract class StreamRead
     final List<String> markets;
 
     /** For each market, the last frame that this gateway had acknowledged when the command arrived. */
-    final long[] requiredTxids;
+    final Acknowledged[] acknowledged;
 
     /** When the command fails if the markets cannot be read. A command that has been blocked gets a new deadline. */
     long deadlineNs;
@@ -21,7 +21,7 @@ abstract class StreamRead
     {
         this.job = job;
         this.markets = markets;
-        requiredTxids = new long[markets.size()];
+        acknowledged = new Acknowledged[markets.size()];
         deadlineNs = job.deadlineNs();
     }
 

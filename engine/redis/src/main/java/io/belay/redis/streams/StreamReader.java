@@ -7,6 +7,7 @@ import io.belay.redis.command.Inbox;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.WorkerPool;
 import io.belay.redis.resp.Reply;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,7 +116,7 @@ final class StreamReader
                 restart(problem);
             }
         }
-        catch (final UnavailableException ex)
+        catch (final UnavailableException | UncheckedIOException ex)
         {
             restart(ex.getMessage());
         }
@@ -182,7 +183,7 @@ final class StreamReader
     private void advance(final StreamRead read)
     {
         final List<MarketTail> own = read.markets.stream().map(tails::get).toList();
-        if (IntStream.range(0, own.size()).anyMatch((i) -> own.get(i).lastTxid < read.requiredTxids[i]))
+        if (IntStream.range(0, own.size()).anyMatch((i) -> !read.acknowledged[i].isReachedBy(own.get(i))))
         {
             park(read, own, false);
             return;
