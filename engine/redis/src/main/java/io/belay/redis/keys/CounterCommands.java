@@ -26,6 +26,9 @@ public final class CounterCommands
     private static final int EXPONENT_MAX = 4_932;
     private static final int FRACTION_DIGITS = 17;
 
+    /** Long numbers are slow to add, so they count for more than their memory against the limit of a transaction. */
+    private static final int COST_PER_DIGIT = 8;
+
     private CounterCommands()
     {
     }
@@ -79,6 +82,7 @@ public final class CounterCommands
         final byte[] old = keys.get(key);
         final BigDecimal augend = null == old ? BigDecimal.ZERO : decimal(old);
         final BigDecimal addend = decimal(arguments.bytes(2));
+        keys.use(COST_PER_DIGIT * (digits(augend) + digits(addend)));
         final BigDecimal sum = null == augend || null == addend ? null : augend.add(addend);
         if (null == sum || exponent(sum) > EXPONENT_MAX)
         {
@@ -93,7 +97,6 @@ public final class CounterCommands
         }
 
         final byte[] value = text.substring(0, '.' == text.charAt(end - 1) ? end - 1 : end).getBytes(ISO_8859_1);
-        keys.use(value.length);
         keys.set(key, value, Expiry.KEEP);
         return Reply.bulk(value);
     }
@@ -114,6 +117,11 @@ public final class CounterCommands
         }
 
         return 0 == number.signum() ? BigDecimal.ZERO : number;
+    }
+
+    private static long digits(final BigDecimal number)
+    {
+        return null == number ? 0 : (long)number.precision() + Math.abs(number.scale());
     }
 
     private static int exponent(final BigDecimal number)

@@ -32,6 +32,9 @@ public final class Keyspace
 
     private static final long UNKNOWN_EXPIRY = Long.MIN_VALUE;
 
+    /** What a scan counts for against the limit of data, so that a transaction has at most 256 of them. */
+    private static final int SCAN_COST = Reply.BYTES_MAX / 256;
+
     private final StoredData stored;
     private final boolean isSingleCommand;
     private final boolean mayAddUnread;
@@ -361,6 +364,7 @@ public final class Keyspace
             return null;
         }
 
+        use(SCAN_COST);
         final MutableLong seen = new MutableLong();
         final List<byte[]> rest = new ArrayList<>(1);
         if (!isFlushed)

@@ -102,7 +102,8 @@ public final class StoredData
         return source;
     }
 
-    long highestTimestamp()
+    /** Returns the highest timestamp of the reads, or 0. */
+    public long highestTimestamp()
     {
         return highestTimestamp;
     }

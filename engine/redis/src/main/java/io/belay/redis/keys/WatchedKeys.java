@@ -61,6 +61,12 @@ public final class WatchedKeys
         };
     }
 
+    /** Makes {@code EXEC} abort, as after a {@code WATCH} that has failed. Thread-safe. */
+    public void onWatchRefused()
+    {
+        unfinishedCount.incrementAndGet();
+    }
+
     /** Returns the operation of {@code EXEC}, which runs the commands unless a watched key has changed. */
     public Operation exec(final List<Operation> commands)
     {

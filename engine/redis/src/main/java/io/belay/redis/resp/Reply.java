@@ -40,6 +40,12 @@ public abstract class Reply
         return bytes;
     }
 
+    /** Returns a reply that has already been encoded for its connection. */
+    public static Reply encoded(final byte[] bytes)
+    {
+        return new Constant(bytes, bytes);
+    }
+
     public static Reply status(final String text)
     {
         return line('+', text);
@@ -153,8 +159,13 @@ public abstract class Reply
 
         Constant(final String resp2, final String resp3)
         {
-            this.resp2 = resp2.getBytes(ISO_8859_1);
-            this.resp3 = resp3.getBytes(ISO_8859_1);
+            this(resp2.getBytes(ISO_8859_1), resp3.getBytes(ISO_8859_1));
+        }
+
+        Constant(final byte[] resp2, final byte[] resp3)
+        {
+            this.resp2 = resp2;
+            this.resp3 = resp3;
         }
 
         @Override

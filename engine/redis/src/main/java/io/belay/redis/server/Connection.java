@@ -194,12 +194,12 @@ final class Connection
         }
 
         execute();
-        requests.release();
+        final boolean hasBacklog = requests.endTurn();
         final boolean wasUnsentFull = isUnsentFull();
         final long sent = replies.send(transport, server.outputBuffer);
         runtime.add(RedisStatistic.SENT_BYTES, sent);
         sendSinceNs = sent > 0 || !transport.isWriteBlocked() ? server.nowNs : sendSinceNs;
-        if ((wasUnsentFull && !isUnsentFull()) || (transport.hasBufferedInput() && wantsInput()))
+        if (hasBacklog || (wasUnsentFull && !isUnsentFull()) || (transport.hasBufferedInput() && wantsInput()))
         {
             server.schedule(this);
         }
@@ -219,7 +219,7 @@ final class Connection
     private boolean wantsInput()
     {
         return !hasEndedInput && transport.mayRead() &&
-            (requests.unparsedBytes() < READ_AHEAD_BYTES || isUnsentFull() || isBlocked);
+            (requests.unparsedBytes() < READ_AHEAD_BYTES || (isUnsentFull() && isLoggedIn()) || isBlocked);
     }
 
     private void execute()
@@ -274,7 +274,7 @@ final class Connection
     void start(final Object order, final int weight, final long bytes, final Consumer<Job> starter)
     {
         final InFlight command = new InFlight(weight, bytes);
-        starter.accept(new Job(command, session.isResp3, runtime));
+        server.admit(new Job(command, session.isResp3, runtime), starter);
         command.slot = replies.reserve();
         inFlightOrder = order;
         inFlightWeight += weight;

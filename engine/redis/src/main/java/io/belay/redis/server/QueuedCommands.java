@@ -3,7 +3,6 @@ package io.belay.redis.server;
 import io.belay.redis.command.Arguments;
 import io.belay.redis.command.CommandException;
 import io.belay.redis.keys.KeyCommand;
-import io.belay.redis.keys.LimitException;
 import io.belay.redis.keys.Operation;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayList;
@@ -13,10 +12,12 @@ import java.util.List;
 final class QueuedCommands
 {
     private static final long BYTES_MAX = 16 << 20;
+    private static final long REPLY_BYTES_MAX = 2 << 20;
     private static final int OVERHEAD_BYTES = 96;
 
     private final List<Queued> commands = new ArrayList<>();
     private long memoryBytes;
+    private long replyBytes;
     private boolean hasFailed;
 
     private record Queued(Command command, Arguments arguments)
@@ -52,7 +53,7 @@ final class QueuedCommands
 
     long memoryBytes()
     {
-        return memoryBytes;
+        return memoryBytes + replyBytes;
     }
 
     /** Returns the operations for the store. The commands that use no keys are executed now. */
@@ -80,13 +81,15 @@ final class QueuedCommands
             reply = ex.reply();
         }
 
-        // Commands such as INFO have replies that are much longer than they are.
-        final Reply result = reply;
-        memoryBytes += result.encode(session.isResp3).length;
-        if (memoryBytes > BYTES_MAX + Reply.BYTES_MAX)
+        final byte[] bytes = reply.encode(session.isResp3);
+        replyBytes += bytes.length;
+        if (replyBytes > REPLY_BYTES_MAX)
         {
-            throw new CommandException(LimitException.tooMuchData().getMessage());
+            throw new CommandException("ERR the transaction was not executed, because its commands without keys, such as INFO, " +
+                "return more than " + (REPLY_BYTES_MAX >> 20) + " MiB: send those outside of it");
         }
+
+        final Reply result = Reply.encoded(bytes);
 
         return new KeyCommand(command.syntax(), (keys, unused) -> result).bind(arguments);
     }

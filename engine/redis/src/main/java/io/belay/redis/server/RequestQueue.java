@@ -11,21 +11,25 @@ final class RequestQueue
 {
     private static final int OVERHEAD_BYTES = 96;
 
+    /** A connection parses about this much of its earlier input at a time, so that a backlog does not delay other clients. */
+    private static final int TURN_BYTES = 128 << 10;
+
     private final ArrayDeque<ByteBuffer> unparsed = new ArrayDeque<>(1);
+    private int turnBytes;
     private RequestParser parser = new RequestParser();
     private ByteBuffer borrowed;
     private Arguments next;
     private long nextBytes;
     private long unparsedBytes;
 
-    /** Adds input without copying it. {@link #release} must be called before the buffer is used for anything else. */
+    /** Adds input without copying it. {@link #endTurn} must be called before the buffer is used for anything else. */
     void borrow(final ByteBuffer input)
     {
         borrowed = input;
     }
 
-    /** Copies what is left of the borrowed input. */
-    void release()
+    /** Copies what is left of the borrowed input, and returns whether the turn has ended only because it was too long. */
+    boolean endTurn()
     {
         if (null != borrowed && borrowed.hasRemaining())
         {
@@ -33,22 +37,26 @@ final class RequestQueue
             unparsed.add(ByteBuffer.allocate(borrowed.remaining()).put(borrowed).flip());
         }
 
+        final boolean wasInterrupted = turnBytes >= TURN_BYTES;
         borrowed = null;
+        turnBytes = 0;
+        return wasInterrupted;
     }
 
-    /** Returns the next request, or null if it has not arrived. It has no arguments if it is too large. */
+    /** Returns the next request, or null if there is none in this turn. It has no arguments if it is too large. */
     Arguments peek(final boolean isAuthenticated) throws MalformedRequestException
     {
-        while (null == next && !unparsed.isEmpty())
+        while (null == next && !unparsed.isEmpty() && turnBytes < TURN_BYTES)
         {
             parse(unparsed.peek(), isAuthenticated);
             if (!unparsed.peek().hasRemaining())
             {
+                turnBytes += unparsed.peek().capacity();
                 unparsedBytes -= unparsed.remove().capacity() + OVERHEAD_BYTES;
             }
         }
 
-        if (null == next && null != borrowed)
+        if (null == next && null != borrowed && unparsed.isEmpty())
         {
             parse(borrowed, isAuthenticated);
         }

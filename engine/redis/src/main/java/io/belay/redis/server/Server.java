@@ -19,6 +19,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -38,7 +39,14 @@ public final class Server
     private static final long STOP_NS = TimeUnit.SECONDS.toNanos(4);
     private static final int KEEPALIVE_SECONDS = 300;
     private static final int ACCEPTS_PER_CYCLE = 256;
+    private static final int STACK_FRAMES = 5;
+    private static final int LOGIN_BYTES = 4 << 10;
     private static final byte[] TOO_MANY_CLIENTS = Reply.error("ERR max number of clients reached").encode(false);
+
+    /** Clients that hold more than a login needs, and have not logged in, are closed before any user. */
+    private static final Comparator<Connection> EVICTION_ORDER =
+        Comparator.<Connection, Boolean>comparing((each) -> each.countedBytes > LOGIN_BYTES && !each.isLoggedIn())
+            .thenComparingLong((each) -> each.countedBytes);
 
     final ServerSettings settings;
     final GatewayRuntime runtime;
@@ -162,7 +170,7 @@ public final class Server
     }
 
     /** Starts a job, unless clients that have left have filled the queues. Closing connections could not free that memory. */
-    void admit(final Job job, final Runnable starter)
+    void admit(final Job job, final Consumer<Job> starter)
     {
         if (orphanedBytes > settings.memoryBytes() / 2)
         {
@@ -170,7 +178,7 @@ public final class Server
         }
         else
         {
-            starter.run();
+            starter.accept(job);
         }
     }
 
@@ -271,11 +279,21 @@ public final class Server
 
     private void serve(final Connection connection, final boolean isReadable)
     {
-        connection.serve(isReadable);
+        try
+        {
+            connection.serve(isReadable);
+        }
+        catch (final RuntimeException ex)
+        {
+            runtime.warn("closing a connection after an internal error", connection.describe() + ": " + ex + " at " +
+                Arrays.stream(ex.getStackTrace()).limit(STACK_FRAMES).toList());
+            connection.close();
+        }
+
         count(connection);
         while (memoryBytes > settings.memoryBytes())
         {
-            final Connection largest = Collections.max(connections, Comparator.comparingLong((each) -> each.countedBytes));
+            final Connection largest = Collections.max(connections, EVICTION_ORDER);
             runtime.add(RedisStatistic.EVICTED_CONNECTIONS, 1);
             runtime.warn("closing a connection at the limit of memory", largest.describe() + " has " + largest.countedBytes +
                 " bytes of requests and unread replies; the limit for all clients is " + settings.memoryBytes());

@@ -30,7 +30,7 @@ final class Session
     String lastCommand = "NULL";
     long lastCommandNs = System.nanoTime();
 
-    private final Lane lane = new Lane();
+    private final Lane lane;
     private User user;
     private boolean hasAuthenticated;
     private QueuedCommands transaction;
@@ -41,6 +41,7 @@ final class Session
     {
         this.connection = connection;
         this.server = server;
+        lane = null == server.store ? null : server.store.newLane();
         logOut();
     }
 
@@ -109,7 +110,7 @@ final class Session
         }
         catch (final CommandException ex)
         {
-            refuse(command, ex);
+            refuse(command, arguments, ex);
             return true;
         }
 
@@ -160,7 +161,7 @@ final class Session
         }
     }
 
-    private void refuse(final Command command, final CommandException error)
+    private void refuse(final Command command, final Arguments arguments, final CommandException error)
     {
         if (command instanceof Command.Exec)
         {
@@ -173,6 +174,10 @@ final class Session
         if (null != transaction)
         {
             transaction.fail();
+        }
+        else if (null != user && command instanceof Command.Watch && command.syntax().accepts(arguments))
+        {
+            watchedKeys().onWatchRefused();
         }
 
         connection.reply(error.reply());
@@ -230,23 +235,30 @@ final class Session
             return false;
         }
 
-        final long bytes = arguments.memoryBytes() + (command instanceof Command.Exec ? memoryBytes() : 0);
         if (command instanceof Command.OnStreams onStreams)
         {
-            connection.start(order, weight, bytes, (job) -> server.admit(job, () -> onStreams.starter().accept(arguments, job)));
+            connection.start(order, weight, arguments.memoryBytes(), (job) -> onStreams.starter().accept(arguments, job));
             if ("xread".equals(command.syntax().name()) && hasWord(arguments, 1, "block"))
             {
                 connection.onBlocked();
             }
         }
+        else if (command instanceof Command.Exec)
+        {
+            exec();
+        }
         else
         {
-            final Operation operation = command instanceof Command.OnKeys onKeys ? onKeys.definition().bind(arguments) :
-                command instanceof Command.Watch ? watch(arguments) : exec();
-            connection.start(order, weight, bytes, (job) -> server.admit(job, () -> server.store.submit(job, operation, lane)));
+            submit(command instanceof Command.OnKeys onKeys ? onKeys.definition().bind(arguments) : watch(arguments),
+                weight, arguments.memoryBytes());
         }
 
         return true;
+    }
+
+    private void submit(final Operation operation, final int weight, final long bytes)
+    {
+        connection.start(lane, weight, bytes, (job) -> server.store.submit(job, operation, lane));
     }
 
     /** Returns whether a command is a {@code SET} without the option {@code GET}, whose reply is short. */
@@ -276,18 +288,18 @@ final class Session
 
     private Operation watch(final Arguments arguments)
     {
-        final Operation operation = watchedKeys().watch(arguments);
         final long bytes = arguments.memoryBytes() + (long)WATCH_OVERHEAD_BYTES * arguments.count();
         if (watchedBytes + bytes > WATCHED_BYTES_MAX)
         {
+            watchedKeys().onWatchRefused();
             throw new CommandException("ERR the watched keys need more than " + (WATCHED_BYTES_MAX >> 20) + " MiB: call UNWATCH");
         }
 
         watchedBytes += bytes;
-        return operation;
+        return watchedKeys().watch(arguments);
     }
 
-    private Operation exec()
+    private void exec()
     {
         if (null == transaction)
         {
@@ -296,13 +308,15 @@ final class Session
 
         final QueuedCommands commands = transaction;
         final WatchedKeys keys = watchedKeys();
+        final long keysBytes = watchedBytes;
         discardTransaction();
         if (commands.hasFailed())
         {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
 
-        return keys.exec(commands.operations(this));
+        final Operation operation = keys.exec(commands.operations(this));
+        submit(operation, Connection.WINDOW, keysBytes + commands.memoryBytes());
     }
 
     Reply multi()

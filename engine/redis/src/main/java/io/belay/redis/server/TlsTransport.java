@@ -57,7 +57,7 @@ final class TlsTransport extends Transport
         isReadInterrupted = true;
         while (isReadInterrupted && advanceHandshake())
         {
-            final SSLEngineResult result = observe(engine.unwrap(received, target));
+            final SSLEngineResult result = call(false, received, target);
             if (SSLEngineResult.Status.BUFFER_OVERFLOW == result.getStatus() ||
                 (SSLEngineResult.Status.BUFFER_UNDERFLOW == result.getStatus() && received.remaining() == received.capacity()))
             {
@@ -72,10 +72,18 @@ final class TlsTransport extends Transport
         return isOpen || isReadInterrupted;
     }
 
-    private SSLEngineResult observe(final SSLEngineResult result)
+    private SSLEngineResult call(final boolean isWrap, final ByteBuffer source, final ByteBuffer target) throws SSLException
     {
-        isEstablished |= SSLEngineResult.HandshakeStatus.FINISHED == result.getHandshakeStatus();
-        return result;
+        try
+        {
+            final SSLEngineResult result = isWrap ? engine.wrap(source, target) : engine.unwrap(source, target);
+            isEstablished |= SSLEngineResult.HandshakeStatus.FINISHED == result.getHandshakeStatus();
+            return result;
+        }
+        catch (final RuntimeException ex)
+        {
+            throw new SSLException(ex); // The JDK reports some malformed handshakes with unchecked exceptions.
+        }
     }
 
     /** Does what the handshake needs, and returns false if it has to wait for another thread or for the socket. */
@@ -115,7 +123,7 @@ final class TlsTransport extends Transport
     /** Encrypts and sends one record, and returns whether there was one. */
     private boolean encrypt(final ByteBuffer source) throws IOException
     {
-        final SSLEngineResult result = observe(engine.wrap(source, encrypted.clear()));
+        final SSLEngineResult result = call(true, source, encrypted.clear());
         if (SSLEngineResult.Status.CLOSED == result.getStatus() && source.hasRemaining())
         {
             throw new IOException("the client has ended the TLS session");

@@ -1,14 +1,16 @@
 package io.belay.redis.store;
 
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /**
- * The operations of one connection, which must take effect in order. Several run at once only if the store keeps their order,
- * which it does for the writes of one shard and for the gets of one shard. Only the executor's thread uses a lane's state.
+ * The operations of one connection, which must take effect in order. Several run at once only if they are writes of one shard,
+ * whose order the store keeps, or gets of one shard, whose timestamps show it. Only the executor's thread uses a lane's state.
  */
 public final class Lane
 {
     final ArrayDeque<StoreJob> waiting = new ArrayDeque<>(2);
+    final GetOrder<StoreJob> gets;
 
     /** Whether the lane is in a queue of lanes, from which it will be advanced. */
     boolean isQueued;
@@ -19,6 +21,12 @@ public final class Lane
     /** Operations that can run together: gets or writes without conditions, in one shard. */
     record Group(boolean isWrite, String route)
     {
+    }
+
+    /** @param reader reads the key of a get again. */
+    Lane(final Consumer<StoreJob> reader)
+    {
+        gets = new GetOrder<>(reader);
     }
 
     /** @param group null for an operation that must run alone. */

@@ -13,6 +13,7 @@ import io.belay.redis.keys.CounterCommands;
 import io.belay.redis.keys.Keyspace;
 import io.belay.redis.keys.LimitException;
 import io.belay.redis.keys.Operation;
+import io.belay.redis.keys.StoredData;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,11 @@ public final class StoreExecutor
             @Override
             public void onRead(final StoreJob job)
             {
-                if (tryEvaluate(job, job::evaluate))
+                if (!job.lane.gets.accepts(job, job.stored.highestTimestamp()))
+                {
+                    job.stored = new StoredData(null); // Releases the value while the get waits for its turn.
+                }
+                else if (tryEvaluate(job, job::evaluate))
                 {
                     proceed(job);
                 }
@@ -68,6 +73,12 @@ public final class StoreExecutor
             }
         });
         runtime.start("store", this::run);
+    }
+
+    /** Returns the lane for a new connection. Thread-safe. */
+    public Lane newLane()
+    {
+        return new Lane(pipeline::read);
     }
 
     /** Queues an operation behind the earlier ones of its lane. Call {@link #signal} after the last of a series. Thread-safe. */
@@ -213,6 +224,11 @@ public final class StoreExecutor
     private void start(final StoreJob job)
     {
         job.lane.onStarted(job.group);
+        if (null != job.group && !job.group.isWrite())
+        {
+            job.lane.gets.onStarted(job);
+        }
+
         if (usesReservations(job) && !job.keyspace.missing().isEmpty())
         {
             job.reservedKeys = job.keyspace.missing();
@@ -374,6 +390,7 @@ public final class StoreExecutor
     private void finish(final StoreJob job)
     {
         job.lane.onFinished();
+        job.lane.gets.onFinished(job);
         schedule(job.lane);
         reservations.release(job.reservedKeys, resumer);
     }

@@ -73,6 +73,10 @@ final class StoreWorker implements WorkerPool.Resource
 
             return !job.operation.mayWrite() && tryReadSnapshot(job) ? AttemptResult.READ : commit(job);
         }
+        catch (final OverdueException ex)
+        {
+            return AttemptResult.failure(Result.NO_STORE, "the command has not finished reading in time: split it");
+        }
         catch (final LimitException | IllegalArgumentException ex)
         {
             return AttemptResult.tooLarge(ex);
@@ -134,11 +138,12 @@ final class StoreWorker implements WorkerPool.Resource
 
     private void evaluate(final StoreJob job, final Reads reads, final LongSupplier timestamp)
     {
-        job.beginAttempt(new Source(client.store(), reads, timestamp));
+        job.beginAttempt(new Source(job.job, client.store(), reads, timestamp));
         while (!job.keyspace.isComplete())
         {
             for (final Key key : job.keyspace.missing())
             {
+                OverdueException.check(job.job);
                 job.stored.add(key, reads.get(key.bytes()), 0);
                 if (job.stored.bytes() > Reply.BYTES_MAX)
                 {
@@ -151,17 +156,38 @@ final class StoreWorker implements WorkerPool.Resource
         }
     }
 
-    private record Source(BelayStore store, Reads reads, LongSupplier timestamp) implements StoredData.Source
+    /** Ends an operation that is still reading at its timeout, or whose client has left. It has written nothing. */
+    private static final class OverdueException extends RuntimeException
+    {
+        private static final long serialVersionUID = 1L;
+
+        static void check(final Job job)
+        {
+            if (job.isOverdue())
+            {
+                throw new OverdueException();
+            }
+        }
+    }
+
+    private record Source(Job job, BelayStore store, Reads reads, LongSupplier timestamp) implements StoredData.Source
     {
         @Override
         public void scan(final Range range, final Predicate<Item> handler)
         {
-            reads.scan(range, handler);
+            OverdueException.check(job);
+            reads.scan(range, (item) ->
+            {
+                OverdueException.check(job);
+                return handler.test(item);
+            });
         }
 
         @Override
         public boolean wasWrittenAfter(final Key key, final long since)
         {
+            OverdueException.check(job);
+
             // In a transaction, only a range conflicts with a key that is created and deleted again before the commit.
             if (reads.count(Range.key(key.bytes())) > 0 || store.at(timestamp.getAsLong()).newestTimestamp(key.bytes()) > since)
             {
@@ -192,6 +218,10 @@ final class StoreWorker implements WorkerPool.Resource
             try
             {
                 return AttemptResult.of(client.store().resend(unknown.command()), client.store());
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                return AttemptResult.failure(Result.UNKNOWN, ex.getMessage());
             }
             catch (final StoreException ex)
             {
