@@ -12,6 +12,7 @@ import io.belay.redis.keys.LimitException;
  * @param answer  the store's response to a write that is done; otherwise null.
  * @param command what to resend if the result is unknown, or null if resending cannot help.
  */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
 record AttemptResult(Result result, String message, Answer answer, byte[] command)
 {
     static final AttemptResult READ = new AttemptResult(Result.DONE, "", null, null);
