@@ -27,7 +27,7 @@ public final class StreamCommands
     private static final String NO_DELETES = "ERR a market is append-only, and its retention is a setting of the nodes";
     private static final int STREAMS_MAX = 1_024;
 
-    /** Up to this number, each market has a thread and a client of its own, so that one without an owner delays no other. */
+    /** Up to this number, each market has a thread and a client of its own, so a market without an owner delays no other. */
     private static final int APPENDERS_MAX = 8;
 
     /** The commands on streams that do not map to markets, and the error of each. */

@@ -1,0 +1,79 @@
+package io.belay.redis;
+
+import static io.belay.node.Cluster.ALPHA;
+import static io.belay.redis.Gateways.TICKS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.belay.fanout.FrameServer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A gateway without a node on its machine, which reads markets from {@code belay serve}. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RemoteStreamsTest
+{
+    private static final int FRAME_COUNT = 20_000;
+
+    @RegisterExtension
+    final Gateways gateways = new Gateways();
+
+    private RedisConfig withoutNode()
+    {
+        return gateways.site().withStreams(gateways.site().config(), TICKS).reader(() -> gateways.site().readerContext("absent"));
+    }
+
+    private String serve()
+    {
+        final FrameServer server = gateways.closeLater(
+            FrameServer.launch(gateways.site().readerContext(ALPHA), "127.0.0.1:0", Throwable::printStackTrace));
+        final AtomicBoolean isStopping = new AtomicBoolean();
+        final Thread thread = new Thread(() -> server.run(isStopping::get));
+        thread.start();
+        gateways.<AutoCloseable>closeLater(() ->
+        {
+            isStopping.set(true);
+            thread.join();
+        });
+
+        return server.endpoint();
+    }
+
+    @Test
+    void shouldReportThatThereIsNoNodeInsteadOfAnEmptyStream()
+    {
+        final RespClient client = gateways.connect(gateways.start(withoutNode().timeout(Duration.ofMillis(200))));
+
+        client.expectError("XLEN ticks", "TRYAGAIN", "absent");
+        client.expectError("XREAD BLOCK 1 STREAMS ticks $", "TRYAGAIN", "absent");
+    }
+
+    @Test
+    void shouldFindEveryIdAndFollowNewFrames()
+    {
+        final RespClient client = gateways.connect(gateways.start(withoutNode().servers(serve())));
+        client.send(Collections.nCopies(FRAME_COUNT, "XADD ticks * data x").toArray(new String[0]));
+        final List<String> ids = Stream.generate(() -> client.read().text()).limit(FRAME_COUNT).toList();
+        final RespClient reader = gateways.connect(gateways.start(withoutNode().servers(serve())));
+
+        for (final int index : List.of(FRAME_COUNT - 2, 12_345, 0, FRAME_COUNT / 2, 4_096))
+        {
+            assertEquals(ids.get(index), reader.run("XRANGE ticks " + ids.get(index) + " + COUNT 1").item(0).item(0).text());
+            assertEquals(ids.get(index + 1), firstId(reader.run("XREAD COUNT 1 STREAMS ticks " + ids.get(index))));
+        }
+
+        reader.send("XREAD BLOCK 0 STREAMS ticks " + ids.get(FRAME_COUNT - 1));
+        assertEquals(client.run("XADD ticks * data last").text(), firstId(reader.read()));
+    }
+
+    private static String firstId(final Reply streams)
+    {
+        return streams.item(0).item(1).item(0).item(0).text();
+    }
+}
