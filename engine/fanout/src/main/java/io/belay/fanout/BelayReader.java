@@ -89,6 +89,7 @@ public final class BelayReader implements AutoCloseable
     private final CallGuard guard = new CallGuard("BelayReader", this::release);
     private final ClosableHandler closable = new ClosableHandler(guard);
     private boolean isCloseReported;
+    private volatile boolean isWakeUpRequested;
     /** False before the first poll, during a poll, and after one that has thrown. */
     private boolean isPollComplete;
 
@@ -337,16 +338,27 @@ public final class BelayReader implements AutoCloseable
         final long deadlineNs = System.nanoTime() + timeoutNs;
         int count = pollOnce(handler, limit);
         long leftNs = deadlineNs - System.nanoTime();
-        while (0 == count && leftNs > 0 && !Interrupts.isPending() && !guard.isClosing())
+        while (0 == count && leftNs > 0 && !Interrupts.isPending() && !guard.isClosing() && !isWakeUpRequested)
         {
             source.idle(leftNs);
             count = pollOnce(handler, limit);
             leftNs = deadlineNs - System.nanoTime();
         }
 
+        isWakeUpRequested = false;
         source.reset();
 
         return count;
+    }
+
+    /**
+     * Makes the current call of {@link #await} return, or else the next one. That can take 20 ms if the reader has an archive, a
+     * journal of its own or a {@link Context#whenGone} setting. Never blocks, and may be called by any thread.
+     */
+    public void wakeUp()
+    {
+        isWakeUpRequested = true;
+        source.wake();
     }
 
     /**

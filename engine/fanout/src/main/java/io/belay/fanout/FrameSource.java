@@ -29,6 +29,11 @@ public interface FrameSource extends AutoCloseable
      */
     boolean isBehind();
 
+    /** Ends the current or the next {@link #idle}, if the source can. Thread-safe. */
+    default void wake()
+    {
+    }
+
     /** Returns whether every frame that the node knows to be committed has been delivered. */
     default boolean isAtHead()
     {

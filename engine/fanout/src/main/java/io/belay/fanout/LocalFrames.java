@@ -40,7 +40,7 @@ final class LocalFrames implements FrameSource
     private final CommittedFrames frames;
     private LocalNodes nodes;
     private WakeIdleStrategy idle;
-    private Sleeper sleeper;
+    private volatile Sleeper sleeper;
     private LiveLog live;
     private Path nodeDirectory;
     private int nodeId;
@@ -341,6 +341,12 @@ final class LocalFrames implements FrameSource
     public void reset()
     {
         idle.reset();
+    }
+
+    @Override
+    public void wake()
+    {
+        sleeper.wake();
     }
 
     /** Runs the periodic tasks: publishes the reader's status, and checks whether an idle node has died or restarted. */

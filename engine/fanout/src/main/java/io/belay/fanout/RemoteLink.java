@@ -201,6 +201,12 @@ final class RemoteLink implements FrameSource
     }
 
     @Override
+    public void wake()
+    {
+        sleeper.wake();
+    }
+
+    @Override
     public boolean isAtHead()
     {
         return frames.isAtHead();

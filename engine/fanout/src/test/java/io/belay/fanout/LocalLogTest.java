@@ -1,5 +1,10 @@
 package io.belay.fanout;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalConfig;
@@ -9,6 +14,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -21,12 +27,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LocalLogTest
 {
@@ -135,6 +138,21 @@ class LocalLogTest
         }
 
         assertEquals(0, mappedCount());
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldEndTheWaitOfAReaderThatIsWoken() throws InterruptedException
+    {
+        try (BelayReader reader = BelayReader.connect(new BelayReader.Context().aeronDirectoryName(directory.toString())))
+        {
+            final Thread waker = new Thread(reader::wakeUp);
+            waker.start();
+
+            assertEquals(0, reader.await((frame) -> {}, 1, TimeUnit.DAYS.toNanos(1)));
+            assertFalse(Thread.currentThread().isInterrupted());
+            waker.join();
+        }
     }
 
     @Test

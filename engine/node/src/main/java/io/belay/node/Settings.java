@@ -620,7 +620,7 @@ public final class Settings
     {
         if (has("belay.markets") && !List.of(text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
         {
-            throw wrong(key, market, "is not in belay.markets: add it there, on all nodes");
+            throw wrong(key, market, "is not in belay.markets: check its spelling, or add it there on all nodes");
         }
     }
 

@@ -123,7 +123,7 @@ public final class RedisGateway implements AutoCloseable
         final int possible = (int)Math.max(1, Math.min(config.connectionsMax, filesMax - RESERVED_FILES));
         if (possible < config.connectionsMax)
         {
-            config.log.accept("warning: the process may open " + filesMax + " files, so it accepts only " + possible +
+            config.log.accept("WARNING the process may open " + filesMax + " files, so it accepts only " + possible +
                 " connections: raise the limit with 'ulimit -n' or LimitNOFILE");
         }
 

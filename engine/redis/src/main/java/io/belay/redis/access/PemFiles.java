@@ -13,6 +13,7 @@ import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +61,11 @@ public final class PemFiles
             final SSLContext context = SSLContext.getInstance("TLS");
             context.init(keyManagers.getKeyManagers(), null, null);
             return context;
+        }
+        catch (final InvalidKeySpecException ex)
+        {
+            throw new IllegalArgumentException(keyFile + " has no valid " + chain[0].getPublicKey().getAlgorithm() +
+                " key, which the certificate in " + certificateFile + " needs", ex);
         }
         catch (final GeneralSecurityException | IOException ex)
         {

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A value that is parsed from files, and again whenever their content has changed. One thread reloads, and any may read. */
 public final class WatchedFiles<T> implements Supplier<T>
@@ -39,7 +38,28 @@ public final class WatchedFiles<T> implements Supplier<T>
         this.files = files;
         this.parser = parser;
         contents = readAll();
-        value = parser.apply(contents);
+        value = parse(contents);
+    }
+
+    /** Checks the access only afterwards, because files in the wrong order would otherwise be reported as too public. */
+    private T parse(final List<byte[]> current)
+    {
+        final T parsed = parser.apply(current);
+        final Path secret = files.get(files.size() - 1);
+        try
+        {
+            final Set<PosixFilePermission> mode = Files.getPosixFilePermissions(secret);
+            if (mode.contains(PosixFilePermission.OTHERS_READ) || mode.contains(PosixFilePermission.OTHERS_WRITE))
+            {
+                throw new IllegalArgumentException(secret + " holds a secret, but all users can access it: chmod o= " + secret);
+            }
+
+            return parsed;
+        }
+        catch (final IOException ex)
+        {
+            throw unreadable(secret, ex);
+        }
     }
 
     @Override
@@ -56,7 +76,7 @@ public final class WatchedFiles<T> implements Supplier<T>
             final List<byte[]> current = readAll();
             if (!Arrays.deepEquals(current.toArray(), contents.toArray()))
             {
-                value = parser.apply(current);
+                value = parse(current);
                 contents = current;
                 log.accept("reloaded " + files.stream().map(Path::toString).collect(Collectors.joining(" and ")));
             }
@@ -68,17 +88,17 @@ public final class WatchedFiles<T> implements Supplier<T>
             if (!lastProblem.equals(ex.getMessage()))
             {
                 lastProblem = ex.getMessage();
-                log.accept("warning: the previous content stays in use: " + lastProblem);
+                log.accept("WARNING the previous content stays in use: " + lastProblem);
             }
         }
     }
 
     private List<byte[]> readAll()
     {
-        return IntStream.range(0, files.size()).mapToObj((i) -> read(files.get(i), files.size() - 1 == i)).toList();
+        return files.stream().map(WatchedFiles::read).toList();
     }
 
-    private static byte[] read(final Path file, final boolean isSecret)
+    private static byte[] read(final Path file)
     {
         try
         {
@@ -87,20 +107,19 @@ public final class WatchedFiles<T> implements Supplier<T>
                 throw new IllegalArgumentException(file + " is not a regular file of at most " + (BYTES_MAX >> 20) + " MiB");
             }
 
-            final Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
-            if (isSecret && (mode.contains(PosixFilePermission.OTHERS_READ) || mode.contains(PosixFilePermission.OTHERS_WRITE)))
-            {
-                throw new IllegalArgumentException(file + " holds a secret, but all users can access it: chmod o= " + file);
-            }
-
             return Files.readAllBytes(file);
         }
         catch (final IOException ex)
         {
-            final String reason = ex instanceof NoSuchFileException ? "no such file" :
-                ex instanceof AccessDeniedException ? "permission denied" : ex.getMessage();
-            throw new IllegalArgumentException("cannot read " + file + ": " + reason, ex);
+            throw unreadable(file, ex);
         }
+    }
+
+    private static IllegalArgumentException unreadable(final Path file, final IOException cause)
+    {
+        final String reason = cause instanceof NoSuchFileException ? "no such file" :
+            cause instanceof AccessDeniedException ? "permission denied" : cause.getMessage();
+        return new IllegalArgumentException("cannot read " + file + ": " + reason, cause);
     }
 
     /** Decodes UTF-8, or UTF-16 with a byte-order mark, as Windows programs may save it. */

@@ -1,5 +1,6 @@
 package io.belay.redis.command;
 
+import io.belay.support.text.TerminalText;
 import io.belay.support.thread.Daemons;
 import java.util.HashMap;
 import java.util.Map;
@@ -120,7 +121,21 @@ public final class GatewayRuntime implements AutoCloseable
             loggedNsByTopic.put(topic, nowNs);
         }
 
-        log.accept("warning: " + topic + ": " + detail);
+        log.accept("WARNING " + topic + ": " + TerminalText.of(detail));
+    }
+
+    /** Logs a line if a warning of the topic has been logged since the last call. */
+    public void clearWarning(final String topic, final String line)
+    {
+        synchronized (loggedNsByTopic)
+        {
+            if (null == loggedNsByTopic.remove(topic))
+            {
+                return;
+            }
+        }
+
+        log.accept(line);
     }
 
     /** Stops all threads, and waits a few seconds for each. */

@@ -48,7 +48,12 @@ public final class Job
     /** Completes a command that has certainly changed nothing, and may succeed later. */
     public void failTemporarily(final String reason)
     {
-        runtime.add(RedisStatistic.UNAVAILABLE_REPLIES, requester.isGone() ? 0 : 1);
+        if (!requester.isGone())
+        {
+            runtime.add(RedisStatistic.UNAVAILABLE_REPLIES, 1);
+            runtime.warn("a command has failed with TRYAGAIN", reason);
+        }
+
         complete(Reply.error("TRYAGAIN " + reason));
     }
 

@@ -13,6 +13,7 @@ final class StoreClient implements AutoCloseable
     /** How long to wait between attempts to connect. */
     static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final String UNAVAILABLE = "the store is unavailable";
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Supplier<BelayStore.Context> contexts;
@@ -46,6 +47,8 @@ final class StoreClient implements AutoCloseable
             if (null == store)
             {
                 store = BelayStore.connect(contexts.get().timeoutNs(runtime.timeoutNs()).connectTimeoutNs(CONNECT_TIMEOUT_NS));
+                problem = "";
+                runtime.clearWarning(UNAVAILABLE, "the store is available again");
             }
         }
         catch (final StoreException ex)
@@ -59,7 +62,7 @@ final class StoreClient implements AutoCloseable
     void disconnect(final StoreException cause)
     {
         problem = cause.getMessage();
-        runtime.warn("the store is unavailable", problem);
+        runtime.warn(UNAVAILABLE, problem);
         close();
     }
 

@@ -28,6 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class MarketAppender
 {
+    private static final String UNAVAILABLE = "frames cannot be appended";
     private static final int RESEND_BYTES = 4 << 20;
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -175,6 +176,7 @@ final class MarketAppender
                 client = BelayClient.connect(unresolved.isEmpty() ? context : context.clientId(clientId));
                 clientId = client.clientId();
                 isClientIdRefused = false;
+                runtime.clearWarning(UNAVAILABLE, "connected to a node again for appends");
             }
         }
         catch (final BelayException ex)
@@ -188,7 +190,7 @@ final class MarketAppender
     private void onProblem(final BelayException exception)
     {
         problem = exception.getMessage();
-        runtime.warn("frames cannot be appended", problem);
+        runtime.warn(UNAVAILABLE, problem);
     }
 
     /** Returns the market, or null if it cannot be opened now. Opening blocks, so it is not tried at every cycle. */

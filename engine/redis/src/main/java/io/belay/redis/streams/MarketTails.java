@@ -5,6 +5,7 @@ import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.FrameHandler;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
+import io.belay.redis.command.Inbox;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -60,9 +61,10 @@ final class MarketTails implements AutoCloseable
      * Reads new frames, and returns whether the tails have all frames that the node knows to be committed. If the node has died,
      * the next call continues wherever the markets can be read.
      *
+     * @param inbox ends the wait for frames when it receives an element.
      * @throws ReaderException if the markets cannot be read. Unless that is transient, the tails must be closed.
      */
-    boolean poll(final long waitNs)
+    boolean poll(final long waitNs, final Inbox<?> inbox)
     {
         if (null == reader)
         {
@@ -76,12 +78,16 @@ final class MarketTails implements AutoCloseable
 
         try
         {
-            lastCount = reader.await(handler, POLL_FRAMES, waitNs);
+            lastCount = reader.await(handler, POLL_FRAMES, waitNs > 0 && inbox.beginWait(reader::wakeUp) ? waitNs : 0);
         }
         catch (final ReaderException ex)
         {
             closeReader();
             throw ex;
+        }
+        finally
+        {
+            inbox.endWait();
         }
 
         if (reader.nodeName().isEmpty())

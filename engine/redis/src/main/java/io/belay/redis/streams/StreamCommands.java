@@ -76,9 +76,15 @@ public final class StreamCommands
         appenders.forEach(MarketAppender::signal);
     }
 
-    private static String market(final Arguments arguments, final int index, final Set<String> exposed, final String option)
+    private String market(final Arguments arguments, final int index, final Set<String> exposed, final String option)
     {
         final String name = arguments.text(index);
+        if (!exposed.contains(name) && (readable.contains(name) || writable.contains(name)))
+        {
+            throw new CommandException("ERR stream '" + name + "' is " + (readable.contains(name) ? "read-only" : "write-only") +
+                " here, because 'belay redis' was started without it in " + option);
+        }
+
         if (!exposed.contains(name))
         {
             throw new CommandException("ERR no such stream '" + name + "': streams are the markets that 'belay redis' was " +

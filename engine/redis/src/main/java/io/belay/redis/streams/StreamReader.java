@@ -24,13 +24,15 @@ import java.util.stream.IntStream;
  */
 final class StreamReader
 {
+    private static final String UNAVAILABLE = "the markets cannot be read";
     private static final int JOURNAL_THREADS = 2;
     private static final long FOLLOW_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long SWEEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
-    /** A new command cannot end the reader's wait for frames, so that wait is short. */
-    private static final long FRAME_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A blocked read ends at most this long after its timeout. */
+    private static final long FRAME_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final GatewayRuntime runtime;
     private final Inbox<Runnable> inbox = new Inbox<>();
@@ -96,9 +98,14 @@ final class StreamReader
     {
         try
         {
-            if (tails.poll(mayWait ? FRAME_WAIT_NS : 0))
+            if (tails.poll(mayWait ? FRAME_WAIT_NS : 0, inbox))
             {
-                problem = "";
+                if (!problem.isEmpty())
+                {
+                    problem = "";
+                    runtime.clearWarning(UNAVAILABLE, "the markets can be read again");
+                }
+
                 for (int count = runnable.size(); count > 0 && !runtime.isBackedUp(); count--)
                 {
                     advance(runnable.remove());
@@ -110,7 +117,7 @@ final class StreamReader
         catch (final ReaderException ex)
         {
             problem = ex.getMessage();
-            runtime.warn("the markets cannot be read", problem);
+            runtime.warn(UNAVAILABLE, problem);
             if (!JournalReads.isTransient(ex))
             {
                 restart(problem);
@@ -150,7 +157,7 @@ final class StreamReader
         }
         else if (isCaughtUp ? runtime.isBackedUp() : tails.isStalled())
         {
-            LockSupport.parkNanos(FRAME_WAIT_NS / 10);
+            LockSupport.parkNanos(PAUSE_NS);
         }
     }
 

@@ -60,6 +60,8 @@ class PemFilesTest
         Files.writeString(directory.resolve("cut.crt"), certificate.replaceFirst("\n.*\n", "\n"));
 
         assertRefused("belongs to another certificate", "a.crt", "b.key");
+        create("c", "ed25519");
+        assertRefused("c.key has no valid EC key", "a.crt", "c.key");
         assertRefused("a.key has no certificate", "a.key", "a.crt");
         assertRefused("cut.crt has an invalid certificate", "cut.crt", "a.key");
         assertRefused("no unencrypted private key", "a.crt", "encrypted.key");

@@ -91,6 +91,6 @@ class UsersTest
         watched.reload(log::add);
         watched.reload(log::add);
         assertFalse(watched.get().hasName("anna"));
-        assertEquals(List.of("warning:", "reloaded"), log.stream().map((line) -> line.substring(0, 8)).toList());
+        assertEquals(List.of("WARNING ", "reloaded"), log.stream().map((line) -> line.substring(0, 8)).toList());
     }
 }
