@@ -7,7 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.BelayStore;
+import io.belay.redis.command.RedisStatistic;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -19,10 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients of two gateways at once. The keys "a", "m" and "x" are in different shards. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -89,6 +92,27 @@ class ConcurrencyTest
         addWorkers((reader) -> assertEquals(1, Set.copyOf(numbers(reader.pipeline("MULTI", "GET m", "GET x", "EXEC"))).size()));
 
         runWorkers(40);
+    }
+
+    @Test
+    void shouldReadBusyKeysOfSeveralShardsWhileAnotherGatewayWritesThem()
+    {
+        client.expect("MSET a 0 m 0 x 0", "+OK");
+        for (final String key : List.of("a", "m", "x", "a", "m", "x"))
+        {
+            final String[] commands = Collections.nCopies(20, "INCR " + key).toArray(new String[0]);
+            workers.add(new Worker(second, (writer) -> writer.pipeline(commands), new AtomicInteger()));
+        }
+
+        workers.add(new Worker(first, (reader) ->
+        {
+            final long written = reader.run("INCR m").number();
+            assertTrue(numbers(reader.run("MGET a m x")).get(1) >= written);
+        }, new AtomicInteger()));
+
+        final long conflictCount = first.get(RedisStatistic.CONFLICTS);
+        runWorkers(30);
+        assertEquals(conflictCount, first.get(RedisStatistic.CONFLICTS));
     }
 
     @Test

@@ -10,12 +10,14 @@ import io.belay.redis.command.Job;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.WorkerPool;
 import io.belay.redis.keys.CounterCommands;
+import io.belay.redis.keys.Key;
 import io.belay.redis.keys.Keyspace;
 import io.belay.redis.keys.LimitException;
 import io.belay.redis.keys.Operation;
 import io.belay.redis.keys.StoredData;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayDeque;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -30,6 +32,7 @@ public final class StoreExecutor
     /** An operation that reads more keys goes to a worker, which limits their total size. */
     private static final int PIPELINED_READS_MAX = 32;
 
+    private static final int RESERVED_CONFLICTS_MAX = 5;
     private static final int TRANSACTION_THREADS = 4;
     private static final int SCAN_THREADS = 2;
     private static final long BUSY_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -174,7 +177,7 @@ public final class StoreExecutor
             {
                 return;
             }
-            else if (usesReservations(job) && reservations.waitIfReserved(job.keyspace.keys(), lane))
+            else if (job.operation.mayWrite() && reservations.waitIfReserved(job.keyspace.keys(), lane))
             {
                 lane.isQueued = true;
             }
@@ -215,12 +218,6 @@ public final class StoreExecutor
         return true;
     }
 
-    /** A read within one shard uses a snapshot, so it neither conflicts nor causes conflicts. */
-    private static boolean usesReservations(final StoreJob job)
-    {
-        return job.operation.mayWrite() || null == job.route;
-    }
-
     private void start(final StoreJob job)
     {
         job.lane.onStarted(job.group);
@@ -229,7 +226,7 @@ public final class StoreExecutor
             job.lane.gets.onStarted(job);
         }
 
-        if (usesReservations(job) && !job.keyspace.missing().isEmpty())
+        if (job.operation.mayWrite() && !job.keyspace.missing().isEmpty())
         {
             job.reservedKeys = job.keyspace.missing();
             reservations.reserve(job.reservedKeys);
@@ -284,7 +281,7 @@ public final class StoreExecutor
         final boolean isFlush = job.keyspace.isFlushed() && job.operation.isSingleCommand();
         final WorkerPool<StoreWorker> workers = job.keyspace.usesRanges() ? scanWorkers : transactionWorkers;
         job.forgetAttempt();
-        workers.execute((worker) -> report(job, worker.execute(job, isFlush)));
+        workers.execute((worker) -> report(job, worker.execute(job, isFlush, () -> inbox.send(() -> onConflict(job)))));
     }
 
     /** Runs on a worker, which pauses if replies are produced faster than the network thread takes them. */
@@ -321,7 +318,9 @@ public final class StoreExecutor
         {
             job.keyspace.onCommitted(answer);
             runtime.add(RedisStatistic.KEY_WRITES, 1);
-            runtime.add(RedisStatistic.SINGLE_NODE_WRITES, 1 == answer.w() ? 1 : 0);
+            
+            // Without a txid, the response has overtaken the owner's acknowledgement, and its W of 1 is only a lower bound.
+            runtime.add(RedisStatistic.SINGLE_NODE_WRITES, 1 == answer.w() && 0 != answer.txid() ? 1 : 0);
         }
 
         job.operation.onSuccess();
@@ -353,9 +352,30 @@ public final class StoreExecutor
         }
         else if (tryEvaluate(job, () -> job.beginAttempt(null)))
         {
-            runtime.add(RedisStatistic.CONFLICTS, Result.CONFLICT == outcome.result() ? 1 : 0);
+            if (Result.CONFLICT == outcome.result())
+            {
+                onConflict(job);
+            }
+
             proceed(job);
         }
+    }
+
+    /** Reservations do not help against the writes of other processes, and must not delay this gateway's clients for long. */
+    private void onConflict(final StoreJob job)
+    {
+        runtime.add(RedisStatistic.CONFLICTS, 1);
+        if (++job.conflictCount == RESERVED_CONFLICTS_MAX)
+        {
+            releaseKeys(job);
+        }
+    }
+
+    private void releaseKeys(final StoreJob job)
+    {
+        final Set<Key> keys = job.reservedKeys;
+        job.reservedKeys = Set.of();
+        reservations.release(keys, resumer);
     }
 
     /**
@@ -392,6 +412,6 @@ public final class StoreExecutor
         job.lane.onFinished();
         job.lane.gets.onFinished(job);
         schedule(job.lane);
-        reservations.release(job.reservedKeys, resumer);
+        releaseKeys(job);
     }
 }

@@ -26,6 +26,7 @@ final class StoreJob
     StoredData stored;
     Keyspace keyspace;
     Reply reply;
+    int conflictCount;
     int pendingReadCount;
     AttemptResult readFailure;
 

@@ -147,7 +147,7 @@ final class StorePipeline implements AutoCloseable
     String describeTimeout()
     {
         return "the command was not sent to the store within " + TimeUnit.NANOSECONDS.toMillis(runtime.timeoutNs()) + " ms: " +
-            (null == client.store() ? client.problem() : "it has waited for earlier commands. Check 'belay kv status'");
+            (null == client.store() ? client.problem() : "it has waited for other commands that the store has not completed");
     }
 
     private long submit(final Request request)

@@ -7,10 +7,10 @@ import io.belay.kv.Range;
 import io.belay.kv.Reads;
 import io.belay.kv.Result;
 import io.belay.kv.StoreException;
+import io.belay.kv.Timestamps;
 import io.belay.kv.View;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
-import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.WorkerPool;
 import io.belay.redis.keys.Key;
 import io.belay.redis.keys.LimitException;
@@ -29,6 +29,9 @@ final class StoreWorker implements WorkerPool.Resource
     /** The results with which the store has rejected a command for good. Any other failure of a resend leaves it in doubt. */
     private static final Set<Result> REJECTIONS =
         Set.of(Result.FULL, Result.TOO_LARGE, Result.NOT_A_NUMBER, Result.OVERFLOW, Result.UNROUTABLE);
+
+    private static final int CHECKED_READS = 2;
+    private static final long AHEAD_MS = 100;
 
     private final StoreClient client;
     private final GatewayRuntime runtime;
@@ -56,7 +59,8 @@ final class StoreWorker implements WorkerPool.Resource
         return false;
     }
 
-    AttemptResult execute(final StoreJob job, final boolean isFlush)
+    /** @param onConflict is run whenever a transaction is about to be repeated. */
+    AttemptResult execute(final StoreJob job, final boolean isFlush, final Runnable onConflict)
     {
         if (!connect(job.job))
         {
@@ -71,11 +75,12 @@ final class StoreWorker implements WorkerPool.Resource
                 return flush(job);
             }
 
-            return !job.operation.mayWrite() && tryReadSnapshot(job) ? AttemptResult.READ : commit(job);
+            return job.operation.mayWrite() ? commit(job, onConflict) : read(job);
         }
         catch (final OverdueException ex)
         {
-            return AttemptResult.failure(Result.NO_STORE, "the command has not finished reading in time: split it");
+            return AttemptResult.failure(Result.NO_STORE,
+                "the command has not finished in time, because other clients kept changing its keys, or it reads very many");
         }
         catch (final LimitException | IllegalArgumentException ex)
         {
@@ -104,31 +109,84 @@ final class StoreWorker implements WorkerPool.Resource
         }
     }
 
-    /**
-     * Evaluates the operation on one snapshot, which cannot conflict with writers. Returns false if its keys are in several
-     * shards, because such a snapshot is not linearizable. Scans accept that, or they would conflict with every write.
-     */
-    private boolean tryReadSnapshot(final StoreJob job)
+    /** Evaluates an operation that does not write on a snapshot, which neither conflicts with writers nor delays them. */
+    private AttemptResult read(final StoreJob job)
     {
         final BelayStore store = client.store();
         job.beginAttempt(null);
+        final Set<Key> keys = job.keyspace.keys();
         final boolean usesRanges = job.keyspace.usesRanges();
-        if (!usesRanges && null == job.findRoute(store))
+        if (usesRanges || null != job.findRoute(store))
         {
-            return false;
+            final View view = usesRanges && !job.operation.isSingleCommand() ? store.current() : store.currentForFirstRead();
+            evaluate(job, view, view::timestamp);
         }
 
-        final View view = usesRanges && !job.operation.isSingleCommand() ? store.current() : store.currentForFirstRead();
-        evaluate(job, view, view::timestamp);
-        return usesRanges || null != job.findRoute(store);
+        // The read may have corrected the routes.
+        if (!usesRanges && null == job.findRoute(store))
+        {
+            readAcrossShards(job, keys);
+        }
+
+        return AttemptResult.READ;
     }
 
-    private AttemptResult commit(final StoreJob job)
+    /**
+     * A snapshot of several shards has all completed writes. If their clocks differ, it can also have a concurrent write and lack
+     * an earlier one, which is ruled out if no key has a newer version. Busy keys never pass that check, so after a few attempts
+     * the snapshot relies on the clocks, unless one is known to be ahead, as after a failover.
+     */
+    private void readAcrossShards(final StoreJob job, final Set<Key> keys)
+    {
+        Latest latest = findLatest(job.job, keys);
+        for (int attempt = 1; ; attempt++)
+        {
+            final long timestamp = latest.clock();
+            evaluate(job, client.store().at(timestamp), () -> timestamp);
+            if (attempt > CHECKED_READS && Timestamps.instant(timestamp).toEpochMilli() < System.currentTimeMillis() + AHEAD_MS)
+            {
+                return;
+            }
+
+            latest = findLatest(job.job, keys);
+            if (latest.write() <= timestamp)
+            {
+                return;
+            }
+        }
+    }
+
+    /** The highest clock of the shards of some keys, and the timestamp of the last write to any of the keys. */
+    private record Latest(long clock, long write)
+    {
+    }
+
+    /** Each key is read, because a linearizable read waits only for the transactions that have locked its own key. */
+    private Latest findLatest(final Job job, final Set<Key> keys)
+    {
+        long clock = 0;
+        long write = 0;
+        for (final Key key : keys)
+        {
+            OverdueException.check(job);
+            final View view = client.store().currentForFirstRead();
+            write = Math.max(write, view.newestTimestamp(key.bytes()));
+            clock = Math.max(clock, view.timestamp());
+        }
+
+        return new Latest(clock, write);
+    }
+
+    private AttemptResult commit(final StoreJob job, final Runnable onConflict)
     {
         final MutableLong attemptCount = new MutableLong();
         final Answer answer = client.store().commitTransaction((transaction) ->
         {
-            runtime.add(RedisStatistic.CONFLICTS, attemptCount.getAndIncrement() > 0 ? 1 : 0);
+            if (attemptCount.getAndIncrement() > 0)
+            {
+                onConflict.run();
+            }
+
             evaluate(job, transaction, transaction::timestamp);
             job.keyspace.writeTo(Writes.to(transaction));
         });
