@@ -61,7 +61,7 @@ final class StoreClient implements AutoCloseable
 
     void disconnect(final StoreException cause)
     {
-        problem = cause.getMessage();
+        problem = null == store ? cause.getMessage() : "the media driver is lost, and the gateway will connect to it again";
         runtime.warn(UNAVAILABLE, problem);
         close();
     }
