@@ -318,7 +318,7 @@ public final class StoreExecutor
         {
             job.keyspace.onCommitted(answer);
             runtime.add(RedisStatistic.KEY_WRITES, 1);
-            
+
             // Without a txid, the response has overtaken the owner's acknowledgement, and its W of 1 is only a lower bound.
             runtime.add(RedisStatistic.SINGLE_NODE_WRITES, 1 == answer.w() && 0 != answer.txid() ? 1 : 0);
         }
