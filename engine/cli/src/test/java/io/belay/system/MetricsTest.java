@@ -147,6 +147,10 @@ class MetricsTest
             .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
         closeables.push(KvSite.serve(cluster.properties(BETA), (message) -> { }));
         closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, BETA)));
+        final Child redis =
+            Child.belay("redis", "--listen", "0", "--aeron-dir", cluster.aeronDirectory(), "--store", KvSite.STORE);
+        closeables.push(redis);
+        final String redisAddress = redis.awaitLine("READY").output().replaceFirst("(?s).*address=(\\S+).*", "$1");
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
         final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory(), "--coordinator", directory + "/c1");
         cluster.withCoordinators(1).startCoordinator("c1");
@@ -155,7 +159,8 @@ class MetricsTest
             "belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"8.589934592\"} 10",
             "belay_market_committed_txid{node=\"beta\",market=\"BTC-USD\"} 10", "belay_reader_lag_entries" + reader + "10",
             "belay_kv_owner{node=\"beta\",store=\"limits\",shard=\"limits\"} 1", "belay_kv_shards{store=\"limits\"} 1",
-            "belay_kv_absent{node=\"beta\",store=\"limits\",shard=\"spare\"} 1");
+            "belay_kv_absent{node=\"beta\",store=\"limits\",shard=\"spare\"} 1",
+            "belay_redis_up{address=\"" + redisAddress + "\"} 1");
         assertTrue(text.contains("belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"0.000032768\"} 0\n"), text);
         assertFalse(text.contains("belay_sync_duration_seconds_sum{node=\"alpha\"} 0\n"), text);
         assertTrue(text.contains("belay_market_backup_info{node=\"alpha\",market=\"BTC-USD\",state=\"OLD\"} 1\n"), text);
