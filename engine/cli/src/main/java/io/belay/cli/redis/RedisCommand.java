@@ -14,6 +14,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.redis.RedisGateway;
+import io.belay.redis.server.Server;
 import io.belay.support.process.ServiceManager;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +78,7 @@ public final class RedisCommand implements Callable<Integer>
                 }
 
                 final PrintWriter out = spec.commandLine().getOut();
-                out.println("READY redis" + settings.describe() + " address=" + RedisStatusFile.textOf(gateway.address()));
+                out.println("READY redis" + settings.describe() + " address=" + Server.text(gateway.address()));
                 out.flush();
                 ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
                 while (!gracefulStop.isRequested())
@@ -104,7 +105,7 @@ public final class RedisCommand implements Callable<Integer>
         }
         catch (final IOException ex)
         {
-            throw new IOException("cannot listen at " + RedisStatusFile.textOf(settings.address()) + ": " + ex.getMessage() +
+            throw new IOException("cannot listen at " + Server.text(settings.address()) + ": " + ex.getMessage() +
                 "; specify a different address with --listen", ex);
         }
     }

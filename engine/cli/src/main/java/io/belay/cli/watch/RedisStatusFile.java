@@ -14,6 +14,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 import io.belay.redis.command.RedisStatistic;
+import io.belay.redis.server.Server;
 import io.belay.support.lock.LivenessLocks;
 import org.agrona.CloseHelper;
 
@@ -47,16 +48,8 @@ public final class RedisStatusFile implements AutoCloseable
     public RedisStatusFile(final Path driver, final InetSocketAddress address, final boolean isTemporary)
     {
         this.driver = driver;
-        this.address = textOf(address);
+        this.address = Server.text(address);
         this.isTemporary = isTemporary;
-    }
-
-    /** Formats a resolved address as {@code host:port}. */
-    public static String textOf(final InetSocketAddress address)
-    {
-        final String host = address.getAddress().getHostAddress();
-
-        return (host.contains(":") ? '[' + host + ']' : host) + ':' + address.getPort();
     }
 
     /**

@@ -25,6 +25,7 @@ import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.RedisKeys;
 import io.belay.redis.RedisConfig;
 import io.belay.redis.command.RedisStatistic;
+import io.belay.redis.server.Server;
 import io.belay.system.CommandRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,7 +102,7 @@ class RedisCommandTest
     {
         try (ServerSocket other = new ServerSocket(0, 1, LOOPBACK))
         {
-            final String address = RedisStatusFile.textOf(new InetSocketAddress(LOOPBACK, other.getLocalPort()));
+            final String address = Server.text(new InetSocketAddress(LOOPBACK, other.getLocalPort()));
 
             expect(ExitCodes.PRECONDITION, "cannot listen at " + address, belay("redis", "--listen", address));
         }
