@@ -76,9 +76,6 @@
     <!-- The number of JVM forks that run the tests of a module. More forks help where tests wait for a disk or another
          process. -->
     <belay.test.processes>1</belay.test.processes>
-    <!-- A class data sharing archive. The tests of cli create it, and those of later modules use it to start processes
-         faster. -->
-    <belay.test.archive>${maven.multiModuleProjectDirectory}/engine/cli/target/classes-${java.runtime.version}.jsa</belay.test.archive>
   </properties>
 
   <dependencyManagement>
@@ -523,9 +520,6 @@
           <!-- A media driver touches every page of its counters file at start-up: 48 MB by default, and 11 MB with this
                setting. -->
           <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m</argLine>
-          <systemPropertyVariables>
-            <test.class.archive>${belay.test.archive}</test.class.archive>
-          </systemPropertyVariables>
           <environmentVariables>
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
@@ -646,6 +640,7 @@
       <modules>
         <module>bench/jmh</module>
         <module>bench/simulator</module>
+        <module>bench/system-tests</module>
       </modules>
     </profile>
     <profile>

@@ -11,11 +11,6 @@
   <artifactId>belay-bench</artifactId>
   <name>Belay :: bench</name>
 
-  <properties>
-    <!-- Most of these tests wait for other processes. -->
-    <belay.test.processes>4</belay.test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>
@@ -32,46 +27,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Used only for a comparison with the copy inside aeron-all, which is the one that the product runs with. -->
-      <groupId>org.agrona</groupId>
-      <artifactId>agrona</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Generated from the Kubernetes API schema; used to validate the package's manifests. -->
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-apps</artifactId>
-      <version>${kubernetes-model.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-policy</artifactId>
-      <version>${kubernetes-model.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-      <version>${jackson.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -117,18 +72,16 @@
         </configuration>
         <executions>
           <execution>
-            <!-- bench/peers reuses the test load generator, and bench/crash the lock between heavy tests. -->
+            <!-- Fixtures for bench/peers and bench/system-tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
-              <includes>
-                <include>**/InOrder.class</include>
-                <include>**/MachineLock*.class</include>
-                <include>**/Specs.class</include>
-                <include>**/WholeBenchmark.class</include>
-              </includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>
@@ -148,17 +101,6 @@
               <silent>true</silent>
               <outputDirectory>${project.build.directory}/belay/lib/bench</outputDirectory>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Some tests start the product, which exists only after the package phase. -->
-            <id>default-test</id>
-            <phase>integration-test</phase>
           </execution>
         </executions>
       </plugin>

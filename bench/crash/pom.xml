@@ -12,80 +12,11 @@
   <name>Belay :: bench :: crash</name>
   <description>Injects faults into real processes and verifies the surviving data. Not part of the product.</description>
 
-  <properties>
-    <!-- Most of these tests wait for other processes. -->
-    <belay.test.processes>4</belay.test.processes>
-    <!-- opensearch-common contains an annotation processor, which must not run on these sources. -->
-    <maven.compiler.proc>none</maven.compiler.proc>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-bench</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.belay</groupId>
-      <artifactId>belay-bench</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <!-- Only its LinearizabilityChecker is used, which needs the next three libraries and no others. -->
-      <groupId>org.opensearch.test</groupId>
-      <artifactId>framework</artifactId>
-      <version>${opensearch.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.opensearch</groupId>
-      <artifactId>opensearch-common</artifactId>
-      <version>${opensearch.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.lucene</groupId>
-      <artifactId>lucene-core</artifactId>
-      <version>${lucene.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.logging.log4j</groupId>
-      <artifactId>log4j-api</artifactId>
-      <version>${log4j.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 

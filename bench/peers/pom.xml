@@ -13,8 +13,6 @@
   <description>Systems that Belay is compared with. Not part of the product; no module depends on it.</description>
 
   <properties>
-    <!-- Disable the class data sharing archive, which contains the libraries of the product. -->
-    <belay.test.archive/>
     <bookkeeper.version>4.17.2</bookkeeper.version>
     <jetcd.version>0.8.5</jetcd.version>
     <netty.version>4.1.121.Final</netty.version>

@@ -11,11 +11,6 @@
   <artifactId>belay-cli</artifactId>
   <name>Belay :: engine :: cli</name>
 
-  <properties>
-    <!-- Most of these tests wait for other processes. With more forks, nodes stall for seconds on two slow cores. -->
-    <belay.test.processes>3</belay.test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>
@@ -76,12 +71,6 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <!-- Decompresses the test data written by released versions. -->
-      <groupId>org.tukaani</groupId>
-      <artifactId>xz</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
@@ -159,6 +148,19 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- CommandRun, for bench/system-tests. -->
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration combine.self="override">
+              <includes>
+                <include>**/CommandRun*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

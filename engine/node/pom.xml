@@ -11,11 +11,6 @@
   <artifactId>belay-node</artifactId>
   <name>Belay :: engine :: node</name>
 
-  <properties>
-    <!-- Most of these tests wait for nodes to connect or time out. -->
-    <belay.test.processes>4</belay.test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>
@@ -113,7 +108,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- In-process clusters, for the tests of the commands. -->
+            <!-- Fixtures for the tests of later modules. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -22,22 +22,6 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
-      <artifactId>belay-kv</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.belay</groupId>
-      <artifactId>belay-node</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.belay</groupId>
-      <artifactId>belay-node</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.belay</groupId>
       <artifactId>belay-sbe-schemas</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -46,18 +30,6 @@
       <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <version>${jedis.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <version>${lettuce.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -11,11 +11,6 @@
   <artifactId>belay-testkit</artifactId>
   <name>Belay :: engine :: test kit</name>
 
-  <properties>
-    <!-- Most of these tests wait for nodes to connect or time out. -->
-    <belay.test.processes>2</belay.test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- Declared directly, because Maven prefers the version nearest to the application. -->

@@ -190,7 +190,7 @@ class MetricsTest
     /** Returns the text of the manual's pages about monitoring, including all runbooks. */
     private static String monitoringPages() throws IOException
     {
-        final Path manual = Path.of("../docs");
+        final Path manual = Path.of("../../engine/docs");
         final List<Path> pages = new ArrayList<>(
             Stream.of("guides/monitoring.md", "reference/alerts.md", "reference/status.md").map(manual::resolve).toList());
         try (Stream<Path> runbooks = Files.list(manual.resolve("runbooks")))

@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class MetricsPageTest
 {
-    private static final Path PAGE = Path.of("../docs/reference/metrics.md");
-    private static final Path EXPORTER_SOURCES = Path.of("src/main/java/io/belay/cli/watch");
+    private static final Path PAGE = Path.of("../../engine/docs/reference/metrics.md");
+    private static final Path EXPORTER_SOURCES = Path.of("../../engine/cli/src/main/java/io/belay/cli/watch");
     private static final String MARKER =
         "<!-- The rest of this page is generated. Do not edit it; run MetricsPageTest with -Dbelay.golden.write=true. -->\n\n";
     private static final Pattern FAMILY = Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\1 (\\w+)\n((?:[^#\n].*\n)*+)");

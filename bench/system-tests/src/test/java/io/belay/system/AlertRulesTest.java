@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class AlertRulesTest
 {
     private static final Path CASES = Path.of("src/test/resources/alerts-test.yml");
-    private static final Path MANUAL = Path.of("../docs");
+    private static final Path MANUAL = Path.of("../../engine/docs");
     private static final String RUNBOOK = "\n +runbook: \"/usr/share/doc/belay/manual/(runbooks/[^\"]+)\"";
     private static final Pattern HEADING = Pattern.compile("(?m)^(#+) (.+)$");
     private static final String METRIC = "\\b(belay_\\w+|up(?=[{ \\[]))";

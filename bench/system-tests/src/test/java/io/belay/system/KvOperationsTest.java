@@ -352,7 +352,7 @@ class KvOperationsTest
     @Test
     void shouldRunTheLockRecipeOfTheGuide() throws IOException
     {
-        final String recipe = Files.readString(Path.of("../docs/guides/key-value-store.md"))
+        final String recipe = Files.readString(Path.of("../../engine/docs/guides/key-value-store.md"))
             .replaceFirst("(?s).*### A lock with a fencing token.*?```java\n(.*?)```.*", "$1");
         final String indented = recipe.replaceAll("(?m)^(?=.)", " ".repeat(8));
         assertTrue(Files.readString(Path.of("src/test/java/io/belay/system/KvOperationsTest.java")).contains(indented),
