@@ -13,6 +13,12 @@
 
   <dependencies>
     <dependency>
+      <!-- Only for the annotations that mark the API. -->
+      <groupId>io.belay</groupId>
+      <artifactId>belay-support</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
       <scope>provided</scope>

@@ -24,6 +24,7 @@ import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.MachineClock;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.CloseHelper;
@@ -54,6 +55,7 @@ import org.agrona.concurrent.EpochClock;
  * }
  * }</pre>
  */
+@PublicApi
 public final class ChronicleJournal implements Journal
 {
     /** The maximum overhead of a record in bytes: length word, envelope and padding. */

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Epoch;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
  * The table stores up to twice the window, at 4 to 12 bytes per frame, which is 16 to 48 KiB per client. Once a client's window
  * has reached its final size, adding a frame does not allocate.
  */
+@PublicApi
 public final class ClientWindows
 {
     /** The number of frames per client that are deduplicated: twice the default limit on a client's appends in flight. */

@@ -7,6 +7,7 @@ import io.belay.sbe.journal.MarketClientsDecoder;
 import io.belay.sbe.journal.MarketClientsEncoder;
 import io.belay.sbe.journal.MessageHeaderDecoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
+import io.belay.support.api.Internal;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.MessageGuard;
@@ -19,6 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Encodes and decodes a market's deduplication table. The manual's file-formats.md describes the layout. The encoding is
  * deterministic, and a frame whose sequence and txid follow those of the previous frame takes 6 bytes. Not thread-safe.
  */
+@Internal
 public final class ClientWindowsCodec
 {
     /** The length in bytes of the fixed part of a MarketClients message. Its last field is the length of the packed table. */

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
 import io.belay.wire.Epoch;
 
 /**
@@ -12,6 +13,7 @@ import io.belay.wire.Epoch;
  * A chain received from a peer may contain only the newest epochs. The comparison starts at the oldest epoch that is in both
  * chains.
  */
+@Internal
 public final class CommonPoint
 {
     private CommonPoint()

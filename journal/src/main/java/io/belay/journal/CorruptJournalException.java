@@ -1,8 +1,11 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if entries that were written cannot be read back: a file is corrupt, missing or unreadable. Retrying does not help.
  */
+@PublicApi
 public final class CorruptJournalException extends JournalException
 {
     private static final long serialVersionUID = 1L;

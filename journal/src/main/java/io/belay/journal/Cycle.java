@@ -2,6 +2,8 @@ package io.belay.journal;
 
 import java.nio.file.Path;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The metadata of one cycle file that is available without reading its entries. Immutable.
  *
@@ -10,6 +12,7 @@ import java.nio.file.Path;
  * @param firstSequence the sequence of the file's first entry.
  * @param summary       the summary written when the file was sealed, or null if the file is not sealed.
  */
+@PublicApi
 public record Cycle(Path path, int cycle, long firstSequence, CycleSummary summary)
 {
     /**

@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import io.belay.journal.cycle.CycleBytes;
 import io.belay.journal.cycle.Envelope;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -19,6 +20,7 @@ import org.agrona.concurrent.AtomicBuffer;
  * A stored batch is verified as a whole and returned frame by frame, as WalFrames. All its frames report the file offsets of the
  * batch.
  */
+@PublicApi
 public final class CycleCursor
 {
     /** The result of advancing the cursor. */

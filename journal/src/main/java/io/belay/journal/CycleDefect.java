@@ -1,8 +1,11 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The ways in which a record in a cycle file can be invalid.
  */
+@PublicApi
 public enum CycleDefect
 {
     /** The record is valid. */

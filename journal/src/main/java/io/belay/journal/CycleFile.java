@@ -11,6 +11,7 @@ import io.belay.journal.cycle.StreamingBytes;
 import io.belay.journal.disk.RegularFile;
 import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.sbe.journal.MessageHeaderDecoder;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import org.agrona.DirectBuffer;
 
@@ -34,6 +35,7 @@ import org.agrona.DirectBuffer;
  * }
  * }</pre>
  */
+@PublicApi
 public final class CycleFile implements AutoCloseable
 {
     /** Format version of cycle files without batches, and of the other files of a journal. */

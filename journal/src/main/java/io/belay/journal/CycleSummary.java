@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.util.List;
 
 import io.belay.sbe.wal.Alone;
+import io.belay.support.api.PublicApi;
 
 /**
  * The summary of a sealed cycle file, stored next to it in a {@code .summary} file. It serves as an index for seeking, as a
@@ -18,6 +19,7 @@ import io.belay.sbe.wal.Alone;
  * @param markets       the state of every market in the journal at the end of this cycle.
  * @param epochs        the live epochs of all markets, oldest first within each market.
  */
+@PublicApi
 public record CycleSummary(
     long journalId,
     int cycle,

@@ -1,10 +1,12 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Compares the deduplication tables in a {@code .clients} file with those rebuilt from the journal's entries.
  */
+@Internal
 public final class DeduplicationTableDiff
 {
     private static final ClientWindows EMPTY = new ClientWindows();

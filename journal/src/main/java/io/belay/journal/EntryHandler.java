@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
@@ -7,6 +8,7 @@ import org.agrona.DirectBuffer;
  * A callback that receives the entries of a journal. It runs on the thread that calls {@link JournalReader#poll}.
  */
 @FunctionalInterface
+@PublicApi
 public interface EntryHandler
 {
     /**

@@ -2,6 +2,8 @@ package io.belay.journal;
 
 import java.util.Collection;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Stops retention from deleting entries that a consumer still needs, like a replication slot in PostgreSQL, except that it is not
  * persistent. Each consumer has its own holder, and retention respects the lowest sequence among them. Thread-safe.
@@ -15,6 +17,7 @@ import java.util.Collection;
  *
  * @see ChronicleJournal#newHolder(String)
  */
+@PublicApi
 public final class EntryHolder implements AutoCloseable
 {
     private final String name;

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import io.belay.wire.FrameBatch;
@@ -8,6 +9,7 @@ import org.agrona.DirectBuffer;
 /**
  * The rules for which entry may follow which in a market's history.
  */
+@Internal
 public final class EntryOrder
 {
     private EntryOrder()

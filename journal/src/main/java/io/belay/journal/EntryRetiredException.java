@@ -1,8 +1,11 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if a requested entry has been deleted by retention. Resume from the oldest remaining entry, or from a snapshot.
  */
+@PublicApi
 public final class EntryRetiredException extends JournalException
 {
     private static final long serialVersionUID = 1L;

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
 import io.belay.wire.Epoch;
 
 /**
@@ -9,6 +10,7 @@ import io.belay.wire.Epoch;
  * node can supply them, the allocator skips ahead by an amount that depends on the process's random instance id, so that two
  * incarnations of the node do not start different histories with the same epoch number.
  */
+@Internal
 public final class EpochAllocator
 {
     /** The minimum skip: more epochs than one process proposes without persisting any of them. */

@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.util.Arrays;
 
 import io.belay.sbe.wal.Alone;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
@@ -14,6 +15,7 @@ import org.agrona.DirectBuffer;
  * <p>
  * An {@code index} parameter ranges from 0, the oldest epoch, to {@code size() - 1}. Accessors do not check it.
  */
+@PublicApi
 public final class EpochChain
 {
     /**

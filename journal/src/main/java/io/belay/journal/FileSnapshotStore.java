@@ -19,6 +19,7 @@ import io.belay.journal.snapshot.FileSnapshotWriter;
 import io.belay.journal.snapshot.SnapshotDirectory;
 import io.belay.journal.snapshot.SnapshotFile;
 import io.belay.journal.snapshot.SnapshotName;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
 
@@ -29,6 +30,7 @@ import org.agrona.ErrorHandler;
  * loss, a snapshot is therefore either complete or absent. Opening the store deletes unfinished snapshots of the local
  * application, but keeps a partial download from another node so that it can be resumed.
  */
+@PublicApi
 public final class FileSnapshotStore implements SnapshotStore
 {
     private static final Pattern MARKET_DIRECTORY_NAME = Pattern.compile("[0-9a-f]{16}");

@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.belay.support.api.Internal;
+
 /**
  * Keeps the objects that a market's messages touch next to each other in the heap. Not thread-safe.
  * <p>
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
  * <p>
  * Nothing reads the array, so only speed depends on it.
  */
+@Internal
 public final class HeapLayout
 {
     static final int ROW_LENGTH = 32;

@@ -5,9 +5,12 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
+import io.belay.support.api.Internal;
+
 /**
  * Formats and parses hybrid logical timestamps: Unix milliseconds in the high 48 bits, and a logical counter in the low 16.
  */
+@Internal
 public final class HlcText
 {
     /** The number of low bits that count events within a millisecond. */

@@ -3,12 +3,14 @@ package io.belay.journal;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
  * The idle strategy for {@link JournalHousekeeping}. It continues immediately after urgent work, pauses for 10 ms after other
  * work, and backs off to 20 ms when there is no work. Not thread-safe. {@link ChronicleJournal} has an example.
  */
+@PublicApi
 public final class HousekeepingIdleStrategy implements IdleStrategy
 {
     /** Long compared with one unit of housekeeping work, because each unit slows down concurrent fsyncs of the journal. */

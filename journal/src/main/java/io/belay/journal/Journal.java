@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
@@ -25,6 +26,7 @@ import org.agrona.DirectBuffer;
  *
  * @see JournalReader
  */
+@PublicApi
 public interface Journal extends AutoCloseable
 {
     /**

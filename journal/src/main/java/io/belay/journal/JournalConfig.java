@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 import io.belay.journal.cycle.CycleName;
+import io.belay.support.api.PublicApi;
 
 /**
  * The configuration of a {@link ChronicleJournal}: its directory, size limits, retention and write mode. Immutable.
@@ -38,6 +39,7 @@ import io.belay.journal.cycle.CycleName;
  *                       files the summary is trusted until they are read. Default: 256 MiB.
  * @param writeMode      how entries are written to the files. Default: {@link WriteMode#DIRECT}.
  */
+@PublicApi
 public record JournalConfig(
     Path directory,
     int cycleBytes,

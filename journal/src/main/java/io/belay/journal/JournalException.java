@@ -1,8 +1,11 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The base class of the unchecked exceptions that a journal and its readers throw.
  */
+@PublicApi
 public abstract sealed class JournalException extends RuntimeException
     permits JournalFullException, JournalFailedException, CorruptJournalException, EntryRetiredException,
         JournalInUseException, NewerFormatException

@@ -1,10 +1,13 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if an I/O error has made the journal fail, or prevents it from being opened. A failed journal rejects all appends and
  * syncs until it is closed and reopened. A failed fsync is never retried, because the kernel may have discarded the unwritten
  * data.
  */
+@PublicApi
 public final class JournalFailedException extends JournalException
 {
     private static final long serialVersionUID = 1L;

@@ -16,6 +16,7 @@ import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.support.api.PublicApi;
 
 /**
  * Read-only access to the files of a journal, for tools and for readers in other processes. This class never writes, creates or
@@ -60,6 +61,7 @@ import io.belay.journal.cycle.SummaryFile;
  *     metadata.cq4t               Chronicle Queue's metadata, written in the mode QUEUE; Belay never reads it
  * </pre>
  */
+@PublicApi
 public final class JournalFiles
 {
     private static final int POLL_LIMIT = 1024;

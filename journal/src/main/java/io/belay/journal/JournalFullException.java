@@ -1,9 +1,12 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if the next cycle file cannot be created, usually because the disk is full. The entry was not appended, and a retry may
  * succeed once space has been freed.
  */
+@PublicApi
 public final class JournalFullException extends JournalException
 {
     private static final long serialVersionUID = 1L;

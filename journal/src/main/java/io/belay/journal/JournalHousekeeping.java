@@ -9,6 +9,7 @@ import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.Retention;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.IoRetry;
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
 
@@ -21,6 +22,7 @@ import org.agrona.concurrent.EpochClock;
  * I/O errors are retried indefinitely, and reported by {@link ChronicleJournal#refusal()}. Only corruption or a failed fsync of
  * entries stops the agent; either also makes the journal fail.
  */
+@PublicApi
 public final class JournalHousekeeping implements Agent
 {
     /** The result of {@link #doWork()} that tells the caller to continue without a pause. */

@@ -1,11 +1,14 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Receives the events of a {@link ChronicleJournal}, for example to update metrics. All methods do nothing by default.
  * <p>
  * Callbacks run synchronously on the writer thread or the housekeeping thread, so an implementation may be called concurrently.
  * Callbacks must not throw and should not block. {@link #onSync(long, long)} is on the hot path and must not allocate.
  */
+@PublicApi
 public interface JournalListener
 {
     /** A listener that ignores all events. */

@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Reads the entries of a journal in sequence order. Not thread-safe. Obtain a reader from {@link Journal#newReader} in the
  * process that writes the journal, or from {@link JournalFiles#newReader} in any other process.
@@ -26,6 +28,7 @@ package io.belay.journal;
  * }
  * }</pre>
  */
+@PublicApi
 public interface JournalReader extends AutoCloseable
 {
     /**

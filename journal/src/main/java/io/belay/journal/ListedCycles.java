@@ -8,6 +8,7 @@ import java.util.List;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.CycleReader;
+import io.belay.support.api.Internal;
 
 /**
  * The source of cycle files for a reader outside the writing process. It lists the directory again when the reader reaches the
@@ -16,6 +17,7 @@ import io.belay.journal.cycle.CycleReader;
  * @param files   the journal's files.
  * @param catalog the catalog that {@code files} updates.
  */
+@Internal
 public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements CycleReader.Source
 {
     @Override

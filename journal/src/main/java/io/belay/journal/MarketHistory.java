@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * The state depends only on the market's entries and their order. A Superseded entry rolls the state back, so that it reflects
  * the live history. Only the highest epoch, the highest timestamp and the clock ceiling are never rolled back.
  */
+@PublicApi
 public final class MarketHistory
 {
     private final long marketId;

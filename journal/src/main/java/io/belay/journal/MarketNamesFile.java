@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import io.belay.support.api.Internal;
 import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 
 /**
  * The file that lists a node's market names, one per line. Tools need it because the journal stores only market ids.
  */
+@Internal
 public final class MarketNamesFile
 {
     /** The name of the file in a node's directory. */

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
@@ -7,6 +8,7 @@ import org.agrona.DirectBuffer;
  * Reads the live entries of one market from a given position on, in order and exactly once. Not thread-safe, but may be used on
  * any thread, and never blocks the owner or the journal's writer.
  */
+@Internal
 public final class MarketReader implements AutoCloseable
 {
     private final JournalReader reader;

@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.util.Collection;
 import java.util.Collections;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
@@ -15,6 +16,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * @see Journal#markets()
  * @see JournalFiles#replayInto(Markets)
  */
+@PublicApi
 public final class Markets
 {
     private final Long2ObjectHashMap<MarketHistory> byId = new Long2ObjectHashMap<>();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,6 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * long last = journal.appendedSequence(); // 1
  * }</pre>
  */
+@PublicApi
 public final class MemoryJournal implements Journal
 {
     private final long journalId;

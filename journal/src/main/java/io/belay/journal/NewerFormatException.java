@@ -1,8 +1,11 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if a newer version of Belay wrote the journal in a format that this version cannot read.
  */
+@PublicApi
 public final class NewerFormatException extends JournalException
 {
     private static final long serialVersionUID = 1L;

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
 import io.belay.support.file.DurableFiles;
 
 import java.io.BufferedOutputStream;
@@ -24,6 +25,7 @@ import java.util.Set;
  * An output destination named by the user. A regular file is replaced atomically, and keeps its owner and permissions where
  * possible. Symbolic links are followed, devices and pipes are written directly, and {@code -} means standard output.
  */
+@Internal
 public final class OutputFile
 {
     private static final String STANDARD_OUTPUT = "-";

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
 
+import io.belay.support.api.Internal;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -13,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The content is a fixed text, which identifies the placeholder and which no application mistakes for an empty state. Stored
  * snapshots depend on that text: never change it.
  */
+@Internal
 public final class PlaceholderSnapshot
 {
     private static final byte[] CONTENT =

@@ -3,6 +3,7 @@ package io.belay.journal;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.belay.support.api.Internal;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -18,6 +19,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * Only the owner's thread writes. Any thread of any process on the same machine may read. No method blocks or allocates.
  */
+@Internal
 public final class ReadLease
 {
     /** How long a replica accepts no other owner after it has received a request, on its own clock. */

@@ -7,10 +7,13 @@ import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.belay.support.api.Internal;
+
 /**
  * Distinguishes a path that this user may not read from one that does not exist. {@link Files#exists} returns false if a parent
  * directory is inaccessible, which would make a running node appear to be down.
  */
+@Internal
 public final class ReadPermission
 {
     private ReadPermission()

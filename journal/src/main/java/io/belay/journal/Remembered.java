@@ -1,11 +1,14 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The result of looking up an append, by client id and client sequence, in a market's deduplication table. Only a {@link #NEW}
  * append may be written to the log.
  *
  * @see ClientWindows#find(long, long)
  */
+@PublicApi
 public enum Remembered
 {
     /** The append is not in the live history. */

@@ -6,12 +6,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 import io.belay.journal.disk.BackgroundThread;
+import io.belay.support.api.PublicApi;
 
 /**
  * An immutable SHA-256 digest.
  *
  * @param hex the 32 bytes of the digest as 64 lower-case hexadecimal digits.
  */
+@PublicApi
 public record Sha256(String hex)
 {
     /** The length of a digest in bytes. */

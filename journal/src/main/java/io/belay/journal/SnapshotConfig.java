@@ -2,6 +2,8 @@ package io.belay.journal;
 
 import java.nio.file.Path;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The configuration of a {@link FileSnapshotStore}. Immutable.
  *
@@ -9,6 +11,7 @@ import java.nio.file.Path;
  * @param keptCount    the number of snapshots to retain per market, at least 1. Older ones are deleted.
  * @param reserveBytes the disk space in bytes that snapshots must leave free for the journal.
  */
+@PublicApi
 public record SnapshotConfig(Path directory, int keptCount, long reserveBytes)
 {
     /** The default of {@link #keptCount()}: the newest snapshot, and the previous one for readers that are still using it. */

@@ -1,8 +1,11 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if a snapshot operation fails. A failure never exposes a partial snapshot and does not affect the journal.
  */
+@PublicApi
 public final class SnapshotException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import io.belay.journal.snapshot.SnapshotDirectory;
 import io.belay.journal.snapshot.SnapshotFile;
 import io.belay.journal.snapshot.SnapshotName;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;
 
 /**
@@ -30,6 +31,7 @@ import io.belay.wire.MarketId;
  * }
  * }</pre>
  */
+@PublicApi
 public final class SnapshotFiles
 {
     /** The name of the snapshot directory within a node's directory. */

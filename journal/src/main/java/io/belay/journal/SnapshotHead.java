@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import io.belay.sbe.wal.HistoryBaseEncoder;
 import io.belay.sbe.wal.MessageHeaderEncoder;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.Incarnation;
@@ -13,6 +14,7 @@ import org.agrona.MutableDirectBuffer;
  * needs to know about the market up to the snapshot: position, epoch chain and deduplication table. Immutable and thread-safe,
  * provided that callers do not modify the results of {@link #chain()} and {@link #clients()}.
  */
+@PublicApi
 public final class SnapshotHead
 {
     /** Used instead of a length that will only be known when the last byte has been written. */

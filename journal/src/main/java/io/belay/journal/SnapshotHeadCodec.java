@@ -9,6 +9,7 @@ import io.belay.sbe.journal.MessageHeaderEncoder;
 import io.belay.sbe.journal.SnapshotHeadDecoder;
 import io.belay.sbe.journal.SnapshotHeadEncoder;
 import io.belay.sbe.wal.Alone;
+import io.belay.support.api.Internal;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.MessageGuard;
@@ -17,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Encodes and decodes a snapshot's header as one SBE message. Its checksum is computed with the checksum field set to 0.
  */
+@Internal
 public final class SnapshotHeadCodec
 {
     /** The maximum length of a header in bytes. The limit exists because a header is processed entirely in memory. */

@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -7,6 +8,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * @see SnapshotStore#open(StoredSnapshot)
  */
+@PublicApi
 public interface SnapshotReader extends AutoCloseable
 {
     /**

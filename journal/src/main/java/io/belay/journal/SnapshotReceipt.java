@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
 import io.belay.transfer.IncomingFile;
 
 /**
@@ -10,6 +11,7 @@ import io.belay.transfer.IncomingFile;
  * @see SnapshotStore#receive(long, Sha256, int, long)
  * @see SnapshotStore#resume(long)
  */
+@PublicApi
 public interface SnapshotReceipt extends IncomingFile
 {
     /**

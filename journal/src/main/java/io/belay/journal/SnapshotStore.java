@@ -3,6 +3,8 @@ package io.belay.journal;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Stores the snapshots of a node's markets. A snapshot is an application's state as of a committed frame, preceded by a
  * {@link SnapshotHead header}. Storing is atomic: a snapshot is either complete and durable, or absent. {@link FileSnapshotStore}
@@ -28,6 +30,7 @@ import java.util.List;
  * }
  * }</pre>
  */
+@PublicApi
 public interface SnapshotStore
 {
     /**

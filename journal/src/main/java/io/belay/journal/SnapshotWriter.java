@@ -1,10 +1,12 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
  * Writes the application data of one snapshot sequentially. Not thread-safe. {@link SnapshotStore} has an example.
  */
+@PublicApi
 public interface SnapshotWriter extends AutoCloseable
 {
     /**

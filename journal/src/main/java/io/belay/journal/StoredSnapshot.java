@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The metadata of a snapshot that is durable on this node. Immutable.
  *
@@ -13,6 +15,7 @@ package io.belay.journal;
  * @param sha256      the digest of the application data.
  * @param headSha256  the digest of the header, which identifies the snapshot on every node.
  */
+@PublicApi
 public record StoredSnapshot(
     long marketId,
     long txid,

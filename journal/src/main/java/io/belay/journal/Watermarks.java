@@ -3,6 +3,8 @@ package io.belay.journal;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.Consumer;
 
+import io.belay.support.api.Internal;
+
 /**
  * The commit watermarks of one market on this node. The owner's thread writes the committed position, the thread that stores the
  * market writes the committed txid, and any thread may read them. A commit costs the owner one release store.
@@ -11,6 +13,7 @@ import java.util.function.Consumer;
  * watermark refers to the journal's current contents, so a reader may apply it only after reading everything that was in the
  * journal when it read the watermark.
  */
+@Internal
 public final class Watermarks
 {
     private static final Mirror NO_MIRROR = new Mirror()

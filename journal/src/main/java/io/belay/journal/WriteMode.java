@@ -1,9 +1,12 @@
 package io.belay.journal;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * How a {@link ChronicleJournal} writes entries to its cycle files. Both modes produce files in Chronicle Queue's format, and
  * each can read, recover and continue a journal that the other has written.
  */
+@PublicApi
 public enum WriteMode
 {
     /** Chronicle Queue's appender writes into memory-mapped files, and Belay fsyncs the written range itself. */

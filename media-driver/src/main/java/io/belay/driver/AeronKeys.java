@@ -16,6 +16,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.PreferredMulticastFlowControl;
 import io.aeron.driver.ext.CubicCongestionControlConfiguration;
 import io.aeron.driver.ext.DebugChannelEndpointConfiguration;
+import io.belay.support.api.Internal;
 import io.belay.support.text.Spelling;
 import io.belay.transport.ScopedSystemProperties;
 import org.agrona.DirectBuffer;
@@ -26,6 +27,7 @@ import org.agrona.nio.TransportPoller;
  * The configuration keys that this version of Aeron supports, with their published defaults. They are read by reflection from
  * Aeron's own constants, so the list cannot become outdated.
  */
+@Internal
 public final class AeronKeys
 {
     /** Keys that Aeron reads only once, during class initialization. All drivers in a process share their values. */

@@ -9,6 +9,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
+import io.belay.support.api.PublicApi;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverLivenessLock;
@@ -34,6 +35,7 @@ import org.agrona.CloseHelper;
  * <p>
  * The static methods and the accessors are thread-safe. Launches within one process run one at a time.
  */
+@PublicApi
 public final class BelayDriver implements AutoCloseable
 {
     /** Serializes launches within this process, because file locks do not exclude other threads. */

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The result of comparing one property of a machine with what a configuration requires.
  *
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
  * @param fix     how an operator can fix the problem; may be empty.
  * @param commands commands that fix the problem unattended, each as a list of arguments without shell quoting.
  */
+@PublicApi
 public record Check(
     String name, String subject, String actual, String expected, Result result, String reason, String fix,
     List<List<String>> commands)

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.belay.support.api.PublicApi;
 
 /**
  * The scheduling priority of C2, the JVM's optimising compiler. For some seconds after a start or a failover, C2 uses a whole
@@ -16,6 +17,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
  * The priority affects the whole JVM, so Belay's libraries change it only on request. A client program opts in, once it has
  * started up, with {@code CompilerPriority.IDLE.apply(System.err::println)}.
  */
+@PublicApi
 public enum CompilerPriority
 {
     /** Belay's node, driver and store processes choose by profile and privileges. Elsewhere equal to {@link #NORMAL}. */

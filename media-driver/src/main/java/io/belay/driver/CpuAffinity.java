@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.ThreadFactory;
 
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.UnpinnedThread;
 
 /**
@@ -11,6 +12,7 @@ import io.belay.support.thread.UnpinnedThread;
  *
  * @param cpu the Linux CPU number, or -1 for a thread that is not pinned.
  */
+@PublicApi
 public record CpuAffinity(int cpu) implements ThreadFactory
 {
     /** No pinning: the thread runs on any CPU available to the process. */

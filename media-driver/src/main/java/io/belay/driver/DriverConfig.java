@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.aeron.CommonContext;
+import io.belay.support.api.PublicApi;
 import io.belay.support.text.InputText;
 
 /**
@@ -25,6 +26,7 @@ import io.belay.support.text.InputText;
  * {@code belay driver} applies the profile, then the files in order, then system properties ({@code -D}), then its own options.
  * This differs from Aeron's own launcher, in which files override system properties.
  */
+@PublicApi
 public final class DriverConfig
 {
     private static final String DIRECTORY_KEY = CommonContext.AERON_DIR_PROP_NAME;

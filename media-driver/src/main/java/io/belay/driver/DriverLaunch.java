@@ -8,12 +8,14 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NameResolverAgent;
 import io.belay.driver.seal.Datagram;
+import io.belay.support.api.Internal;
 import io.belay.transport.CachingNameResolver;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Starts every media driver in Belay, including those of coordinators, so that all share the same network setup.
  */
+@Internal
 public final class DriverLaunch
 {
     private DriverLaunch()

@@ -3,7 +3,10 @@ package io.belay.driver;
 import java.util.Locale;
 import java.util.Properties;
 
+import io.belay.support.api.PublicApi;
+
 /** A bundled set of driver settings for one kind of machine. Any explicit setting overrides the profile. */
+@PublicApi
 public enum DriverProfile
 {
     /** One shared thread that yields and then parks when idle. The default with four CPUs or more. */

@@ -9,9 +9,11 @@ import java.util.stream.Stream;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.belay.support.api.Internal;
 import io.belay.transport.MonitoredThreadFactory;
 
 /** A driver's settings for CPU affinity and compiler priority. A thread that runs several agents uses the sender's CPU. */
+@Internal
 public final class DriverScheduling
 {
     /** The key that pins an agent to a CPU consists of this prefix and one of {@link #AGENTS}. */

@@ -2,6 +2,8 @@ package io.belay.driver;
 
 import java.util.Objects;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * One configured value together with its source, so that an operator can see which source took precedence. Immutable.
  *
@@ -9,6 +11,7 @@ import java.util.Objects;
  * @param value  the value as text.
  * @param origin a description of the source, for example {@code profile dev} or {@code file prod.properties}.
  */
+@PublicApi
 public record DriverSetting(String key, String value, String origin)
 {
     public DriverSetting

@@ -1,5 +1,7 @@
 package io.belay.driver;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A mismatch between a driver configuration and this machine. Immutable.
  *
@@ -7,6 +9,7 @@ package io.belay.driver;
  * @param what    a description of the problem, with the actual and the required value.
  * @param mend    the command or setting that fixes the problem.
  */
+@PublicApi
 public record Finding(boolean refused, String what, String mend)
 {
     @Override

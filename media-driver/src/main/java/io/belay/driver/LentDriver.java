@@ -2,6 +2,7 @@ package io.belay.driver;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.belay.support.api.PublicApi;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import org.agrona.concurrent.AgentInvoker;
@@ -45,6 +46,7 @@ import java.util.function.IntSupplier;
  * }
  * }</pre>
  */
+@PublicApi
 public final class LentDriver extends DriverSocketListener implements AutoCloseable
 {
     /** Longer than an idle borrower sleeps. The fallback thread takes over after one to two times this interval. */

@@ -23,6 +23,7 @@ import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.AcceptedSecrets;
 import org.agrona.concurrent.SystemEpochClock;
@@ -38,6 +39,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * {@link BelayDriver} opens and closes its own instance; see {@link BelayDriver#link()}. An instance that was opened directly may
  * outlive one driver and be used for the next. The public methods are thread-safe.
  */
+@PublicApi
 public final class Link implements AutoCloseable
 {
     private static final long POLL_INTERVAL_MS = 500;

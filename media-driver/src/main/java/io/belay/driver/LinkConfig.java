@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
+import io.belay.support.api.PublicApi;
 import io.belay.support.text.InputText;
 import io.belay.support.text.Spelling;
 
@@ -23,6 +24,7 @@ import io.belay.support.text.Spelling;
  * @param cluster    the cluster name, which is an input to key derivation, so that clusters that share a secret cannot
  *                   communicate with each other. May be empty.
  */
+@PublicApi
 public record LinkConfig(Mode mode, Path secretFile, String cluster)
 {
     /** The key of the setting for {@link #mode()}. Not set by default. */

@@ -12,6 +12,7 @@ import io.aeron.CounterProvider;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Secret;
+import io.belay.support.api.Internal;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
@@ -22,6 +23,7 @@ import org.agrona.concurrent.status.CountersReader;
  * A driver without a secret file, like a stock Aeron driver, has none of these counters. It is reported as sending and accepting
  * plaintext, and its invalid packets are reported as {@link Kind#REFUSED_FOREIGN}.
  */
+@Internal
 public final class LinkCounters
 {
     /** The Aeron counter type id of all link counters. */

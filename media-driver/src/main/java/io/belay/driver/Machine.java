@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The resources of the machine on which a driver is started.
  *
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param sendBufferMaxBytes the kernel's limit for a socket send buffer, {@code net.core.wmem_max}.
  * @param recvBufferMaxBytes the kernel's limit for a socket receive buffer, {@code net.core.rmem_max}.
  */
+@PublicApi
 public record Machine(
     int cores,
     Path mountPoint,

@@ -1,5 +1,6 @@
 package io.belay.driver;
 
+import io.belay.support.api.Internal;
 import io.belay.wake.Backoffs;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -13,6 +14,7 @@ import org.agrona.concurrent.IdleStrategy;
  * <p>
  * The class has a no-argument constructor, so it can be named in a properties file like Aeron's own strategies.
  */
+@Internal
 public final class ParkAtOnce implements IdleStrategy
 {
     private final IdleStrategy backoff = Backoffs.parkAtOnce();

@@ -7,6 +7,7 @@ import java.util.Map;
 import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.ThreadingMode;
+import io.belay.support.api.PublicApi;
 import io.belay.support.text.Spelling;
 
 /**
@@ -14,6 +15,7 @@ import io.belay.support.text.Spelling;
  * system fills up would crash with SIGBUS in the middle of a write, and a driver that busy-spins on too few cores would silently
  * be hundreds of times slower.
  */
+@PublicApi
 public final class Preflight
 {
     /** The minimum number of log buffers in an owner's driver: appends, outcomes, WAL and acknowledgements. */

@@ -7,6 +7,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.ThreadingMode;
 import io.belay.driver.seal.Keyring;
+import io.belay.support.api.Internal;
 import io.belay.transport.CncFile;
 
 /**
@@ -16,6 +17,7 @@ import io.belay.transport.CncFile;
  * drivers treat traffic alike. The directory is inside that of the machine's driver and is named after the node. The next start
  * of either process therefore deletes the files of a killed node.
  */
+@Internal
 public final class PrivateDriver
 {
     private static final String ORIGIN = "private driver";

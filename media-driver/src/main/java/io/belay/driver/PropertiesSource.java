@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 
+import io.belay.support.api.Internal;
+
 /** Reads properties from a file, or from a bundled resource when no file has that name. */
+@Internal
 public final class PropertiesSource
 {
     private PropertiesSource()

@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.belay.support.api.Internal;
 import io.belay.support.text.InputText;
 import io.belay.support.text.StrictProperties;
 import io.belay.support.text.TextTable;
@@ -26,6 +27,7 @@ import io.belay.support.text.TextTable;
  * The syntax is otherwise that of {@link Properties}: {@code key=value} or {@code key: value}, with backslashes for escapes and
  * line continuation.
  */
+@Internal
 public final class PropertyFile
 {
     /** Matches a line that cannot be a key and is probably a hand-made secret. */

@@ -1,5 +1,6 @@
 package io.belay.driver;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wake.TwoRateIdleStrategy;
 
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
  * is intended for the driver's async executor, which resolves host names when a stream is opened and would otherwise wake up a
  * thousand times a second.
  */
+@PublicApi
 public final class RarelyWoken extends TwoRateIdleStrategy
 {
     private static final long PARK_NS = TimeUnit.MILLISECONDS.toNanos(5);

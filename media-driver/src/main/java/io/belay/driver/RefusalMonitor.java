@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 import io.belay.driver.seal.Refusal;
+import io.belay.support.api.Internal;
 
 /**
  * Reports when a driver is persistently rejecting datagrams, and when that has stopped. A rejected peer retries many times a
  * second and is therefore reported, whereas a single stray datagram is only counted.
  */
+@Internal
 public final class RefusalMonitor
 {
     static final int SECONDS_TO_BEGIN = 2;

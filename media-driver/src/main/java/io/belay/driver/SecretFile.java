@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
+import io.belay.support.api.Internal;
 import io.belay.support.text.InputText;
 
 /**
@@ -30,6 +31,7 @@ import io.belay.support.text.InputText;
  * A secret may be preceded by a role, and the role may be followed by a name. They come first so that a truncated line is
  * rejected instead of becoming a secret without a role. Messages from this class never include the content of a line.
  */
+@Internal
 public final class SecretFile
 {
     /** The warning for a driver that accepts plaintext although its configuration requires encryption. */

@@ -5,10 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.belay.support.api.Internal;
+
 /**
  * Reads and sets a thread's timer slack: the time by which the kernel may delay its wake-ups, 50 µs by default. With the default,
  * the shortest park takes 55 µs. With a slack of 1 ns it takes 4 µs.
  */
+@Internal
 public final class TimerSlack
 {
     private static final Path THREAD_LINK = Path.of("/proc/thread-self");

@@ -6,6 +6,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 
 import io.aeron.driver.MediaDriver;
+import io.belay.support.api.PublicApi;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import org.agrona.concurrent.IdleStrategy;
@@ -17,6 +18,7 @@ import org.agrona.concurrent.IdleStrategy;
  * The class has a no-argument constructor, so it can be named in a properties file like Aeron's own strategies. In a driver with
  * several threads it behaves like {@link ParkAtOnce}.
  */
+@PublicApi
 public final class WokenThread extends DriverSocketListener implements IdleStrategy, AutoCloseable
 {
     private final Path directory;

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -19,6 +20,7 @@ import org.agrona.MutableDirectBuffer;
  * caches a view of each, which covers the term buffers of 21 Aeron streams. With more buffers, a cache miss allocates a new view.
  * Memory backed by neither an array nor a byte buffer is copied in chunks.
  */
+@PublicApi
 public final class Crc32c
 {
     private static final int VIEW_COUNT = 64; // A power of two. Each Aeron stream has three term buffers.

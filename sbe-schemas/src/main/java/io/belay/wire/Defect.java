@@ -1,6 +1,9 @@
 package io.belay.wire;
 
+import io.belay.support.api.PublicApi;
+
 /** The result of validating a message: the way in which it is malformed or corrupt, or {@link #NONE}. */
+@PublicApi
 public enum Defect
 {
     /** The message is valid. */

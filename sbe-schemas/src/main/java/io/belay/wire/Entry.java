@@ -10,6 +10,7 @@ import io.belay.sbe.wal.HistoryBaseDecoder;
 import io.belay.sbe.wal.SnapshotMarkDecoder;
 import io.belay.sbe.wal.SupersededDecoder;
 import io.belay.sbe.wal.WalFrameDecoder;
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
@@ -43,6 +44,7 @@ import org.agrona.DirectBuffer;
  * }
  * }</pre>
  */
+@PublicApi
 public final class Entry
 {
     /** Template id of a frame, which holds one event appended by a client. */

@@ -1,5 +1,7 @@
 package io.belay.wire;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Encodes and decodes epochs. An epoch identifies one term of a market's ownership. It has a counter in the high 48 bits, and the
  * id of the node that created it in the low 16 bits, so two nodes never create the same epoch.
@@ -12,6 +14,7 @@ package io.belay.wire;
  * String text = Epoch.toString(second); // "2.2"
  * }</pre>
  */
+@PublicApi
 public final class Epoch
 {
     /** The value that means "no epoch". It is lower than every epoch. */

@@ -1,9 +1,12 @@
 package io.belay.wire;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The protocol features that peers announce as a bit set, in FeatureHeartbeat, SessionFeatures and ReadFeatures. A receiver
  * ignores bits that it does not know. See "Features" in engine/docs/reference/wire-protocol.md.
  */
+@PublicApi
 public final class Features
 {
     /** WalBatch, between owner and replica. */

@@ -3,6 +3,7 @@ package io.belay.wire;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalBatchDecoder;
 import io.belay.sbe.wal.WalFrameEncoder;
+import io.belay.support.api.PublicApi;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -19,6 +20,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <p>
  * Not thread-safe. Allocates only when {@link #frame()} meets a longer frame than before.
  */
+@PublicApi
 public final class FrameBatch
 {
     /** Template id of a batch. */

@@ -3,6 +3,7 @@ package io.belay.wire;
 import io.belay.sbe.wal.BooleanType;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalBatchEncoder;
+import io.belay.support.api.PublicApi;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /** Encodes a WalBatch, see {@link FrameBatch}. Not thread-safe; allocates only while its buffer grows. */
+@PublicApi
 public final class FrameBatchBuilder
 {
     private final Crc32c crc = new Crc32c();

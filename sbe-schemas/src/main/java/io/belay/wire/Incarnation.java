@@ -1,5 +1,7 @@
 package io.belay.wire;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Computes the ranges of incarnation numbers. An incarnation identifies one run of a client in one market. The high 48 bits are
  * the counter of the epoch in which the client opened the market, and the low 16 bits are a count.
@@ -8,6 +10,7 @@ package io.belay.wire;
  * assigned. If the count overflows, it carries into the epoch counter, and order is still preserved among the incarnations that
  * have appended. All methods are thread-safe and non-blocking.
  */
+@PublicApi
 public final class Incarnation
 {
     private static final int COUNT_BITS = 16;

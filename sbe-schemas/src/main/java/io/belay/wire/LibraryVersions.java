@@ -8,10 +8,13 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Explains failures that come from another version of Agrona or Aeron on an application's class path. Some other versions work,
  * so a difference alone is only a warning. This class must not use either library.
  */
+@PublicApi
 public final class LibraryVersions
 {
     /** The version of Agrona that Belay is built with. */

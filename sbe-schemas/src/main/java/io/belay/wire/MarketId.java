@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
+import io.belay.support.api.PublicApi;
 import org.apache.commons.codec.digest.Blake3;
 
 /**
@@ -16,6 +17,7 @@ import org.apache.commons.codec.digest.Blake3;
  * long marketId = MarketId.of("ACME");
  * }</pre>
  */
+@PublicApi
 public final class MarketId
 {
     /** The value that means "no market". No name has this id. */

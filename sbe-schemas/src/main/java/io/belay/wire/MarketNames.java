@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -17,6 +18,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * String name = names.show(marketId); // "ACME"
  * }</pre>
  */
+@PublicApi
 public final class MarketNames
 {
     private final ToLongFunction<String> idOf;

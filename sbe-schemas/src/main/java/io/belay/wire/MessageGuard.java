@@ -1,5 +1,6 @@
 package io.belay.wire;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
@@ -17,6 +18,7 @@ import org.agrona.DirectBuffer;
  * }
  * }</pre>
  */
+@PublicApi
 public final class MessageGuard
 {
     private MessageGuard()

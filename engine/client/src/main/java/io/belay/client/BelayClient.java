@@ -12,6 +12,7 @@ import java.util.function.LongConsumer;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
@@ -146,6 +147,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * that was already sent completes as UNKNOWN, and other calls throw a {@link BelayException} with the code
  * {@link BelayException.Code#INTERRUPTED INTERRUPTED}. The client remains usable, and can block again once the flag is cleared.
  */
+@PublicApi
 public final class BelayClient implements AutoCloseable
 {
     private final ClientCore clientCore;

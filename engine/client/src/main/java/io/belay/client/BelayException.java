@@ -1,11 +1,14 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown when a {@link BelayClient} cannot perform a call. {@link #code()} classifies the failure, and the message describes the
  * remedy. {@link BelayClient#isUsable()} tells whether the client must be closed and connected again.
  * <p>
  * The failure of an append that was already sent is reported as an {@link Outcome}, not as this exception.
  */
+@PublicApi
 public final class BelayException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,7 @@
 package io.belay.client;
 
 import io.belay.sbe.client.CommandAnswerDecoder;
+import io.belay.support.api.PublicApi;
 
 /**
  * The result of an {@link Operator} command that changes a market's owner or standby. Immutable.
@@ -13,6 +14,7 @@ import io.belay.sbe.client.CommandAnswerDecoder;
  * @param durationNs how long the command took at the node, in nanoseconds.
  * @param text       the reason for a refusal or failure, or additional information; may be empty.
  */
+@PublicApi
 public record Change(Ending ending, long epoch, int w, String owner, String standby, long durationNs, String text)
 {
     /** The possible results of a command. */

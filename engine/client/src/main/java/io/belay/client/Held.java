@@ -1,11 +1,14 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * An early acknowledgement: both nodes have received an append, but may not have fsynced it yet. See {@link HeldHandler} for what
  * this guarantees.
  * <p>
  * The client reuses this object, so it is valid only during {@link HeldHandler#onHeld}. Not thread-safe.
  */
+@PublicApi
 public final class Held
 {
     private Market market;

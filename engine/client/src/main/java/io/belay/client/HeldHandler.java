@@ -1,5 +1,7 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Receives an early acknowledgement as soon as both nodes have an append in their journals, before they fsync it. <b>This does
  * not mean that the append is durable</b>; only {@link OutcomeKind#DURABLE} does. Use it where latency matters and the action can
@@ -18,6 +20,7 @@ package io.belay.client;
  * @see BelayClient.Context#heldHandler
  */
 @FunctionalInterface
+@PublicApi
 public interface HeldHandler
 {
     /**

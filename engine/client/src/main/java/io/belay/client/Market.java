@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.CallGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -32,6 +33,7 @@ import org.agrona.MutableDirectBuffer;
  * Not thread-safe: a market shares the threading rules of its {@link BelayClient}, whose description also explains durability and
  * failover.
  */
+@PublicApi
 public final class Market
 {
     /**

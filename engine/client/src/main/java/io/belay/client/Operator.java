@@ -3,6 +3,7 @@ package io.belay.client;
 import java.nio.file.Path;
 
 import io.belay.sbe.client.Command;
+import io.belay.support.api.PublicApi;
 import io.belay.transport.NodeCounter;
 import io.belay.wire.MarketId;
 
@@ -32,6 +33,7 @@ import io.belay.wire.MarketId;
  * Not thread-safe: an operator shares the threading rules of its {@link BelayClient}. Calling a method from a handler throws an
  * {@link IllegalStateException}, and an invalid market name throws an {@link IllegalArgumentException}.
  */
+@PublicApi
 public final class Operator
 {
     private final ClientCore clientCore;

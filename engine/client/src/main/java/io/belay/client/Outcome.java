@@ -1,5 +1,7 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The result of one append: {@linkplain OutcomeKind DURABLE, REFUSED or UNKNOWN}. Match it to its append by
  * {@link #clientSequence()}, since outcomes do not always arrive in the order of the appends. {@link #txid()}, {@link #epoch()}
@@ -12,6 +14,7 @@ package io.belay.client;
  * processes of one machine, or 0 for a stage that was not reached. The times of an owner on another machine are translated to the
  * local clock, assuming equal network delay in both directions.
  */
+@PublicApi
 public final class Outcome
 {
     private Market market;

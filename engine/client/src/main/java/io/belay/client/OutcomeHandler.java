@@ -1,5 +1,7 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Receives the outcome of each append, exactly once. The handler runs on the calling thread during {@link BelayClient#poll()},
  * {@link BelayClient#await}, the other blocking calls and {@link BelayClient#close}.
@@ -12,6 +14,7 @@ package io.belay.client;
  * {@linkplain BelayClient.Context#errorHandler error handler} instead.
  */
 @FunctionalInterface
+@PublicApi
 public interface OutcomeHandler
 {
     /**

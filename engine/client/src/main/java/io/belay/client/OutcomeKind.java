@@ -1,8 +1,11 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The three possible results of an append.
  */
+@PublicApi
 public enum OutcomeKind
 {
     /**

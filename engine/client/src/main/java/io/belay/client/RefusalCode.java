@@ -1,5 +1,7 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The reason why a node refused an append or another request; see {@link Outcome#code()}.
  * <p>
@@ -7,6 +9,7 @@ package io.belay.client;
  * {@link Market#appendAndAwait} and a client with a {@linkplain BelayClient.Context#resendBufferLength resend buffer} try again
  * automatically after these. They treat all other codes as permanent.
  */
+@PublicApi
 public enum RefusalCode
 {
     /** No refusal occurred. */

@@ -1,5 +1,7 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The result of {@linkplain BelayClient#snapshot(String, long, java.nio.file.Path, long, SnapshotProgress) storing a snapshot}.
  * Immutable.
@@ -10,6 +12,7 @@ package io.belay.client;
  * @param sha256      the SHA-256 digest of the content in hexadecimal; empty if the upload ended before all of it was read.
  * @param text        details from the node or the client, intended for people; may be empty.
  */
+@PublicApi
 public record SnapshotOutcome(SnapshotResult result, long txid, long bytesLength, String sha256, String text)
 {
     /**

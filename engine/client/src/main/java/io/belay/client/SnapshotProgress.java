@@ -1,7 +1,10 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /** Receives the progress of a snapshot upload, on the thread that called {@code snapshot}. It must not start another upload. */
 @FunctionalInterface
+@PublicApi
 public interface SnapshotProgress
 {
     /** Ignores all progress. */

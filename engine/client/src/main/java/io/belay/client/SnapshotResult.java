@@ -1,6 +1,9 @@
 package io.belay.client;
 
+import io.belay.support.api.PublicApi;
+
 /** The result code of a snapshot upload; see {@link SnapshotOutcome}. */
+@PublicApi
 public enum SnapshotResult
 {
     /** The snapshot is fsynced on the market's owner and recorded in the market. The standby fetches it asynchronously. */

@@ -7,6 +7,8 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Encodes, decodes and formats the timestamps of a hybrid logical clock (HLC). A timestamp is a {@code long}, so timestamps are
  * compared as ordinary numbers. All methods are thread-safe.
@@ -26,6 +28,7 @@ import java.util.Locale;
  *
  * @see HybridLogicalClock
  */
+@PublicApi
 public final class Hlc
 {
     /** The value that means "no timestamp". It is lower than any other timestamp. */

@@ -1,5 +1,6 @@
 package io.belay.clock;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -24,6 +25,7 @@ import org.agrona.concurrent.EpochClock;
  * long timestamp = clock.next(); // greater than lastStoredTimestamp and remoteTimestamp
  * }</pre>
  */
+@PublicApi
 public final class HybridLogicalClock
 {
     /** Returned instead of a timestamp if the next one would exceed the ceiling. Retry after the ceiling has been raised. */

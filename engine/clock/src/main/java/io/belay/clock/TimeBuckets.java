@@ -3,6 +3,8 @@ package io.belay.clock;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A log-linear histogram of durations, with eight buckets per power of two. Not thread-safe. Recording takes constant time and
  * does not allocate.
@@ -15,6 +17,7 @@ import java.util.function.Consumer;
  * long p99Ns = latencies.percentileNs(99);
  * }</pre>
  */
+@PublicApi
 public final class TimeBuckets
 {
     private static final int SUB_BUCKET_BITS = 3;

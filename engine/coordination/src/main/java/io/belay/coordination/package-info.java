@@ -10,4 +10,7 @@
  * only grant the degraded-mode permit, which ends with the next epoch that is established on two replicas. A market that has both
  * replicas therefore stays available without the coordinators.
  */
+@Internal
 package io.belay.coordination;
+
+import io.belay.support.api.Internal;

@@ -2,6 +2,7 @@ package io.belay.fanout;
 
 import java.util.Objects;
 
+import io.belay.support.api.Internal;
 import io.belay.support.thread.CallGuard;
 import io.belay.wake.Sleeper;
 
@@ -12,6 +13,7 @@ import io.belay.wake.Sleeper;
  * <p>
  * It follows a local node in the same way as a {@link BelayReader}. Not thread-safe.
  */
+@Internal
 public final class AgentReader implements NodeFollower
 {
     private final LocalFrames frames;

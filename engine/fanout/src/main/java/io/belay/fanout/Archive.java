@@ -2,6 +2,7 @@ package io.belay.fanout;
 
 import java.io.IOException;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
@@ -9,6 +10,7 @@ import org.agrona.DirectBuffer;
  * library provides implementations for the cold tier through {@code ColdTier.archive}. A reader calls its archive only from the
  * thread that is using the reader, and the calls may block.
  */
+@PublicApi
 public interface Archive
 {
     /**

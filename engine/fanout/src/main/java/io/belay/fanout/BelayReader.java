@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.Sleeper;
@@ -75,6 +76,7 @@ import org.agrona.CloseHelper;
  * ({@code aeron.client.liveness.timeout}). Polls then throw; close the reader and connect again. A reader of a local node is not
  * affected by pauses.
  */
+@PublicApi
 public final class BelayReader implements AutoCloseable
 {
     /** Returned by {@link #lagFrames} if the lag is not known. */

@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
@@ -16,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * frame.buffer().getBytes(frame.offset(), payload);
  * }</pre>
  */
+@PublicApi
 public final class CommittedFrame
 {
     private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);

@@ -12,6 +12,7 @@ import java.util.function.LongUnaryOperator;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.EntryRetiredException;
+import io.belay.support.api.Internal;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
@@ -22,6 +23,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Extracts the committed frames of selected markets from a node's log, and can continue on the log of another node. It uses no
  * clock and no files. Not thread-safe.
  */
+@Internal
 public final class CommittedFrames
 {
     /** The number of entries read per requested frame, since some entries are control entries or belong to other markets. */

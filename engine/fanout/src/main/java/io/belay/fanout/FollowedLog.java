@@ -1,8 +1,10 @@
 package io.belay.fanout;
 
 import io.belay.journal.EntryHandler;
+import io.belay.support.api.Internal;
 
 /** A node's log as a reader sees it: the journal's entries, and the node's commit watermarks. Not thread-safe. */
+@Internal
 public interface FollowedLog extends AutoCloseable
 {
     /**

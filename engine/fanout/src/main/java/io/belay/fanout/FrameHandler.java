@@ -1,11 +1,14 @@
 package io.belay.fanout;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Receives the frames of a {@link BelayReader}, each once and in its market's order, on the thread that polls. The handler may
  * call {@link BelayReader#positions()} and {@link BelayReader#close()}, but must not poll the reader. A slow handler delays only
  * its own reader.
  */
 @FunctionalInterface
+@PublicApi
 public interface FrameHandler
 {
     /**

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
+import io.belay.support.api.Internal;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
@@ -24,6 +25,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * Serves the frames of this machine's nodes to readers on other machines; see {@link BelayReader.Context#from}. The server is
  * itself a reader and runs in its own process, so it does not affect the nodes. Not thread-safe.
  */
+@Internal
 public final class FrameServer implements AutoCloseable
 {
     private static final long IDLE_NS = 20_000_000L;

@@ -2,7 +2,10 @@ package io.belay.fanout;
 
 import java.util.Map;
 
+import io.belay.support.api.Internal;
+
 /** The source of a reader's frames, such as a local node or a server on another machine. Not thread-safe. */
+@Internal
 public interface FrameSource extends AutoCloseable
 {
     /**

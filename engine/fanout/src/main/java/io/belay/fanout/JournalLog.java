@@ -7,8 +7,10 @@ import io.belay.journal.EntryHandler;
 import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
 import io.belay.journal.Watermarks;
+import io.belay.support.api.Internal;
 
 /** The log of a journal in this process: its fsynced entries, and the watermarks that its agents set. Not thread-safe. */
+@Internal
 public final class JournalLog implements FollowedLog
 {
     private final Journal journal;

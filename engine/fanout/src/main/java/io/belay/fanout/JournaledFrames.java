@@ -13,6 +13,7 @@ import io.belay.journal.JournalException;
 import io.belay.journal.JournalFullException;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Watermarks;
+import io.belay.support.api.Internal;
 import io.belay.support.thread.Interrupts;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
@@ -22,6 +23,7 @@ import org.agrona.DirectBuffer;
  * fsynced as they arrive, and the handler's frames are read back from the journal. The journal is therefore complete regardless
  * of the handler's progress, and each of the two resumes from its own position.
  */
+@Internal
 public final class JournaledFrames implements FrameSource
 {
     private static final int BATCH = 256;

@@ -1,5 +1,7 @@
 package io.belay.fanout;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Reports that a reader has reset its position in a market, because that position was no longer available. The next frame
  * delivered does not follow the previous one. See {@link BelayReader.Context#whenGone}. Immutable.
@@ -10,6 +12,7 @@ package io.belay.fanout;
  * @param cause  {@code RETIRED} if frames are skipped because retention deleted them; {@code ANOTHER_HISTORY} if some delivered
  *               frames are no longer in the market's log.
  */
+@PublicApi
 public record Jump(String market, ReadPosition from, WhenGone to, ReaderException.Code cause)
 {
     /**

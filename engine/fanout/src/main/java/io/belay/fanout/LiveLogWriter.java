@@ -12,6 +12,7 @@ import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.ReadLease;
 import io.belay.journal.Watermarks;
+import io.belay.support.api.Internal;
 import io.belay.wake.Sleeper;
 import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
@@ -23,6 +24,7 @@ import org.agrona.concurrent.broadcast.BroadcastTransmitter;
  * Publishes a node's log to the readers on its machine, at the cost of one copy for each entry and one memory write for each
  * commit. It never blocks, and does not track individual readers.
  */
+@Internal
 public final class LiveLogWriter implements EntryHandler
 {
     /** After this many heartbeats without a signal from a reader, entries are no longer copied into the ring. */

@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import io.belay.support.api.Internal;
 import org.agrona.CloseHelper;
 
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,7 @@ import java.util.function.Supplier;
  * Follows one market for a replica of a state machine, such as a key-value store. It opens the reader, reopens it after a
  * failure, and tracks whether the replica has caught up and whether its node is the owner. Reads no clock. Not thread-safe.
  */
+@Internal
 public final class LogFollower implements AutoCloseable
 {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);

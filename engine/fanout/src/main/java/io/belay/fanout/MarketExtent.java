@@ -1,5 +1,7 @@
 package io.belay.fanout;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The range of a market's frames that a node retains, and the frame at a given time; see {@link BelayReader#extents}.
  * {@link ReadPosition#before} turns each of these txids into a start position. Immutable.
@@ -9,6 +11,7 @@ package io.belay.fanout;
  *                   none.
  * @param nextTxid   the txid of the next frame to be committed.
  */
+@PublicApi
 public record MarketExtent(long oldestTxid, long txidAtTime, long nextTxid)
 {
 }

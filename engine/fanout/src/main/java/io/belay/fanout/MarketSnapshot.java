@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.CloseHelper;
 
 import java.io.BufferedInputStream;
@@ -11,6 +12,7 @@ import java.nio.channels.ReadableByteChannel;
  * The newest snapshot of a market, opened for reading. Obtain it from {@link BelayReader#newestSnapshot}, load
  * {@link #content()}, and then read the frames after {@link #position()}. Not thread-safe.
  */
+@PublicApi
 public final class MarketSnapshot implements AutoCloseable
 {
     private static final int BUFFER_BYTES = 64 << 10;

@@ -3,7 +3,10 @@ package io.belay.fanout;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.belay.support.api.Internal;
+
 /** Finds the data directories of the nodes on this machine. */
+@Internal
 public final class NodeDirectories
 {
     private NodeDirectories()

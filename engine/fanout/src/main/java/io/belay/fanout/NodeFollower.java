@@ -1,6 +1,9 @@
 package io.belay.fanout;
 
+import io.belay.support.api.Internal;
+
 /** Reads the committed frames of one node without blocking. Not thread-safe. */
+@Internal
 public interface NodeFollower extends AutoCloseable
 {
     /** Returned by {@link #leasedPosition()} if the node holds no valid read lease. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.support.api.Internal;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -35,6 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param error           the reader's last error; empty if there was none.
  * @param markets         the reader's position in each market.
  */
+@Internal
 public record ObservedReader(
     String name,
     long pid,

@@ -2,6 +2,8 @@ package io.belay.fanout;
 
 import java.util.Objects;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A reader's position in one market, which identifies the last frame that was handled. A position is valid on every node, and
  * across failovers and restarts. Immutable.
@@ -16,6 +18,7 @@ import java.util.Objects;
  * @param hlc      the frame's timestamp, which distinguishes it from a frame of a market that was recreated on empty disks; 0 if
  *                 unknown, in which case it is not checked.
  */
+@PublicApi
 public record ReadPosition(long epoch, long position, long txid, long hlc)
 {
     /** The position before the oldest frame that is still retained, whose txid may be greater than 1. */

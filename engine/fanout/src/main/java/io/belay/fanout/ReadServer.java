@@ -16,6 +16,7 @@ import io.belay.sbe.reader.ReadLagRequestDecoder;
 import io.belay.sbe.reader.ReadPlacesDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
 import io.belay.sbe.reader.ReadSnapshotRequestDecoder;
+import io.belay.support.api.Internal;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -35,6 +36,7 @@ import org.agrona.concurrent.NanoClock;
  * local reader, in its own process, so its load or failure does not affect the node. Streams and frame sources are injected, so
  * this class does not depend on Aeron or on a node.
  */
+@Internal
 public final class ReadServer implements Agent
 {
     static final int SESSIONS_MAX = 256;

@@ -15,6 +15,7 @@ import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketNamesFile;
 import io.belay.journal.ReadPermission;
+import io.belay.support.api.Internal;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
 import org.agrona.CloseHelper;
@@ -24,6 +25,7 @@ import org.agrona.concurrent.SystemEpochClock;
  * The directory of a reader's own journal. It has the layout of a node's directory, so that the same tools work on it, and an
  * additional file with the handler's positions. Not thread-safe.
  */
+@Internal
 public final class ReaderDirectory implements AutoCloseable
 {
     private static final String JOURNAL = "journal";

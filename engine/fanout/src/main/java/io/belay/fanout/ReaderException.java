@@ -3,11 +3,14 @@ package io.belay.fanout;
 import java.util.Collection;
 import java.util.Comparator;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown when a {@link BelayReader} cannot connect or continue. {@link #code()} classifies the failure, and the message describes
  * the remedy. A reader that throws from a poll has skipped no frame, so its {@linkplain BelayReader#positions() positions} remain
  * accurate. It must still be closed.
  */
+@PublicApi
 public final class ReaderException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -20,6 +20,7 @@ import io.belay.sbe.reader.ReadLagRequestEncoder;
 import io.belay.sbe.reader.ReadPlacesEncoder;
 import io.belay.sbe.reader.ReadRequestEncoder;
 import io.belay.sbe.reader.ReadStartDecoder;
+import io.belay.support.api.Internal;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.RetryTimer;
 import io.belay.transport.ServerConnection;
@@ -40,6 +41,7 @@ import org.agrona.concurrent.NanoClock;
  * moves to the next when the current one is unresponsive or has no node. Streams and the clock are injected, so this class does
  * not depend on Aeron.
  */
+@Internal
 public final class RemoteFrames
 {
     static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;

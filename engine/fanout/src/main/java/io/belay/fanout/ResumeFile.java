@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.belay.journal.OutputFile;
+import io.belay.support.api.Internal;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.support.thread.Interrupts;
 import io.belay.wire.MarketId;
@@ -20,6 +21,7 @@ import org.agrona.CloseHelper;
  * timestamp. It is replaced atomically, so a reader that is killed leaves either the old or the new content. A lock file next to
  * it admits one reader at a time. Not thread-safe.
  */
+@Internal
 public final class ResumeFile implements AutoCloseable
 {
     private static final String FIRST_LINE = "belay read 2";

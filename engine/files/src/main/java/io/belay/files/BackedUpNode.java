@@ -12,6 +12,7 @@ import io.belay.files.cold.Rebuild;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Markets;
 import io.belay.journal.SnapshotFiles;
+import io.belay.support.api.Internal;
 
 /**
  * The local node, whose markets are backed up to the cold tier.
@@ -20,6 +21,7 @@ import io.belay.journal.SnapshotFiles;
  * @param owned     supplies the names of the markets that the node currently owns.
  * @param status    supplies the current status of the node's markets, by name.
  */
+@Internal
 public record BackedUpNode(Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status)
 {
     /**

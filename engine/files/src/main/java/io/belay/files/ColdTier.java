@@ -10,6 +10,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdArchive;
 import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.SegmentStore;
+import io.belay.support.api.PublicApi;
 
 /**
  * The location of a cold tier: the object store, either an S3 prefix or a directory, to which {@code belay files run} backs up
@@ -35,6 +36,7 @@ import io.belay.files.store.SegmentStore;
  * <p>
  * Instances are immutable and thread-safe. The archives and object stores that they create are not thread-safe.
  */
+@PublicApi
 public final class ColdTier
 {
     private final String location;

@@ -7,6 +7,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdConfig;
 import io.belay.files.pull.DownloadConfig;
 import io.belay.files.store.RateLimiter;
+import io.belay.support.api.Internal;
 
 /**
  * The configuration of {@code belay files run} on one machine.
@@ -24,6 +25,7 @@ import io.belay.files.store.RateLimiter;
  * @param pull           the settings for downloading published files.
  * @param downloadFrom       the cold tier from which published files are downloaded if no peer has them; null for none.
  */
+@Internal
 public record FilesConfig(
     String name,
     Path directory,

@@ -16,12 +16,14 @@ import java.util.stream.Collectors;
 
 import io.belay.files.pull.Announcement;
 import io.belay.files.store.Directories;
+import io.belay.support.api.Internal;
 import io.belay.support.lock.LivenessLocks;
 
 /**
  * The state that {@code belay files run} keeps under its directory, both for its own use and to communicate with other
  * {@code belay files} commands.
  */
+@Internal
 public final class FilesDirectory
 {
     /** State key: the number of the last scan request that has been completed. */

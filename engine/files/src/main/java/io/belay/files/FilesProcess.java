@@ -9,6 +9,7 @@ import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
+import io.belay.support.api.Internal;
 import io.belay.support.lock.LivenessLocks;
 import org.agrona.CloseHelper;
 
@@ -16,6 +17,7 @@ import org.agrona.CloseHelper;
  * The threads of {@code belay files run}, which write the cold tier, download published files, and serve files to peers. No
  * thread waits for another.
  */
+@Internal
 public final class FilesProcess implements AutoCloseable
 {
     private static final long STOP_TIMEOUT_MS = 10_000;

@@ -20,11 +20,13 @@ import io.belay.files.pull.Manifest;
 import io.belay.files.pull.PublishedFileObjects;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import io.belay.support.api.Internal;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 
 /** Checks that a cold tier contains the content of every published file that a recovery from it would need. */
+@Internal
 public final class PublishedFilesCheck
 {
     private static final int ATTEMPTS_MAX = 5;

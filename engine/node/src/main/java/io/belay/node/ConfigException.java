@@ -1,8 +1,11 @@
 package io.belay.node;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if a configuration is invalid. The message names the setting, the problem with its value, and the remedy.
  */
+@PublicApi
 public final class ConfigException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,7 @@ package io.belay.node;
 import java.nio.file.Path;
 
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.api.PublicApi;
 
 /**
  * The configuration of one coordinator. The coordinators form a Raft cluster that decides which node may run a market degraded
@@ -12,6 +13,7 @@ import io.belay.coordination.cluster.GroupMembers;
  * @param name      the name of this coordinator.
  * @param directory the directory in which this coordinator stores the Raft log.
  */
+@PublicApi
 public record CoordinatorConfig(GroupMembers members, String name, Path directory)
 {
     /** The setting that lists the coordinators. */

@@ -1,6 +1,7 @@
 package io.belay.node;
 
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.support.api.PublicApi;
 import io.belay.support.text.JsonLine;
 
 /**
@@ -13,6 +14,7 @@ import io.belay.support.text.JsonLine;
  * @param pendingMs the age of the oldest committed entry that is not yet in the cold tier; 0 if none is known.
  * @param reason    why the state is not {@code OK}; otherwise empty.
  */
+@PublicApi
 public record MarketBackup(State state, long txid, long timeMs, long pendingMs, String reason)
 {
     /** The txid of a market without a recovery point. */

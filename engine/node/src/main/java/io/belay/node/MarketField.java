@@ -3,6 +3,7 @@ package io.belay.node;
 import java.util.function.Function;
 
 import io.belay.node.MetricDefinition.Unit;
+import io.belay.support.api.PublicApi;
 
 /**
  * The status fields of a market, in the order in which they appear in JSON output. {@link NodeStatus.Market} has an accessor for
@@ -12,6 +13,7 @@ import io.belay.node.MetricDefinition.Unit;
  * {@link MarketTable#DERIVED} are derived from other fields. The text output automatically has a column for each field that is
  * declared after {@link #CONFIGURED_OWNER_NODE}.
  */
+@PublicApi
 public enum MarketField
 {
     /** The node's role in the market: 1 for owner, 2 for standby, 3 for neither. */

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.belay.journal.ReadPermission;
 import io.belay.node.status.StatusFileMapper;
 import io.belay.replication.log.OwnerState;
+import io.belay.support.api.Internal;
 import io.belay.transport.SharedFile;
 import io.belay.wire.Epoch;
 import org.agrona.BitUtil;
@@ -46,6 +47,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * round trip: a thousand markets would exhaust them and take twenty seconds to start. The file is not in the node directory,
  * because a write there could block while the journal fsyncs the same disk.
  */
+@Internal
 public final class MarketTable
 {
     private static final int VERSION = 1;

@@ -1,10 +1,12 @@
 package io.belay.node;
 
 import io.belay.sbe.wal.Alone;
+import io.belay.support.api.PublicApi;
 
 /**
  * Identifies the node that has the permission to run a market degraded (at W=1) if the market's other node fails.
  */
+@PublicApi
 public enum MayGoAlone
 {
     /** The node does not report this value, or runs a version that reports an unrecognised one. */

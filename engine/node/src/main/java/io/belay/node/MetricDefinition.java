@@ -3,6 +3,7 @@ package io.belay.node;
 import java.util.function.Function;
 
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.support.api.Internal;
 
 /**
  * Defines one status value of a node or a market. All output formats (text, JSON and Prometheus) share this definition.
@@ -13,6 +14,7 @@ import io.belay.node.NodeCounters.NodeField;
  * @param value extracts the value, which is a string, a number or a boolean, or null if it is unknown.
  * @param <T>   the type of the status from which the value is extracted.
  */
+@Internal
 public record MetricDefinition<T>(String name, Unit unit, String help, Function<T, Object> value)
 {
     /** A COUNT is a gauge. A TOTAL is a counter that only increases while the node runs. Sizes have "bytes" in their name. */

@@ -38,6 +38,7 @@ import io.belay.node.status.MarketRoles;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.MarketDefinition;
+import io.belay.support.api.PublicApi;
 import io.belay.transport.AeronStreams;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
@@ -71,6 +72,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * The node does its work on its own threads. The accessors are thread-safe. {@link #leave()} and {@link #close()} may be called
  * from any thread, but not concurrently. Use {@link NodeStatus} to monitor a node.
  */
+@PublicApi
 public final class Node implements AutoCloseable
 {
     /**

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.node.status.ColdTierFile;
+import io.belay.support.api.PublicApi;
 
 /**
  * The status of the backups of one node's markets, as reported by the {@code belay files run} process on the node's machine.
@@ -19,6 +20,7 @@ import io.belay.node.status.ColdTierFile;
  * @param markets       the backups by market name, for the markets of which the node is the owner or the standby; empty if there
  *                      is no cold tier.
  */
+@PublicApi
 public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> markets)
 {
     /** The status of a node that has no cold tier. */

@@ -26,6 +26,7 @@ import io.belay.node.config.LinkSettings;
 import io.belay.node.config.RedisKeys;
 import io.belay.node.operators.OperatorGroup;
 import io.belay.replication.MarketDefinition;
+import io.belay.support.api.PublicApi;
 import io.belay.transport.Channels;
 import io.belay.wire.MarketNames;
 import org.agrona.BitUtil;
@@ -101,6 +102,7 @@ import org.agrona.SystemUtil;
  * @param leaseReads          for the market of each key-value store, whether read leases are enabled
  *                            ({@code belay.kv.NAME.lease.reads}; default true).
  */
+@PublicApi
 public record NodeConfig(
     NodeAddress self,
     Map<String, NodeAddress> nodes,

@@ -15,6 +15,7 @@ import io.belay.driver.DriverLaunch;
 import io.belay.driver.Link;
 import io.belay.driver.LinkConfig;
 import io.belay.node.status.NodeErrors;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
@@ -24,6 +25,7 @@ import org.agrona.CloseHelper;
  * stops unexpectedly. If the same instance is passed to each successive {@link Node}, it keeps running while the node waits for a
  * new media driver. Not thread-safe.
  */
+@PublicApi
 public final class NodeCoordinator implements AutoCloseable
 {
     /**

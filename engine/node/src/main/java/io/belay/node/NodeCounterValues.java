@@ -9,6 +9,7 @@ import java.util.function.ObjLongConsumer;
 import io.aeron.CncFileDescriptor;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.status.NodeMarkFile;
+import io.belay.support.api.Internal;
 import io.belay.transport.SharedFile;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -21,6 +22,7 @@ import org.agrona.concurrent.status.CountersReader;
  * The media driver keeps the counters of a killed node for several seconds, during which a new instance may already have its own.
  * Only the counters of the instance that is named in the mark file are included.
  */
+@Internal
 public final class NodeCounterValues
 {
     private final Map<NodeField, Long> node = new EnumMap<>(NodeField.class);

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import io.aeron.Aeron;
 import io.aeron.Counter;
 import io.belay.node.MetricDefinition.Unit;
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -16,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A counter's key consists of: int32 node id, int32 field code, int64 instance (a random id of this run of the node), and the
  * int32 length and UTF-8 bytes of the node's name. All values are little-endian.
  */
+@PublicApi
 public final class NodeCounters
 {
     /** The type id of these counters. Clients discover a node through a different counter, with the type id 7400. */

@@ -1,5 +1,6 @@
 package io.belay.node;
 
+import io.belay.support.api.PublicApi;
 import io.belay.support.process.ExitCode;
 
 /**
@@ -9,6 +10,7 @@ import io.belay.support.process.ExitCode;
  * @param message the problem and its remedy, for an operator.
  * @param cause   the underlying exception, or null if there is none.
  */
+@PublicApi
 public record NodeFailure(Kind kind, String message, Throwable cause)
 {
     /**

@@ -1,8 +1,11 @@
 package io.belay.node;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown if a node cannot start on this machine as configured. The attempt does not change any market's data.
  */
+@PublicApi
 public final class NodeRefusedException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

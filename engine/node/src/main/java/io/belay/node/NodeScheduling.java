@@ -10,6 +10,7 @@ import io.belay.driver.CpuAffinity;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.DriverScheduling;
+import io.belay.support.api.PublicApi;
 
 /**
  * A node's settings for CPU affinity and JIT compiler priority.
@@ -17,6 +18,7 @@ import io.belay.driver.DriverScheduling;
  * @param compiler the configured compiler priority, which every node applies, including an embedded one.
  * @param cpuByKey the values of the {@code belay.cpu.*} settings that are set, by key.
  */
+@PublicApi
 public record NodeScheduling(CompilerPriority compiler, Map<String, CpuAffinity> cpuByKey)
 {
     public static final String OWNER = "belay.cpu.owner";

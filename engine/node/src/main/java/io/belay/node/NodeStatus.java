@@ -19,6 +19,7 @@ import io.belay.node.status.ColdTierFile;
 import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.log.Notice;
 import io.belay.replication.log.OwnerState;
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.errors.ErrorLogReader;
 
 /**
@@ -62,6 +63,7 @@ import org.agrona.concurrent.errors.ErrorLogReader;
  *                               through the read server on this machine.
  * @param backups                the status of the markets' backups in the cold tier.
  */
+@PublicApi
 public record NodeStatus(
     String nodeName,
     long pid,

@@ -11,8 +11,10 @@ import java.util.Map;
 
 import io.belay.fanout.ObservedReader;
 import io.belay.node.status.ReaderRetentionFile;
+import io.belay.support.api.Internal;
 
 /** Computes the status of local readers by comparing the positions that they publish with the node's committed txids. */
+@Internal
 public final class ReaderStatuses
 {
     /** The lag beyond which a reader is catching up. Even a reader that keeps up is usually a few frames behind when sampled. */

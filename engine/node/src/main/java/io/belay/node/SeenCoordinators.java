@@ -3,6 +3,8 @@ package io.belay.node;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The status of the coordinators, as observed by one node. The coordinators decide which node may run a market degraded.
  *
@@ -11,6 +13,7 @@ import java.util.Map;
  * @param isSilent whether no leader has responded for several seconds. No market can then obtain the permission to run degraded.
  * @param away     the names of the coordinators that are known not to be participating while the others have a quorum.
  */
+@PublicApi
 public record SeenCoordinators(List<String> names, String leader, boolean isSilent, List<String> away)
 {
     public static final int SILENT = -1;

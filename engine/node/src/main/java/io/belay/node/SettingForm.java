@@ -1,6 +1,7 @@
 package io.belay.node;
 
 import io.belay.node.config.Durations;
+import io.belay.support.api.PublicApi;
 import org.agrona.SystemUtil;
 
 /**
@@ -10,6 +11,7 @@ import org.agrona.SystemUtil;
  * @param range    a description of the valid values; empty if any value is valid.
  * @param fallback the default value; empty if the setting is optional and has no default; null if the setting is required.
  */
+@PublicApi
 public record SettingForm(Kind kind, String range, String fallback)
 {
     /** The type of a setting's value. */

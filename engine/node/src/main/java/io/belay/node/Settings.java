@@ -23,6 +23,7 @@ import io.belay.driver.LinkConfig;
 import io.belay.driver.PropertyFile;
 import io.belay.node.config.Durations;
 import io.belay.node.config.UnknownKeys;
+import io.belay.support.api.PublicApi;
 import io.belay.support.text.InputText;
 import org.agrona.SystemUtil;
 
@@ -41,6 +42,7 @@ import org.agrona.SystemUtil;
  * An instance records each key that is requested as <i>known</i>, so that {@link #refuseUnknown()} can reject misspelled keys.
  * The getters therefore modify the instance, and it is not thread-safe.
  */
+@PublicApi
 public final class Settings
 {
     private static final String PREFIX = "belay.";

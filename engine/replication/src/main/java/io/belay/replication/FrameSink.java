@@ -2,6 +2,7 @@ package io.belay.replication;
 
 import io.belay.journal.JournalReader;
 import io.belay.journal.MarketHistory;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
@@ -14,6 +15,7 @@ import org.agrona.DirectBuffer;
  * If a write or an fsync throws, the replica responds with SERVER_INTERNAL to the owners of the affected markets and ends their
  * replication sessions. An entry is never acknowledged unless it was both applied and fsynced. The node keeps running.
  */
+@PublicApi
 public interface FrameSink
 {
     /**

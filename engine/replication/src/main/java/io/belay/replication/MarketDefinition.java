@@ -3,6 +3,7 @@ package io.belay.replication;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.sbe.wal.Alone;
+import io.belay.support.api.PublicApi;
 
 /**
  * The placement and failover policy of a market. Instances are immutable and thread-safe, and no method blocks.
@@ -22,6 +23,7 @@ import io.belay.sbe.wal.Alone;
  * @param replaceAfterNs  how long the standby may be unavailable while the market runs degraded before another node replaces it,
  *                        in nanoseconds; 0 if an operator must assign the replacement.
  */
+@PublicApi
 public record MarketDefinition(
     String name,
     long marketId,

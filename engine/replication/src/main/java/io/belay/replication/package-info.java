@@ -17,4 +17,7 @@
  * The subpackages are deterministic state machines: their inputs are messages and the current time, and their outputs are
  * messages written to streams. The simulator can therefore run a whole cluster on one thread.
  */
+@Internal
 package io.belay.replication;
+
+import io.belay.support.api.Internal;

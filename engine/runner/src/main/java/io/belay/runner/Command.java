@@ -1,6 +1,9 @@
 package io.belay.runner;
 
+import io.belay.support.api.PublicApi;
+
 /** A command as a gateway or the primary has submitted it. It is reused, and valid only in {@link StateMachine#onCommand}. */
+@PublicApi
 public final class Command extends Payload
 {
     private String gateway = "";

@@ -1,6 +1,9 @@
 package io.belay.runner;
 
+import io.belay.support.api.PublicApi;
+
 /** The failure of a future whose command has no reply from the state machine. The code says whether the command was applied. */
+@PublicApi
 public final class CommandException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -2,6 +2,7 @@ package io.belay.runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Daemons;
 
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.function.BooleanSupplier;
  * }
  * }</pre>
  */
+@PublicApi
 public final class ConcurrentGateway implements AutoCloseable
 {
     private final FutureCommands futures = new FutureCommands(this::wake);

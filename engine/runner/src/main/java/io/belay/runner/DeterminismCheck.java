@@ -3,6 +3,7 @@ package io.belay.runner;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.runner.RecordedReplay.Effects;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Interrupts;
 
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
  * keeps snapshots in memory, and calls {@code stateHash} after every command. Instances get no role but {@link Role#STOPPED},
  * when they are discarded.
  */
+@PublicApi
 public final class DeterminismCheck
 {
     private static final int FRAMES_PER_BATCH = 256;

@@ -5,6 +5,7 @@ import io.belay.client.Market;
 import io.belay.client.log.ClientLogAppender;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -62,6 +63,7 @@ import java.util.stream.Stream;
  * Not thread-safe. Threads may take turns, but a call that overlaps another thread's throws an {@link IllegalStateException}. Any
  * thread may call {@link #close}.
  */
+@PublicApi
 public final class Gateway implements AutoCloseable
 {
     /** Returned by {@link #offer} if 1,024 commands, or 4 MiB of them, have no reply yet. Poll, and try again. */

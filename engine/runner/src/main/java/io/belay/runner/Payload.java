@@ -2,10 +2,12 @@ package io.belay.runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The bytes of a {@link Command} or a {@link Reply}. */
+@PublicApi
 public abstract sealed class Payload permits Command, Reply
 {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);

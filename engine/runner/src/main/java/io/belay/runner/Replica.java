@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.client.Market;
 import io.belay.driver.LinkConfig;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -47,6 +48,7 @@ import java.util.function.Supplier;
  * state machine and completes all futures, so their dependent actions must not block. All methods are thread-safe, except where
  * stated.
  */
+@PublicApi
 public final class Replica implements AutoCloseable
 {
     /** Returned by {@link #offer} if too many commands have no reply yet. */

@@ -2,6 +2,7 @@ package io.belay.runner;
 
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.RunnerReplicaDecoder;
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
  * @param divergedToTxid     the txid at which the difference was found; 0 if there is none.
  * @param problem            what is wrong, beginning with a verb; empty if nothing is. Empty for a replica that was closed.
  */
+@PublicApi
 public record ReplicaStatus(
     String market,
     String name,

@@ -1,11 +1,13 @@
 package io.belay.runner;
 
 import io.belay.sbe.runner.RunnerReplyDecoder;
+import io.belay.support.api.PublicApi;
 
 /**
  * The result of one command. Check {@link #isOk()} before using the bytes, which are otherwise empty. The instance that a
  * {@link ReplyHandler} receives is reused, and valid only during that call; a future's instance never changes.
  */
+@PublicApi
 public final class Reply extends Payload
 {
     /** The maximum length of a reply in bytes. */

@@ -1,7 +1,10 @@
 package io.belay.runner;
 
+import io.belay.support.api.PublicApi;
+
 /** Receives the replies to commands that were submitted with {@code offer}: one for each command, in their order. */
 @FunctionalInterface
+@PublicApi
 public interface ReplyHandler
 {
     /**

@@ -1,8 +1,10 @@
 package io.belay.runner;
 
 import io.belay.sbe.runner.RoleCode;
+import io.belay.support.api.PublicApi;
 
 /** What a {@link Replica} is currently doing. */
+@PublicApi
 public enum Role
 {
     /** The replica has not yet reached the end of the log since it started. */

@@ -4,6 +4,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * An application whose state is replicated. Every {@link Replica} calls these methods on one thread, with the same commands and
  * timers in the same order.
@@ -15,6 +17,7 @@ import java.io.IOException;
  * An exception from any method but {@link #onSnapshot} stops the replica. Because every replica gets the same commands, reject an
  * invalid command with a reply, and never with an exception.
  */
+@PublicApi
 public interface StateMachine
 {
     /**

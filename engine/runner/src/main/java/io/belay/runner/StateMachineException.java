@@ -1,6 +1,9 @@
 package io.belay.runner;
 
+import io.belay.support.api.PublicApi;
+
 /** The reason why a {@link Replica} or a gateway cannot start, or has ended. */
+@PublicApi
 public final class StateMachineException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

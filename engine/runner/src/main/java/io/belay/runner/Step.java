@@ -2,6 +2,7 @@ package io.belay.runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,6 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Valid only during {@link StateMachine#onCommand} and {@link StateMachine#onTimer}; the methods with effects throw an
  * {@link IllegalStateException} at any other time. No method blocks or meets back pressure, and all bytes are copied.
  */
+@PublicApi
 public final class Step
 {
     /** The maximum length of an output in bytes. The nodes' {@code belay.frame.length.max} may be lower. */

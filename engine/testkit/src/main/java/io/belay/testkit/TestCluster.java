@@ -15,6 +15,7 @@ import io.belay.runner.DeterminismCheck;
 import io.belay.runner.Gateway;
 import io.belay.runner.Replica;
 import io.belay.runner.StateMachine;
+import io.belay.support.api.PublicApi;
 import io.belay.support.child.ChildProcess;
 import org.agrona.IoUtil;
 
@@ -58,6 +59,7 @@ import java.util.stream.Collectors;
  * The JVM needs {@code --add-opens java.base/jdk.internal.misc=ALL-UNNAMED}. Not thread-safe, but several clusters may run at the
  * same time.
  */
+@PublicApi
 public final class TestCluster implements AutoCloseable
 {
     /** The name of the node that initially owns the markets. */

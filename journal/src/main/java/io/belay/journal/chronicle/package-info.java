@@ -28,4 +28,7 @@
  * If there is no free space for the next file, the second half of the current file is reserved for entries that are already in
  * flight ({@link io.belay.journal.Journal#hasRoom()}). New appends can then be rejected before they are written.
  */
+@Internal
 package io.belay.journal.chronicle;
+
+import io.belay.support.api.Internal;

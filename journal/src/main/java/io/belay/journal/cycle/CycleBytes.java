@@ -2,11 +2,13 @@ package io.belay.journal.cycle;
 
 import io.belay.journal.Sha256;
 import io.belay.journal.disk.WriteThroughFile;
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
  * Gives a cursor access to the bytes of one cycle file. Not thread-safe.
  */
+@PublicApi
 public interface CycleBytes extends AutoCloseable
 {
     /** Returns the length in bytes that the file had when it was opened. */

@@ -22,4 +22,7 @@
  *     {@code JournalLock} opens that file.</li>
  * </ul>
  */
+@Internal
 package io.belay.journal.cycle;
+
+import io.belay.support.api.Internal;

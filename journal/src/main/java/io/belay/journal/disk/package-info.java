@@ -15,4 +15,7 @@
  *     ({@link HousekeepingThrottle}), because each of its reads and writes can delay an fsync in the disk's queue.</li>
  * </ul>
  */
+@Internal
 package io.belay.journal.disk;
+
+import io.belay.support.api.Internal;

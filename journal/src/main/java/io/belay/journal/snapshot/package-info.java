@@ -10,4 +10,7 @@
  * Invariants: a file gets its final name only when it is complete and fsynced. A snapshot of a discarded history is renamed with
  * the suffix {@code .superseded} instead of being deleted.
  */
+@Internal
 package io.belay.journal.snapshot;
+
+import io.belay.support.api.Internal;

@@ -1,8 +1,11 @@
 package io.belay.journal.tools;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Ends a command with an error message and an exit status. Each command's {@code --help} lists its exit statuses.
  */
+@PublicApi
 public final class CommandException extends Exception
 {
     private static final long serialVersionUID = 1L;

@@ -1,5 +1,6 @@
 package io.belay.journal.tools;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
@@ -12,6 +13,7 @@ import org.agrona.DirectBuffer;
  * frame.buffer().getBytes(frame.payloadOffset(), payload);
  * }</pre>
  */
+@PublicApi
 public interface ReplayFrame
 {
     /**

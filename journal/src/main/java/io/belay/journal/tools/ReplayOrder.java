@@ -2,6 +2,7 @@ package io.belay.journal.tools;
 
 import java.util.function.Consumer;
 
+import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketNames;
 
 /**
@@ -15,6 +16,7 @@ import io.belay.wire.MarketNames;
  * @param names          the known market names.
  * @param notes          prints a message for the user to standard error during the replay.
  */
+@PublicApi
 public record ReplayOrder(
     String name, int streamId, String aeronDirectory, boolean isWhole, MarketNames names, Consumer<String> notes)
 {

@@ -3,6 +3,8 @@ package io.belay.journal.tools;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Receives the frames of {@code belay replay} in journal order. Control entries and superseded frames are omitted. A
  * {@link ReplayTargetProvider} creates the target.
@@ -33,6 +35,7 @@ import java.util.Map;
  * }
  * }</pre>
  */
+@PublicApi
 public interface ReplayTarget extends AutoCloseable
 {
     /**

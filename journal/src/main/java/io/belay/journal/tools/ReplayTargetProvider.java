@@ -1,5 +1,7 @@
 package io.belay.journal.tools;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Adds a kind of target to {@code belay replay}. Providers are found by {@link java.util.ServiceLoader}: put the class on the
  * command's class path, and list it in {@code META-INF/services/io.belay.journal.tools.ReplayTargetProvider}. All methods are
@@ -26,6 +28,7 @@ package io.belay.journal.tools;
  * }
  * }</pre>
  */
+@PublicApi
 public interface ReplayTargetProvider
 {
     /**

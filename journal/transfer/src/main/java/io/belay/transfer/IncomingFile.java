@@ -1,11 +1,13 @@
 package io.belay.transfer;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
  * A file that is being received sequentially. The partial file survives a restart. Not thread-safe; methods may block on disk
  * I/O.
  */
+@PublicApi
 public interface IncomingFile extends AutoCloseable
 {
     /**

@@ -6,4 +6,7 @@
  * {@link io.belay.transfer.FileSender}. Only the receiver keeps a durable record of progress, so either side may be restarted at
  * any time.
  */
+@Internal
 package io.belay.transfer;
+
+import io.belay.support.api.Internal;

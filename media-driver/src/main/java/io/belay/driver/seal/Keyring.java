@@ -3,6 +3,8 @@ package io.belay.driver.seal;
 import java.util.List;
 import java.util.StringJoiner;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The secrets that a driver encrypts with and accepts. Immutable. In the method names, "seal" means "encrypt" and "take" means
  * "accept".
@@ -11,6 +13,7 @@ import java.util.StringJoiner;
  * @param sealsFirst true if the first secret encrypts outgoing datagrams; false if they are sent as plaintext.
  * @param takesPlain whether plaintext datagrams are accepted.
  */
+@PublicApi
 public record Keyring(List<Secret> secrets, boolean sealsFirst, boolean takesPlain)
 {
     /** Creates a keyring with a copy of the list. */

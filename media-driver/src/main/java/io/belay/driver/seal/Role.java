@@ -2,7 +2,10 @@ package io.belay.driver.seal;
 
 import java.util.Locale;
 
+import io.belay.support.api.PublicApi;
+
 /** The permissions of the holder of a secret. Each role includes the permissions of the roles before it. */
+@PublicApi
 public enum Role
 {
     /** May read markets, files and key-value stores. */

@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Locale;
 
+import io.belay.support.api.PublicApi;
+
 /** One secret from a secret file, with its role and name. No method reveals the key material. Immutable. */
+@PublicApi
 public final class Secret
 {
     /** The value that stands for plaintext where a secret id is expected. */

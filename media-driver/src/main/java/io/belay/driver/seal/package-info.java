@@ -5,4 +5,7 @@
  * explains why a nonce is never reused. {@link io.belay.driver.seal.DatagramDecryptor} explains which datagrams are rejected, and
  * at what cost.
  */
+@Internal
 package io.belay.driver.seal;
+
+import io.belay.support.api.Internal;

@@ -12,6 +12,7 @@ import io.aeron.exceptions.ClientTimeoutException;
 import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.ClientConductorIdleStrategy;
@@ -36,6 +37,7 @@ import org.agrona.concurrent.status.CountersReader;
  * then throw {@link TransportException}, its inbound streams report all sources as unavailable, and the application must connect
  * again.
  */
+@PublicApi
 public final class AeronStreams implements Streams, AutoCloseable
 {
     /** The message that explains why a process that {@link #wasPaused was paused} cannot continue. */

@@ -1,9 +1,12 @@
 package io.belay.transport;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Is notified when the media driver has become permanently unusable for an Aeron client.
  */
 @FunctionalInterface
+@PublicApi
 public interface DriverListener
 {
     /**

@@ -1,9 +1,12 @@
 package io.belay.transport;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A stream of incoming messages, over Aeron or a simulated network. Messages from one source arrive in order, and without gaps
  * for as long as that source is available. Not thread-safe.
  */
+@PublicApi
 public interface InboundStream extends AutoCloseable
 {
     /**

@@ -1,11 +1,13 @@
 package io.belay.transport;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 
 /**
  * Receives the messages of an {@link InboundStream}, on the thread that polls it.
  */
 @FunctionalInterface
+@PublicApi
 public interface MessageHandler
 {
     /**

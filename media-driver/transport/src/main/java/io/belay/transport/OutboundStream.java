@@ -1,5 +1,6 @@
 package io.belay.transport;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -17,6 +18,7 @@ import org.agrona.MutableDirectBuffer;
  * }
  * }</pre>
  */
+@PublicApi
 public interface OutboundStream extends AutoCloseable
 {
     /**

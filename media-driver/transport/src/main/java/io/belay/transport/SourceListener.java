@@ -1,9 +1,12 @@
 package io.belay.transport;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Is notified when a sender's stream becomes available or unavailable. The methods are called from {@link InboundStream#poll}, on
  * the polling thread.
  */
+@PublicApi
 public interface SourceListener
 {
     /** A listener that does nothing, for protocols whose messages identify the sender and show its liveness. */

@@ -1,5 +1,6 @@
 package io.belay.transport;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.ErrorHandler;
 
 /**
@@ -8,6 +9,7 @@ import org.agrona.ErrorHandler;
  * Opening a stream may block until the media driver responds, so do it when an agent starts or on rare events. An agent that must
  * keep serving others in the meantime uses {@link #outboundSoon}.
  */
+@PublicApi
 public interface Streams
 {
     /**

@@ -16,4 +16,7 @@
  * seconds. The first client that finds the driver's lock released overwrites the heartbeat with the value that a driver writes on
  * a clean shutdown, and all other clients read that value.
  */
+@Internal
 package io.belay.transport;
+
+import io.belay.support.api.Internal;

@@ -3,6 +3,7 @@ package io.belay.wake;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -21,6 +22,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * arrive in bursts. The thread therefore yields only for as long as the traffic has lasted since the idle period, but for at
  * least 100 microseconds.
  */
+@PublicApi
 public class AdaptiveIdleStrategy implements IdleStrategy
 {
     static final long YIELD_NS = 1_000_000;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -36,6 +37,7 @@ import org.agrona.concurrent.IdleStrategy;
  * A sleep lasts at most 20 ms. If the shared wake table is full or Unix sockets are unavailable, the thread uses short parks
  * instead. Not thread-safe, except where stated.
  */
+@PublicApi
 public final class Sleeper implements IdleStrategy, AutoCloseable
 {
     private static final long SLEEP_NS_MIN = 1_000_000;

@@ -1,10 +1,12 @@
 package io.belay.wake;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.locks.LockSupport;
 
 /** An idle strategy for a mostly idle thread. It parks briefly while work is expected, and longer otherwise. Not thread-safe. */
+@PublicApi
 public abstract class TwoRateIdleStrategy implements IdleStrategy
 {
     private final long briefNs;

@@ -20,4 +20,7 @@
  * so do events that have no signal: timers, the end of back pressure, and messages from clients that do not use the wake table. A
  * reader that repeatedly finds such work switches from blocking to short parks.
  */
+@Internal
 package io.belay.wake;
+
+import io.belay.support.api.Internal;

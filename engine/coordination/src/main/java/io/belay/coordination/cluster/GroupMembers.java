@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The members of a coordinator cluster and their addresses, as given by the setting {@code belay.coordination.members}. Use
  * {@link #parse} to obtain a validated instance, which is immutable and thread-safe. No method blocks.
@@ -18,6 +20,7 @@ import java.util.stream.IntStream;
  *
  * @param all the members, sorted by name. A member's id is its index, so the ids do not depend on the order in the setting.
  */
+@PublicApi
 public record GroupMembers(List<Member> all)
 {
     /** The number of consecutive UDP ports that a coordinator uses, beginning with the configured port. */

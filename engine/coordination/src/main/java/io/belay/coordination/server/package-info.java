@@ -12,4 +12,7 @@
  * coordinators also report their applied position ({@link io.belay.coordination.server.AppliedPositionReporter}), and a node uses
  * a permit only after a majority has applied the grant.
  */
+@Internal
 package io.belay.coordination.server;
+
+import io.belay.support.api.Internal;

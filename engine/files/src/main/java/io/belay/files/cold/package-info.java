@@ -8,4 +8,7 @@
  * plans the rebuild of a market. Callers pass in the time for all scheduling decisions, so these classes also run in the
  * simulator.
  */
+@Internal
 package io.belay.files.cold;
+
+import io.belay.support.api.Internal;

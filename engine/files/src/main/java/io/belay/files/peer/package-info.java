@@ -5,4 +5,7 @@
  * Start reading at {@link io.belay.files.peer.PeerDownload}, which sends requests to a {@link io.belay.files.peer.Peer}, and at
  * {@link io.belay.files.peer.FileServer}, which responds to them. Only {@link io.belay.files.peer.PeerStreams} depends on Aeron.
  */
+@Internal
 package io.belay.files.peer;
+
+import io.belay.support.api.Internal;

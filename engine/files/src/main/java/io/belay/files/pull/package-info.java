@@ -6,4 +6,7 @@
  * source. Callers pass in the time, so both also run in the simulator. {@link io.belay.files.pull.DirectoryFileStore} stores the
  * files.
  */
+@Internal
 package io.belay.files.pull;
+
+import io.belay.support.api.Internal;

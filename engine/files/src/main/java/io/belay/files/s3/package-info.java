@@ -6,4 +6,7 @@
  * error responses. {@code AwsEnvironment} and {@code CredentialChain} replace the SDK's default provider chains for the region
  * and the credentials, because those query the instance metadata service.
  */
+@Internal
 package io.belay.files.s3;
+
+import io.belay.support.api.Internal;

@@ -5,4 +5,7 @@
  * Start reading at {@link io.belay.files.segment.PackedSegment} for the layout, and at {@link io.belay.files.segment.ObjectName}
  * for the naming scheme.
  */
+@Internal
 package io.belay.files.segment;
+
+import io.belay.support.api.Internal;

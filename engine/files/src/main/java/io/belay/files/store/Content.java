@@ -4,6 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The bytes to write to an object with {@link SegmentStore#write}.
  * <p>
@@ -11,6 +13,7 @@ import java.io.InputStream;
  * implementation must return the same bytes every time. The object stores of Belay use the content only during the call to
  * {@code write}, and an implementation need not be thread-safe.
  */
+@PublicApi
 public interface Content
 {
     /**

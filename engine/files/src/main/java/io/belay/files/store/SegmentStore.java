@@ -6,6 +6,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A client of the object store that contains a cold tier's segments, snapshots and published files. Objects are written
  * atomically and are immutable. Obtain an instance from {@link io.belay.files.ColdTier#open()}:
@@ -27,6 +29,7 @@ import java.util.function.Consumer;
  * throws {@link StoreUnavailableException} for a transient outage, {@link AccessRefusedException} for a rejection that needs an
  * operator, and an {@link IOException} after {@link #close}.
  */
+@PublicApi
 public interface SegmentStore extends AutoCloseable
 {
     /** The length to pass to {@link #open} in order to read to the end of an object. */

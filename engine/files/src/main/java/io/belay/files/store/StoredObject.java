@@ -1,5 +1,7 @@
 package io.belay.files.store;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Describes one object in a listing of a {@link SegmentStore}. Immutable and thread-safe.
  *
@@ -7,6 +9,7 @@ package io.belay.files.store;
  * @param length     the length of the object in bytes.
  * @param modifiedMs Unix time in milliseconds at which the object was written, by the object store's clock; 0 if unknown.
  */
+@PublicApi
 public record StoredObject(String name, long length, long modifiedMs)
 {
     /**

@@ -3,4 +3,7 @@
  * <p>
  * Start reading at {@link io.belay.files.store.SegmentStore}.
  */
+@Internal
 package io.belay.files.store;
+
+import io.belay.support.api.Internal;

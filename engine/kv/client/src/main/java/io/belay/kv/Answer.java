@@ -3,6 +3,7 @@ package io.belay.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.kv.wire.StoreFormat;
+import io.belay.support.api.PublicApi;
 
 import java.util.Arrays;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.Objects;
  * {@linkplain BelayStore.Context#answerHandler answer handler} is reused for the next response, so it is valid only during that
  * call; use {@link #copy} to retain it. Not thread-safe.
  */
+@PublicApi
 public final class Answer
 {
     private static final byte[] NO_KEY = {};

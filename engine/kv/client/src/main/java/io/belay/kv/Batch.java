@@ -11,6 +11,7 @@ import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.Operation;
+import io.belay.support.api.PublicApi;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -41,6 +42,7 @@ import java.util.Arrays;
  * <p>
  * Not thread-safe.
  */
+@PublicApi
 public final class Batch
 {
     /** The maximum number of writes and conditions in a batch. Adding more throws {@link IllegalArgumentException}. */

@@ -11,6 +11,7 @@ import io.belay.kv.wire.StoreStreams;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.HostAddress;
 import io.belay.wire.LibraryVersions;
@@ -76,6 +77,7 @@ import java.util.function.Predicate;
  * <b>Interrupts.</b> An interrupt ends the current call with {@link Result#INTERRUPTED}, or with {@link Result#UNKNOWN} if a
  * write was already sent. The interrupt flag stays set. The store remains usable, and other threads are not affected.
  */
+@PublicApi
 public final class BelayStore extends Reads implements AutoCloseable
 {
     /**

@@ -1,9 +1,12 @@
 package io.belay.kv;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * One change of one key, as returned by a {@link Watch} or by {@link View#history}. The arrays belong to the caller: the store
  * does not retain them, and the accessors do not copy them.
  */
+@PublicApi
 public final class Change
 {
     private final Kind kind;

@@ -4,6 +4,7 @@ import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvStateDecoder;
 import io.belay.sbe.kv.KvStatusDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
@@ -32,6 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param conflicts    the number of conflicts that the replica has detected since it was started or last reconnected.
  * @param snapshotTxid the txid of the newest snapshot at the replica's node, or 0 if there is none.
  */
+@PublicApi
 public record CopyStatus(
     String node,
     String market,

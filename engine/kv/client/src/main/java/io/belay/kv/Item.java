@@ -1,11 +1,14 @@
 package io.belay.kv;
 
+import io.belay.support.api.PublicApi;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A key and one version of its value, as returned by a read. The arrays belong to the caller: the store does not retain them, and
  * the accessors do not copy them. An item can be shared between threads as long as its arrays are not modified.
  */
+@PublicApi
 public final class Item
 {
     private final byte[] key;

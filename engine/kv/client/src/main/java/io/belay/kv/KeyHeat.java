@@ -4,6 +4,7 @@ import io.belay.kv.wire.HeatPoint;
 import io.belay.kv.wire.HeatSeries;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.RangeMap;
+import io.belay.support.api.PublicApi;
 
 import java.time.Instant;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  */
+@PublicApi
 public final class KeyHeat
 {
     private static final int HOT_KEYS_MAX = 10;

@@ -6,6 +6,7 @@ import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.Records;
 import io.belay.kv.wire.UnroutableRanges;
+import io.belay.support.api.PublicApi;
 
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -23,6 +24,7 @@ import java.util.List;
  * @param separator  the ASCII character that ends the name of a partition.
  * @param partitions the names of the partitions, in ascending order.
  */
+@PublicApi
 public record PartitionRule(String prefix, char separator, List<String> partitions)
 {
     /** The maximum number of partitions of all rules of a store. */

@@ -1,6 +1,7 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.StoreFormat;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Interrupts;
 
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  * without one, for example because the process has died. Live data comes first: a store that runs out of space overrides pins,
  * and reads then fail with {@link Result#COMPACTED}. Not thread-safe.
  */
+@PublicApi
 public final class Pin implements AutoCloseable
 {
     private final Connection connection;

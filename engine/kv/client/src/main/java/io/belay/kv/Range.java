@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.RangeMap;
+import io.belay.support.api.PublicApi;
 
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.NavigableMap;
  * List<Item> lastTen = store.reverseScan(Range.of("order/1000", "order/2000").limit(10).keysOnly());
  * }</pre>
  */
+@PublicApi
 public final class Range
 {
     private static final byte[] NONE = {};

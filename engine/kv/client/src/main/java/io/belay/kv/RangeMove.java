@@ -1,6 +1,7 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.Records;
+import io.belay.support.api.PublicApi;
 
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -13,6 +14,7 @@ import java.io.IOException;
  * @param source      the market of the shard that holds them.
  * @param destination the market of the shard that will hold them.
  */
+@PublicApi
 public record RangeMove(Range range, String source, String destination)
 {
     void write(final DataOutput out) throws IOException

@@ -2,6 +2,7 @@ package io.belay.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.collections.MutableLong;
 
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
  * {@link BelayStore.Context#timeoutNs} or if its timestamp is compacted. A key has 1 to 500 bytes; any other length causes an
  * {@link IllegalArgumentException}. Strings are encoded as UTF-8. The returned items and lists belong to the caller.
  */
+@PublicApi
 public abstract class Reads
 {
     Reads()

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvStatisticsDecoder;
+import io.belay.support.api.PublicApi;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  *     System.out.println(node + ": " + (null == replica ? "no response" : replica.get(Statistic.LEASE_HITS))));
  * }</pre>
  */
+@PublicApi
 public final class ReplicaStatistics
 {
     private final CopyStatus status;

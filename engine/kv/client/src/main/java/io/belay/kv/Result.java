@@ -2,11 +2,13 @@ package io.belay.kv;
 
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.ResultCode;
+import io.belay.support.api.PublicApi;
 
 /**
  * The outcome of a command or a read. A command has changed the store if its result is {@link #DONE}, may have changed it if the
  * result is {@link #UNKNOWN}, and has not changed it otherwise.
  */
+@PublicApi
 public enum Result
 {
     /**

@@ -1,8 +1,10 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.Holding;
+import io.belay.support.api.PublicApi;
 
 /** A problem that {@link Shards#check} has found, and what {@link Shards#repair} does about it. Immutable. */
+@PublicApi
 public final class ShardFinding
 {
     final Subject subject;

@@ -3,6 +3,7 @@ package io.belay.kv;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.Records;
 import io.belay.kv.wire.UnroutableRanges;
+import io.belay.support.api.PublicApi;
 
 import java.io.DataInput;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * One version of the map that assigns ranges of keys to shards, as returned by {@link Shards#map}. It is stored in the first
  * shard. A shard is named by its market. Immutable.
  */
+@PublicApi
 public final class ShardMap
 {
     /** The number of operations whose outcomes are kept for the clients that wait for them. */

@@ -2,10 +2,13 @@ package io.belay.kv;
 
 import java.util.List;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A change of a store's shards that has been checked but not made. Create it with a {@link ShardPlanner}, and pass it to
  * {@link Shards#execute}. Immutable.
  */
+@PublicApi
 public final class ShardPlan
 {
     /** The map that the plan was made for. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.StoreFormat;
+import io.belay.support.api.PublicApi;
 import org.agrona.collections.MutableLong;
 
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * A <i>spare</i> market is one in {@code belay.kv.NAME.markets} that holds no range. Splits and merges leave out the keys that
  * partition rules cover, which only {@link #assignPartition} and {@link #drain} move.
  */
+@PublicApi
 public final class ShardPlanner
 {
     /** Stands for a shard in the ranges that partition rules cover. It is not a valid market name. */

@@ -5,6 +5,7 @@ import io.belay.kv.wire.RangeTable;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
+import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;
 
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * All methods block, and throw {@link StoreException} if the shards that they need do not respond within
  * {@link BelayStore.Context#timeoutNs}. Thread-safe.
  */
+@PublicApi
 public final class Shards
 {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);

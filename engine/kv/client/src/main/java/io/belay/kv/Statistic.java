@@ -1,10 +1,13 @@
 package io.belay.kv;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A gauge or a counter of one replica; see {@link ReplicaStatistics}. Counters begin at 0 when the replica has started or has
  * reconnected to its media driver, and exclude the frames that it replays to catch up. Later versions may add constants, but only
  * at the end, because the order is also that of the wire format.
  */
+@PublicApi
 public enum Statistic
 {
     /** The format of the store. */

@@ -1,9 +1,12 @@
 package io.belay.kv;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Thrown when a store operation fails. {@link #result} identifies the failure, and the message describes the cause and the
  * remedy. A write that fails with {@link Result#UNKNOWN} may have been applied: see {@link BelayStore#resend}.
  */
+@PublicApi
 public final class StoreException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

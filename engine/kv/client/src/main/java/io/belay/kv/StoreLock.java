@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HexFormat;
 
+import io.belay.support.api.PublicApi;
+
 /** The locks that an unfinished transaction across shards holds in one shard. Immutable. */
+@PublicApi
 public final class StoreLock
 {
     /** The id of the transaction; null if the lock was only met, not listed. */

@@ -2,6 +2,8 @@ package io.belay.kv;
 
 import java.util.Map;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * What the replicas of all shards have reported at about the same time, as returned by {@link Shards#survey}.
  *
@@ -10,6 +12,7 @@ import java.util.Map;
  *                 responses are {@linkplain ReplicaStatistics#isAbsent absent}.
  * @param map      the shard map as far as a replica has applied it, or null if no replica of the first shard has provided it.
  */
+@PublicApi
 public record StoreSurvey(Map<String, Map<String, ReplicaStatistics>> replicas, ShardMap map)
 {
 }

@@ -2,6 +2,8 @@ package io.belay.kv;
 
 import java.time.Instant;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Converts between store timestamps and {@link Instant}. Thread-safe.
  * <p>
@@ -9,6 +11,7 @@ import java.time.Instant;
  * timestamps increase strictly in commit order, like revisions in etcd, but are not consecutive. After a failover they may run up
  * to 3 s ahead of the wall clock.
  */
+@PublicApi
 public final class Timestamps
 {
     private static final int COUNTER_BITS = 16;

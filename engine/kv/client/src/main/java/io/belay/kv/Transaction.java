@@ -10,6 +10,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * One attempt of an optimistic transaction, passed to the body of {@link BelayStore#transaction} or {@link BelayStore#compute}.
  * <pre>{@code
@@ -35,6 +37,7 @@ import java.util.function.Predicate;
  * Not thread-safe. An instance is valid only while the body runs; reading or writing afterwards throws
  * {@link IllegalStateException}.
  */
+@PublicApi
 public final class Transaction extends Reads
 {
     private final View view;

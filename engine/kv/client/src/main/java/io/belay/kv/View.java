@@ -5,6 +5,7 @@ import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
+import io.belay.support.api.PublicApi;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -31,6 +32,7 @@ import java.util.function.Predicate;
  * In a sharded store a view never shows part of a transaction. Of two unrelated writes to different shards that both complete
  * after the view's first read has begun, it may have the later one without the earlier one. A {@link Transaction} excludes that.
  */
+@PublicApi
 public final class View extends Reads
 {
     private static final byte[] NONE = {};

@@ -6,6 +6,7 @@ import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
+import io.belay.support.api.PublicApi;
 import io.belay.support.thread.Interrupts;
 
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ import java.util.function.BooleanSupplier;
  * <p>
  * One thread at a time may poll a watch. Other threads can use the store meanwhile, and any thread may close the watch.
  */
+@PublicApi
 public final class Watch implements AutoCloseable
 {
     /** How long a replica waits before it reports that nothing has changed. With many watches it waits longer. */

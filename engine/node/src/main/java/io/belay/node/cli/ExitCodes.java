@@ -1,11 +1,13 @@
 package io.belay.node.cli;
 
+import io.belay.support.api.PublicApi;
 import io.belay.support.process.ExitCode;
 
 /**
  * The exit statuses of all commands, under their released class name. The constants are inherited, because modules that the node
  * depends on also need them.
  */
+@PublicApi
 public final class ExitCodes extends ExitCode
 {
     /** The text that {@code belay help exit-codes} prints. */

@@ -2,12 +2,15 @@ package io.belay.node.config;
 
 import java.util.regex.Pattern;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A configured UDP address of a node.
  *
  * @param key   the setting that defines the address, for error messages.
  * @param value the address as {@code host:port}.
  */
+@PublicApi
 public record Endpoint(String key, String value)
 {
     public static final int PORT_MAX = 65_535;

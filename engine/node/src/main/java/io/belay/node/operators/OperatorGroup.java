@@ -5,12 +5,15 @@ import java.nio.file.FileSystems;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The Unix group whose members may issue operator commands. As with file permissions, the groups of the calling process are
  * checked, not its user's entries in the group database. No user is exempt, including root.
  *
  * @param name the name or numeric id of the group; empty if any user may issue commands.
  */
+@PublicApi
 public record OperatorGroup(String name)
 {
     public static final String KEY = "belay.operators.group";

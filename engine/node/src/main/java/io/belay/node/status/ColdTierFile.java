@@ -11,6 +11,7 @@ import java.nio.file.Path;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.journal.ReadPermission;
+import io.belay.support.api.PublicApi;
 
 /**
  * The result of reading a node's {@link ColdTierStatus} file. The text is not parsed here, so a node can forward it cheaply.
@@ -18,6 +19,7 @@ import io.belay.journal.ReadPermission;
  * @param kind whether the file was absent, read or unreadable.
  * @param text the file's contents, or the reason why it is unreadable.
  */
+@PublicApi
 public record ColdTierFile(Kind kind, String text)
 {
     static final ColdTierFile ABSENT = new ColdTierFile(Kind.ABSENT, "");

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.Notice;
+import io.belay.support.api.PublicApi;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
@@ -15,6 +16,7 @@ import org.agrona.concurrent.errors.DistinctErrorLog;
  * Records a node's distinct errors in a log that other processes can read, and prints each to standard error. An error is printed
  * only once, until its condition ends or a few hundred other errors have been printed.
  */
+@PublicApi
 public final class NodeErrors implements ClearableErrorHandler
 {
     private static final int PRINTED_MAX = 256;

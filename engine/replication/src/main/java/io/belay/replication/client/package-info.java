@@ -15,4 +15,7 @@
  * An <b>incarnation</b> is one process of a client, identified by a number that is recorded in the log. Once a later incarnation
  * has appended, earlier ones are fenced: a process that was presumed dead cannot append after its successor.
  */
+@Internal
 package io.belay.replication.client;
+
+import io.belay.support.api.Internal;

@@ -15,4 +15,7 @@
  * journal id that it names (rule R9). Two replicas with the same journal id count as one, because one journal must have been
  * copied from the other.
  */
+@Internal
 package io.belay.replication.feed;
+
+import io.belay.support.api.Internal;

@@ -1,11 +1,13 @@
 package io.belay.replication.log;
 
+import io.belay.support.api.PublicApi;
 import org.agrona.ErrorHandler;
 
 /**
  * An error handler that is also notified when a reported condition has cleared.
  */
 @FunctionalInterface
+@PublicApi
 public interface ClearableErrorHandler extends ErrorHandler
 {
     /**

@@ -12,4 +12,7 @@
  *     ceiling, so timestamps keep increasing even if its clock is behind.</li>
  * </ul>
  */
+@Internal
 package io.belay.replication.log;
+
+import io.belay.support.api.Internal;

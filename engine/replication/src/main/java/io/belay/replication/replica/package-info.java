@@ -13,4 +13,7 @@
  *     operator has accepted the loss.</li>
  * </ul>
  */
+@Internal
 package io.belay.replication.replica;
+
+import io.belay.support.api.Internal;

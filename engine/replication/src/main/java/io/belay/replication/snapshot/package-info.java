@@ -14,4 +14,7 @@
  * <p>
  * This package runs on its own thread, which may block on the disk. The owner agent never waits for it.
  */
+@Internal
 package io.belay.replication.snapshot;
+
+import io.belay.support.api.Internal;

@@ -27,4 +27,7 @@
  *     override this only by accepting loss or by confirming that the other disk is wiped.</li>
  * </ul>
  */
+@Internal
 package io.belay.replication.term;
+
+import io.belay.support.api.Internal;

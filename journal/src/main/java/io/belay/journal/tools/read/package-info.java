@@ -10,4 +10,7 @@
  * Each cycle file embeds the SBE schema of its messages. {@code SchemaIr} reads that schema, so that entries written by another
  * version are printed with the fields that they actually have.
  */
+@Internal
 package io.belay.journal.tools.read;
+
+import io.belay.support.api.Internal;

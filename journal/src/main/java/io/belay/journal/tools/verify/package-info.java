@@ -6,4 +6,7 @@
  * not check for. Two losses cannot be detected from one journal alone: the last file is missing and the file before it has no
  * summary yet, or the disk lost the last batch that it reported as fsynced.
  */
+@Internal
 package io.belay.journal.tools.verify;
+
+import io.belay.support.api.Internal;

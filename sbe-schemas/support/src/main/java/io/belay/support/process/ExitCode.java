@@ -1,8 +1,11 @@
 package io.belay.support.process;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The exit statuses of all commands. Commands refer to them through the released subclass {@code io.belay.node.cli.ExitCodes}.
  */
+@PublicApi
 public class ExitCode
 {
     /** Success. */

@@ -3,10 +3,13 @@ package io.belay.support.text;
 import java.util.List;
 import java.util.Locale;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * A line that is one JSON object. Parsers that use doubles round integers of more than 53 bits, so such a number is also written
  * as a string: {@code "hlc":117…,"hlcText":"117…"}.
  */
+@PublicApi
 public final class JsonLine extends Line
 {
     private static final String BEGIN = "{";

@@ -3,10 +3,13 @@ package io.belay.support.text;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * Builds one line of output field by field. The same calls produce human-readable text or a JSON object, depending on the
  * subclass. For the elements of a list, pass null as the name.
  */
+@PublicApi
 public abstract class Line
 {
     private final StringBuilder out;
