@@ -131,7 +131,7 @@
   <sbe:message name="KvUpkeep" id="41105" description="Payload of a frame in a shard: a maintenance command, which is safe to apply twice">
     <field name="session" id="1" type="int64"/>
     <field name="ticket" id="2" type="int64"/>
-    <field name="number" id="3" type="int64" description="COMPACT: the compaction limit; CAPACITY: the capacity in bytes; TICK: as sent in KvTransaction, or 0"/>
+    <field name="number" id="3" type="int64" description="COMPACT: the compaction limit; CAPACITY: the capacity in bytes; TICK: as KvTransaction.sent, or 0"/>
     <field name="kind" id="4" type="UpkeepKind"/>
   </sbe:message>
   <!-- 0xA092 -->
@@ -266,7 +266,7 @@
     <field name="count" id="4" type="uint32" description="Number of keys changed"/>
     <field name="attempt" id="5" type="int32" description="The attempt to which this is the response"/>
     <field name="code" id="6" type="ResultCode"/>
-    <data name="key" id="30" type="bytesEncoding" description="The key because of which the command was rejected"/>
+    <data name="key" id="30" type="bytesEncoding" description="The key that caused the command to be rejected"/>
     <data name="sums" id="31" type="bytesEncoding" description="An int64 for each ADD; OUT_OF_BOUNDS, OVERFLOW: the value before the rejected ADD"/>
   </sbe:message>
   <!-- 0xA09E -->
@@ -421,7 +421,7 @@
     <data name="markets" id="30" type="textEncoding" description="The markets of the store in the replica's configuration, separated by commas"/>
   </sbe:message>
   <!-- 0xA0BF -->
-  <sbe:message name="KvAddressedCommand" id="41151" description="What an application keeps of a command with an unknown outcome, unless it is a plain command of the first shard">
+  <sbe:message name="KvAddressedCommand" id="41151" description="Saved by an application to retry a command whose outcome is unknown; not used for a plain command of the first shard">
     <field name="count" id="1" type="int64" description="Number of keys that the secondaries change"/>
     <group name="sums" id="20" dimensionType="groupSizeEncoding" description="The sums of the secondaries, in the order of the adds">
       <field name="value" id="21" type="int64"/>

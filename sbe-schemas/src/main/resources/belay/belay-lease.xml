@@ -20,7 +20,7 @@
     <field name="sendTimeMs" id="4" type="int64" description="The owner's wall clock before it sent the request"/>
   </sbe:message>
   <!-- 0xA0D1 -->
-  <sbe:message name="ReadLeaseGrant" id="41169" description="Replica to owner: has made the promise; repeats the fields of the request">
+  <sbe:message name="ReadLeaseGrant" id="41169" description="Replica to owner: grants a ReadLeaseRequest, and repeats its fields">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="sendTimeNs" id="3" type="int64"/>

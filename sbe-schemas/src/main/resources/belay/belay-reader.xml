@@ -107,7 +107,7 @@
     <field name="session" id="1" type="uint64"/>
     <field name="requestTimeNs" id="2" type="int64" description="Copied from the latest ReadLagRequest"/>
     <field name="frames" id="3" type="uint64" description="Number of frames that the server has sent in this session"/>
-    <field name="lagFrames" id="4" type="int64" description="Number of committed frames that it has not sent yet; -1: unknown"/>
+    <field name="lagFrames" id="4" type="int64" description="Number of committed frames that the server has not sent yet; -1: unknown"/>
   </sbe:message>
   <!-- 0xA068 -->
   <sbe:message name="ReadSnapshotRequest" id="41064" description="Reader to server: requests a market's newest snapshot instead of further frames">

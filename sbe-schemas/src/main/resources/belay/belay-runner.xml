@@ -40,8 +40,8 @@
   <!-- 0xA0E0 -->
   <sbe:message name="RunnerTerm" id="41184" description="Frame: a replica asks to become the primary; the frame's txid is the term">
     <field name="instance" id="1" type="int64" description="Random id of the replica's run"/>
-    <field name="previousTerm" id="2" type="int64" description="The last term that the replica has seen; ignored if there is a later one"/>
-    <field name="nodeId" id="3" type="int32" description="The replica's node; ignored unless that node has numbered the frame"/>
+    <field name="previousTerm" id="2" type="int64" description="The last term that the replica has seen; the frame is ignored if there is a later one"/>
+    <field name="nodeId" id="3" type="int32" description="The replica's node; the frame is ignored unless that node is the owner in the frame's epoch"/>
     <field name="applicationVersion" id="4" type="int32"/>
     <field name="format" id="5" type="int32" description="Format of the frames in this term; a replica stops at one that it does not know"/>
   </sbe:message>
@@ -50,7 +50,7 @@
     <field name="term" id="1" type="int64"/>
     <field name="outputsStored" id="2" type="int64" description="Number of outputs that are durable in the output market"/>
     <field name="digestTxid" id="3" type="int64" description="The last tick that the primary has applied; 0: none"/>
-    <field name="digest" id="4" type="int64" description="Its digest of all replies, outputs and timers at that tick"/>
+    <field name="digest" id="4" type="int64" description="The primary's digest of all replies, outputs and timers at digestTxid"/>
     <field name="hashTxid" id="5" type="int64" description="The last tick at which the primary has computed the state hash; 0: none"/>
     <field name="hash" id="6" type="int64"/>
     <field name="requestsHash" id="7" type="Flag" description="Whether replicas compute the state hash at this tick"/>
@@ -61,7 +61,7 @@
   <!-- 0xA0E2 -->
   <sbe:message name="RunnerOpen" id="41186" description="Frame: opens a gateway's session; the frame's txid is the session">
     <field name="instance" id="1" type="int64" description="Random id of the gateway's run"/>
-    <field name="seenTxid" id="2" type="int64" description="Txid of the last status; ignored if the gateway has had a session since"/>
+    <field name="seenTxid" id="2" type="int64" description="Txid of the last status; the frame is ignored if the gateway has had a session since"/>
     <field name="firstSequence" id="3" type="int64" description="Sequence of the session's first command; 0: the next unused one"/>
     <data name="name" id="30" type="textEncoding"/>
   </sbe:message>
@@ -79,8 +79,8 @@
   <!-- 0xA0E5 -->
   <sbe:message name="RunnerSnapshot" id="41189" description="Frame: a snapshot has been stored">
     <field name="txid" id="1" type="int64"/>
-    <field name="timeMs" id="2" type="int64" description="Timestamp of that frame"/>
-    <field name="commandCount" id="3" type="int64" description="Number of commands applied up to that frame"/>
+    <field name="timeMs" id="2" type="int64" description="Timestamp of the last frame that the snapshot includes"/>
+    <field name="commandCount" id="3" type="int64" description="Number of commands that the snapshot includes"/>
   </sbe:message>
   <!-- 0xA0E8 -->
   <sbe:message name="RunnerHello" id="41192" description="Gateway to replica, every 100 ms: requests a status, and the replies">

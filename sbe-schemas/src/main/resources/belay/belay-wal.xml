@@ -3,10 +3,10 @@
      0xA02A) share a prefix: market id, epoch, position, txid, committed txid, HLC timestamp, two 64-bit words and CRC32C.
 
      The description attributes are part of this schema's intermediate representation, which is stored in the header of every
-     cycle file. Changing one changes the bytes and offsets of new journal files, so put explanations in comments. -->
+     cycle file. Keep them short: their length determines the offset of the first entry in new files. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.wal" id="1" version="0" semanticVersion="1.0"
-                   description="Belay: WAL, its acks and control entries" byteOrder="littleEndian">
+                   description="Belay: replication messages and log entries" byteOrder="littleEndian">
   <types>
     <composite name="messageHeader">
       <type name="blockLength" primitiveType="uint16"/>
@@ -37,6 +37,7 @@
       <validValue name="SERVER_INTERNAL">3</validValue>
       <validValue name="NOT_STANDBY">4</validValue>
     </enum>
+    <!-- Which node may run degraded, at W=1. -->
     <enum name="Alone" encodingType="uint8">
       <validValue name="NONE">0</validValue>
       <validValue name="OWNER">1</validValue>
@@ -71,8 +72,8 @@
     </enum>
     <type name="Sha256" primitiveType="uint8" length="32"/>
   </types>
-  <!-- 0xA020: A frame: one appended event, with the same bytes on the wire and in every journal. -->
-  <sbe:message name="WalFrame" id="40992" description="One appended event: the same bytes on the wire and in every journal">
+  <!-- 0xA020 -->
+  <sbe:message name="WalFrame" id="40992" description="One appended event, with the same bytes on the wire and in every journal">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -84,8 +85,8 @@
     <field name="crc32c" id="9" type="uint32"/>
     <data name="bytes" id="20" type="bytesEncoding"/>
   </sbe:message>
-  <!-- 0xA021: Replica to owner: cumulative acknowledgement that all entries up to position are fsynced. -->
-  <sbe:message name="WalFrameAck" id="40993" description="Cumulative: every entry of the market up to position is durable on this replica">
+  <!-- 0xA021 -->
+  <sbe:message name="WalFrameAck" id="40993" description="Replica to owner: acknowledges that all entries of the market up to position are fsynced">
     <field name="code" id="1" type="ResponseCode"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
@@ -94,24 +95,22 @@
     <field name="journalId" id="6" type="uint64"/>
     <field name="session" id="7" type="uint64"/>
   </sbe:message>
-  <!-- 0xA022: Requests a snapshot. A new session restarts at chunkOffset, before which the requester has all bytes. sha256 is the
-       header digest of the partial snapshot to resume, or zeros. -->
-  <sbe:message name="SnapshotRequest" id="40994" description="Asks for the newest snapshot at or after a txid, or for more of one">
+  <!-- 0xA022 -->
+  <sbe:message name="SnapshotRequest" id="40994" description="Requests the newest snapshot at or after a txid, or its next chunks">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="fromTxid" id="3" type="uint64"/>
     <field name="journalId" id="4" type="uint64"/>
-    <field name="session" id="5" type="uint64" description="Of the asker: a new one begins anew at the offset, the same one goes on"/>
-    <field name="chunkOffset" id="6" type="uint64" description="All before it is there"/>
+    <field name="session" id="5" type="uint64" description="A new session restarts at chunkOffset; the same session advances the window"/>
+    <field name="chunkOffset" id="6" type="uint64" description="Offset before which the requester has all bytes"/>
     <field name="chunkLengthMax" id="7" type="uint32"/>
-    <field name="windowLength" id="8" type="uint32" description="How many bytes may be sent from the offset on"/>
+    <field name="windowLength" id="8" type="uint32" description="Number of bytes that may be sent from chunkOffset"/>
     <field name="fromNodeId" id="9" type="uint16"/>
     <field name="toNodeId" id="10" type="uint16"/>
-    <field name="sha256" id="11" type="Sha256" description="Of the head of the snapshot whose beginning is there; zeros: of none"/>
+    <field name="sha256" id="11" type="Sha256" description="Header digest of the partial snapshot to resume; zeros: none"/>
   </sbe:message>
-  <!-- 0xA023: One chunk of a snapshot. framesRetired: retention has deleted the requested frames. totalLength covers header and
-       data. sha256 is the digest of the header, which contains that of the data. -->
-  <sbe:message name="SnapshotResponse" id="40995" description="One chunk of a snapshot; no bytes and OK: already caught up">
+  <!-- 0xA023 -->
+  <sbe:message name="SnapshotResponse" id="40995" description="One chunk of a snapshot; OK without bytes: no snapshot is needed">
     <field name="code" id="1" type="ResponseCode"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
@@ -122,16 +121,15 @@
     <field name="chunkOffset" id="8" type="uint64"/>
     <field name="headLength" id="9" type="uint32"/>
     <field name="fromNodeId" id="10" type="uint16"/>
-    <field name="framesRetired" id="11" type="BooleanType" description="The frames from the txid on that was asked for are held no more"/>
-    <field name="crc32c" id="12" type="uint32" description="Of the message, and where entries have theirs"/>
+    <field name="framesRetired" id="11" type="BooleanType" description="Whether retention has deleted the requested frames"/>
+    <field name="crc32c" id="12" type="uint32" description="Checksum, at the same offset as in an entry"/>
     <field name="toNodeId" id="13" type="uint16"/>
-    <field name="totalLength" id="14" type="uint64" description="Of the head and the bytes of the application behind it"/>
-    <field name="sha256" id="15" type="Sha256" description="Of the head, which holds that of the bytes of the application"/>
+    <field name="totalLength" id="14" type="uint64" description="Length of the header and the application's data"/>
+    <field name="sha256" id="15" type="Sha256" description="Digest of the header, which contains that of the data"/>
     <data name="bytes" id="20" type="bytesEncoding"/>
   </sbe:message>
-  <!-- 0xA024: Starts an epoch. txid is the first that the epoch may assign. alone: which node may run degraded, at W=1.
-       vouched: an operator confirmed that the disk of the replaced standby is wiped. -->
-  <sbe:message name="EpochStart" id="40996" description="Control entry: an ownership term begins; txid is the first that it may number">
+  <!-- 0xA024 -->
+  <sbe:message name="EpochStart" id="40996" description="Control entry: starts an epoch; txid is the first that it may assign">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -142,13 +140,13 @@
     <field name="standbyJournalId" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
     <field name="previousEpoch" id="10" type="uint64"/>
-    <field name="ceiling" id="11" type="uint64" description="Last Unix millisecond that the clock may issue; 0: none is set"/>
+    <field name="ceiling" id="11" type="uint64" description="Upper bound of timestamps, in Unix milliseconds; 0: none"/>
     <field name="ownerNodeId" id="12" type="uint16"/>
     <field name="standbyNodeId" id="13" type="uint16"/>
     <field name="w" id="14" type="uint8"/>
     <field name="alone" id="15" type="Alone"/>
     <field name="lossAccepted" id="16" type="BooleanType"/>
-    <field name="vouched" id="17" type="BooleanType" description="An operator vouched that the disk of the released standby is wiped"/>
+    <field name="vouched" id="17" type="BooleanType" description="Whether an operator confirmed that the old standby's disk is wiped"/>
     <group name="chain" id="20" dimensionType="groupSizeEncoding">
       <field name="epoch" id="21" type="uint64"/>
       <field name="position" id="22" type="uint64"/>
@@ -156,8 +154,8 @@
       <field name="established" id="24" type="BooleanType"/>
     </group>
   </sbe:message>
-  <!-- 0xA025: Records that the EpochStart is fsynced at W replicas. txid is the last one assigned. -->
-  <sbe:message name="EpochEstablished" id="40997" description="Control entry: the epoch start is durable on W replicas; txid is the last numbered one">
+  <!-- 0xA025 -->
+  <sbe:message name="EpochEstablished" id="40997" description="Control entry: the EpochStart is fsynced on W replicas; txid is the last assigned">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -168,8 +166,8 @@
     <field name="standbyJournalId" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA026: Local to one journal: logically truncates the market's entries from position onward. -->
-  <sbe:message name="Superseded" id="40998" description="Of one journal only: its entries of the market from position on are dead">
+  <!-- 0xA026 -->
+  <sbe:message name="Superseded" id="40998" description="Local to one journal: logically truncates the market's log from position onward">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -180,8 +178,8 @@
     <field name="lastTxid" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA027: Records that the application has stored a snapshot. txid is the last one assigned. -->
-  <sbe:message name="SnapshotMark" id="40999" description="Control entry: the application stored a snapshot of its state; txid is the last numbered one">
+  <!-- 0xA027 -->
+  <sbe:message name="SnapshotMark" id="40999" description="Control entry: the application has stored a snapshot; txid is the last assigned">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -195,20 +193,20 @@
     <field name="snapshotEpoch" id="11" type="uint64"/>
     <field name="sha256" id="12" type="Sha256"/>
   </sbe:message>
-  <!-- 0xA028: Raises the clock ceiling, which is the upper bound of timestamps. txid is the last one assigned. -->
-  <sbe:message name="CeilingLease" id="41000" description="Control entry: the clock may issue up to a new ceiling; txid is the last numbered one">
+  <!-- 0xA028 -->
+  <sbe:message name="CeilingLease" id="41000" description="Control entry: raises the upper bound of timestamps; txid is the last assigned">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
     <field name="txid" id="4" type="uint64"/>
     <field name="committedTxid" id="5" type="uint64"/>
     <field name="hlc" id="6" type="uint64"/>
-    <field name="ceiling" id="7" type="uint64" description="Last Unix millisecond that the clock may issue"/>
+    <field name="ceiling" id="7" type="uint64" description="Upper bound of timestamps, in Unix milliseconds"/>
     <field name="reserved" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA029: Starts a new incarnation of a client. txid is the last one assigned. -->
-  <sbe:message name="ClientSession" id="41001" description="Control entry: a client begins an incarnation; txid is the last numbered one">
+  <!-- 0xA029 -->
+  <sbe:message name="ClientSession" id="41001" description="Control entry: starts an incarnation of a client; txid is the last assigned">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -219,8 +217,8 @@
     <field name="incarnation" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
   </sbe:message>
-  <!-- 0xA02A: Local to one journal: the market's history continues from a snapshot, after position. -->
-  <sbe:message name="HistoryBase" id="41002" description="Of one journal only: the market's history goes on behind position, from a snapshot">
+  <!-- 0xA02A -->
+  <sbe:message name="HistoryBase" id="41002" description="Local to one journal: the market's log continues from a snapshot, after position">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
@@ -230,11 +228,10 @@
     <field name="ceiling" id="7" type="uint64"/>
     <field name="reserved" id="8" type="uint64"/>
     <field name="crc32c" id="9" type="uint32"/>
-    <data name="head" id="20" type="bytesEncoding" description="Head of the snapshot, a SnapshotHead"/>
+    <data name="head" id="20" type="bytesEncoding" description="The snapshot's header, a SnapshotHead"/>
   </sbe:message>
-  <!-- 0xA030: Opens a replication session. claim: the basis of the sender's ownership. originJournalId: the journal in which the
-       history started, or 0 if unknown. -->
-  <sbe:message name="MarketOpen" id="41008" description="Owner to replica: opens a session of one market and states the epoch and the chain of its sender">
+  <!-- 0xA030 -->
+  <sbe:message name="MarketOpen" id="41008" description="Owner to replica: opens a market's replication session, with the owner's epoch chain">
     <field name="session" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
@@ -245,19 +242,19 @@
     <field name="ownerInstance" id="8" type="uint64"/>
     <field name="ownerNodeId" id="9" type="uint16"/>
     <field name="replicaNodeId" id="10" type="uint16"/>
-    <field name="entryLengthMax" id="11" type="uint32" description="Longest entry that this owner sends"/>
-    <field name="claim" id="12" type="Claim" description="By what right the sender owns the market"/>
-    <field name="originJournalId" id="13" type="uint64" description="Journal in which the sender's history was begun; 0: not told"/>
+    <field name="entryLengthMax" id="11" type="uint32" description="Maximum length of the owner's entries"/>
+    <field name="claim" id="12" type="Claim" description="Why the sender is the market's owner"/>
+    <field name="originJournalId" id="13" type="uint64" description="Journal in which the sender's history started; 0: unknown"/>
     <group name="chain" id="20" dimensionType="groupSizeEncoding">
       <field name="epoch" id="21" type="uint64"/>
       <field name="position" id="22" type="uint64"/>
       <field name="firstTxid" id="23" type="uint64"/>
-      <field name="ownerJournalId" id="25" type="uint64" description="Journal of the owner that began it"/>
+      <field name="ownerJournalId" id="25" type="uint64" description="Journal of the epoch's owner"/>
       <field name="established" id="24" type="BooleanType"/>
     </group>
   </sbe:message>
-  <!-- 0xA031: The replica's log status. It never counts as an acknowledgement. -->
-  <sbe:message name="ReplicaState" id="41009" description="Replica to owner: what it holds; never an ack">
+  <!-- 0xA031 -->
+  <sbe:message name="ReplicaState" id="41009" description="Replica to owner: the status of its log; never an acknowledgement">
     <field name="code" id="1" type="ResponseCode"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
@@ -275,17 +272,17 @@
     <field name="replicaInstance" id="15" type="uint64"/>
     <field name="replicaNodeId" id="16" type="uint16"/>
     <field name="reason" id="17" type="StateReason"/>
-    <field name="entryLengthMax" id="18" type="uint32" description="Longest entry that this replica stores"/>
+    <field name="entryLengthMax" id="18" type="uint32" description="Maximum entry length that the replica accepts"/>
     <group name="chain" id="20" dimensionType="groupSizeEncoding">
       <field name="epoch" id="21" type="uint64"/>
       <field name="position" id="22" type="uint64"/>
       <field name="firstTxid" id="23" type="uint64"/>
-      <field name="ownerJournalId" id="25" type="uint64" description="Journal of the owner that began it"/>
+      <field name="ownerJournalId" id="25" type="uint64" description="Journal of the epoch's owner"/>
       <field name="established" id="24" type="BooleanType"/>
     </group>
   </sbe:message>
-  <!-- 0xA032: The last entry that both logs share. The replica supersedes its entries after that one. -->
-  <sbe:message name="Match" id="41010" description="Owner to replica: the longest common point; the replica supersedes what lies behind it">
+  <!-- 0xA032 -->
+  <sbe:message name="Match" id="41010" description="Owner to replica: the last entry that both logs share; later ones are superseded">
     <field name="session" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
@@ -293,8 +290,8 @@
     <field name="commonTxid" id="5" type="uint64"/>
     <field name="replicaNodeId" id="6" type="uint16"/>
   </sbe:message>
-  <!-- 0xA033: The owner's heartbeat, with each market's session, epoch, last position and txids. -->
-  <sbe:message name="Heartbeat" id="41011" description="Owner to replica: the sender lives; per market its session, epoch and last numbers">
+  <!-- 0xA033 -->
+  <sbe:message name="Heartbeat" id="41011" description="Owner to replica: heartbeat, with each market's session, epoch and last position">
     <field name="ownerInstance" id="1" type="uint64"/>
     <field name="ownerNodeId" id="2" type="uint16"/>
     <group name="markets" id="20" dimensionType="groupSizeEncoding">
@@ -306,15 +303,15 @@
       <field name="committedTxid" id="26" type="uint64"/>
     </group>
   </sbe:message>
-  <!-- 0xA034: The replica's heartbeat. -->
-  <sbe:message name="ReplicaHeartbeat" id="41012" description="Replica to owner: the sender lives">
+  <!-- 0xA034 -->
+  <sbe:message name="ReplicaHeartbeat" id="41012" description="Replica to owner: heartbeat">
     <field name="replicaInstance" id="1" type="uint64"/>
     <field name="journalId" id="2" type="uint64"/>
     <field name="ownerInstance" id="3" type="uint64"/>
     <field name="replicaNodeId" id="4" type="uint16"/>
   </sbe:message>
-  <!-- 0xA035: Completes a hand-over: transfers ownership of the market to the receiver. -->
-  <sbe:message name="Pass" id="41013" description="Owner to node: the market is yours from here on">
+  <!-- 0xA035 -->
+  <sbe:message name="Pass" id="41013" description="Owner to node: completes a hand-over of the market to the receiver">
     <field name="handover" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
@@ -324,16 +321,16 @@
     <field name="fromNodeId" id="7" type="uint16"/>
     <field name="toNodeId" id="8" type="uint16"/>
   </sbe:message>
-  <!-- 0xA036: Requests the entries that the replica has and the owner's journal lacks. -->
-  <sbe:message name="TailRequest" id="41014" description="Owner to replica: send the entries that the owner's own journal lacks">
+  <!-- 0xA036 -->
+  <sbe:message name="TailRequest" id="41014" description="Owner to replica: requests the entries that the owner's journal lacks">
     <field name="session" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="epoch" id="3" type="uint64"/>
     <field name="fromPosition" id="4" type="uint64"/>
     <field name="replicaNodeId" id="5" type="uint16"/>
   </sbe:message>
-  <!-- 0xA037: The response to a HandoverRequest or a Pass. -->
-  <sbe:message name="HandoverAnswer" id="41015" description="Answer to HandoverRequest and to Pass">
+  <!-- 0xA037 -->
+  <sbe:message name="HandoverAnswer" id="41015" description="The response to a HandoverRequest or a Pass">
     <field name="code" id="1" type="HandoverCode"/>
     <field name="handover" id="2" type="uint64"/>
     <field name="marketId" id="3" type="uint64"/>
@@ -341,40 +338,40 @@
     <field name="fromNodeId" id="5" type="uint16"/>
     <field name="toNodeId" id="6" type="uint16"/>
   </sbe:message>
-  <!-- 0xA038: Asks the owner to hand the market over to the sender. -->
-  <sbe:message name="HandoverRequest" id="41016" description="Node to owner: hand the market over to me">
+  <!-- 0xA038 -->
+  <sbe:message name="HandoverRequest" id="41016" description="Node to owner: requests a hand-over to the sender">
     <field name="handover" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="fromNodeId" id="3" type="uint16"/>
     <field name="toNodeId" id="4" type="uint16"/>
   </sbe:message>
-  <!-- 0xA039: Tells a node that it is the owner according to the sender's journal, but has opened no replication session. -->
-  <sbe:message name="OwnerHello" id="41017" description="Node to node: my journal says that you own the market, and nobody has come for it">
+  <!-- 0xA039 -->
+  <sbe:message name="OwnerHello" id="41017" description="Node to the owner recorded in its journal: no heartbeats arrive for the market">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="fromNodeId" id="3" type="uint16"/>
     <field name="toNodeId" id="4" type="uint16"/>
-    <field name="originJournalId" id="5" type="uint64" description="Journal in which the sender's history was begun; 0: not told"/>
+    <field name="originJournalId" id="5" type="uint64" description="Journal in which the sender's history started; 0: unknown"/>
   </sbe:message>
-  <!-- 0xA03A: Requests the status of the receiver's replica of a market. -->
-  <sbe:message name="HoldingRequest" id="41018" description="Node to node: what do you hold of this market?">
+  <!-- 0xA03A -->
+  <sbe:message name="HoldingRequest" id="41018" description="Node to node: requests the status of the receiver's replica">
     <field name="inquiry" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
     <field name="fromNodeId" id="3" type="uint16"/>
     <field name="toNodeId" id="4" type="uint16"/>
   </sbe:message>
-  <!-- 0xA03B: The response to a HoldingRequest. epoch is the newest one known to be established, or 0. -->
-  <sbe:message name="Holding" id="41019" description="Node to node: what is on the disk of the sender">
+  <!-- 0xA03B -->
+  <sbe:message name="Holding" id="41019" description="Node to node: the response to a HoldingRequest">
     <field name="inquiry" id="1" type="uint64"/>
     <field name="marketId" id="2" type="uint64"/>
-    <field name="epoch" id="3" type="uint64" description="Newest one that is known to be established; 0: none"/>
+    <field name="epoch" id="3" type="uint64" description="Newest epoch known to be established; 0: none"/>
     <field name="lastPosition" id="4" type="uint64"/>
     <field name="lastTxid" id="5" type="uint64"/>
     <field name="fromNodeId" id="6" type="uint16"/>
     <field name="toNodeId" id="7" type="uint16"/>
   </sbe:message>
-  <!-- 0xA03C: Cumulative early acknowledgement: all entries up to position are received, but not yet fsynced. -->
-  <sbe:message name="WalFrameHeld" id="41020" description="Cumulative: this replica has every entry of the market up to position, and syncs next">
+  <!-- 0xA03C -->
+  <sbe:message name="WalFrameHeld" id="41020" description="Replica to owner: early acknowledgement; entries up to position are received, not fsynced">
     <field name="marketId" id="1" type="uint64"/>
     <field name="epoch" id="2" type="uint64"/>
     <field name="position" id="3" type="uint64"/>
