@@ -103,7 +103,7 @@ class BlockSizesTest
 
     @ParameterizedTest
     @ValueSource(ints = {4 * KIB, 16 * KIB, 64 * KIB, 0})
-    void shouldWriteInTheBlocksOfTheFileSystem(final int block)
+    void shouldWriteWithFileSystemBlockSize(final int block)
     {
         final BlockDisk disk = new BlockDisk(block);
         try (ChronicleJournal journal = open(directory, disk))
@@ -120,7 +120,7 @@ class BlockSizesTest
     }
 
     @Test
-    void shouldFindOutWhatThisFileSystemTakes() throws IOException
+    void shouldDetectSupportedBlockSize() throws IOException
     {
         final Path file = Files.write(directory.resolve("file"), new byte[2 * WriteThroughFile.BLOCK_MAX]);
         final int block = WriteThroughFile.directBytes(file);
@@ -130,7 +130,7 @@ class BlockSizesTest
     }
 
     @Test
-    void shouldKeepAJournalWhereNothingIsWrittenPastThePageCache() throws Exception
+    void shouldWorkWithoutDirectIo() throws Exception
     {
         final Path mount = Files.createDirectory(directory.resolve("mount"));
         assumeTrue(FullDiskTest.run("mount", "-t", "ramfs", "ramfs", mount.toString()),
@@ -147,7 +147,7 @@ class BlockSizesTest
     }
 
     @Test
-    void shouldKeepAJournalOnXfsWithBlocksOf16Kib() throws Exception
+    void shouldWorkOnXfsWith16KibBlocks() throws Exception
     {
         final Path image = directory.resolve("xfs.img");
         final Path mount = Files.createDirectory(directory.resolve("mount"));

@@ -39,7 +39,7 @@ class ChecksummedGarbageFuzzTest
     }
 
     @Test
-    void shouldRefuseWithWordsOrGoOnWhateverNonsenseIsSealed()
+    void shouldRecoverOrFailWithMessageOnGarbageWithValidChecksum()
     {
         FuzzRun.of("sealed nonsense", ROUNDS, random ->
         {

@@ -40,7 +40,7 @@ class ChronicleJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldRefuseASecondOpeningAndNameItsProcess()
+    void shouldRefuseSecondOpenAndReportHoldingProcess()
     {
         final JournalInUseException refusal =
             assertThrows(JournalInUseException.class, () -> journals.open(directory.resolve("journal")));
@@ -58,7 +58,7 @@ class ChronicleJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldTakeTheLongestEntryAgainAndAgain()
+    void shouldAcceptMaximumLengthEntryRepeatedly()
     {
         Journals.append(journal, frames, 100, Journals.ENTRY_MAX - 80);
         journal.sync();
@@ -67,7 +67,7 @@ class ChronicleJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldReadAcrossBlocksAndFilesAlsoFromOutside() throws Exception
+    void shouldReadAcrossBlocksAndFilesAlsoWithExternalReader() throws Exception
     {
         for (int i = 1; i <= 200; i++)
         {
@@ -84,7 +84,7 @@ class ChronicleJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldSyncOnceABatchThatRollsSeveralTimes()
+    void shouldSyncOnceForBatchThatSpansSeveralFiles()
     {
         Journals.append(journal, frames, 2000, 800);
         assertEquals(0, journal.durableSequence());
@@ -95,7 +95,7 @@ class ChronicleJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldGoOnWhereItEndedWhenOpenedAgain() throws Exception
+    void shouldContinueAfterLastEntryWhenReopened() throws Exception
     {
         Journals.append(journal, frames, 3000, 400);
         final long id = journal.journalId();
@@ -118,7 +118,7 @@ class ChronicleJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldFollowFromOutsideWhileTheJournalIsClosedAndOpenedAgain() throws Exception
+    void shouldKeepExternalReaderFollowingAcrossReopen() throws Exception
     {
         Journals.append(journal, frames, 1500, 800);
         journal.sync();

@@ -65,7 +65,7 @@ class ClientWindowsCodecTest
     }
 
     @Test
-    void shouldRefuseBytesThatEndEarlyOrLate()
+    void shouldRejectTruncatedInputOrTrailingBytes()
     {
         final byte[] bytes = encode(random(new SplittableRandom(1), 500));
         for (int length = 0; length < bytes.length; length++)
@@ -78,7 +78,7 @@ class ClientWindowsCodecTest
     }
 
     @Test
-    void shouldEndWithWordsWhateverTheBytesAre()
+    void shouldDecodeOrFailWithMessageOnArbitraryBytes()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         System.out.println("seed " + seed);
@@ -101,7 +101,7 @@ class ClientWindowsCodecTest
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23, 24, 25})
-    void shouldGiveTheSameAnswersAndBytesWhenTheyAreUnpacked(final long seed)
+    void shouldPreserveLookupsAndEncodingInRoundTrip(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);
         final ClientWindows windows = random(random, random.nextInt(150_000));
@@ -149,7 +149,7 @@ class ClientWindowsCodecTest
     }
 
     @Test
-    void shouldTakeSixBytesForAFrameThatFollowsTheOneBefore()
+    void shouldEncodeConsecutiveFrameInSixBytes()
     {
         final ClientWindows windows = new ClientWindows();
         for (int i = 1; i <= 4_000; i++)

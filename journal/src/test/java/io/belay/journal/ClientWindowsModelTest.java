@@ -54,7 +54,7 @@ class ClientWindowsModelTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void shouldAnswerAsTheLiveHistorySaysWithinTheBounds(final long seed)
+    void shouldMatchModelWithinCapacity(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);
         final LiveFrames live = new LiveFrames();
@@ -145,7 +145,7 @@ class ClientWindowsModelTest
     /** Far beyond all bounds: more clients than are remembered, more frames than are held, more dead than may die. */
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldCallNothingNewThatLivesBeyondTheBoundsToo(final long seed)
+    void shouldNeverReportStoredSequenceAsNewBeyondCapacity(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);
         final LiveFrames live = new LiveFrames();
@@ -201,7 +201,7 @@ class ClientWindowsModelTest
     }
 
     @Test
-    void shouldAllocateNothingPerFrameAndLookUpWhenTheWindowsHaveGrown()
+    void shouldNotAllocatePerFrameOrLookupAfterWarmUp()
     {
         final ClientWindows windows = new ClientWindows();
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
@@ -261,7 +261,7 @@ class ClientWindowsModelTest
     }
 
     @Test
-    void shouldAnswerEveryRetryOfAQuietMarketHoweverMuchItsClientAppendedElsewhere()
+    void shouldDeduplicateRetriesInIdleMarketDespiteAppendsToOtherMarkets()
     {
         final long gap = 1L << 33;
         final ClientWindows written = new ClientWindows();

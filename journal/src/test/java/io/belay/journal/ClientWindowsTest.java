@@ -62,7 +62,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldTellWhichLifeOfAClientHasMadeAFrame()
+    void shouldTrackClientIncarnationOfEachFrame()
     {
         frame(CLIENT, 1);
         life(5);
@@ -92,7 +92,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldCallASequenceTooOldWhenItLeftTheWindow()
+    void shouldReportTooOldForSequenceThatLeftWindow()
     {
         frames(CLIENT, 1, WINDOW + 1);
 
@@ -103,7 +103,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldCallAHoleTooOldWhenALaterSequenceLeftTheWindow()
+    void shouldReportTooOldForGapWhenLaterSequenceLeftWindow()
     {
         frame(CLIENT, 10);
         frames(CLIENT, 11, WINDOW);
@@ -113,7 +113,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldRefuseASequenceThatNoClientGives()
+    void shouldRejectInvalidSequence()
     {
         assertEquals(Remembered.TOO_OLD, windows.find(CLIENT, 0));
         assertEquals(Remembered.TOO_OLD, windows.find(CLIENT, Long.MIN_VALUE));
@@ -126,7 +126,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldCallNoStrangerNewWhenAClientWasForgotten()
+    void shouldNotReportUnknownClientAsNewAfterAnEviction()
     {
         for (long client = 1; client <= ClientWindows.CLIENTS_MAX; client++)
         {
@@ -148,7 +148,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldCallNothingNewOfAClientThatWasForgottenAndCameBackWithoutASession()
+    void shouldNotReportNewForEvictedClientThatReturnsWithoutSession()
     {
         windows = ClientWindows.forgetful(0);
         frame(OTHER, 5);
@@ -159,7 +159,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldTakeAClientForNewWhenASessionOfItBeginsAfterAnotherWasForgotten()
+    void shouldTreatClientAsNewWhenItsSessionStartsAfterEvictionOfAnother()
     {
         windows = ClientWindows.forgetful(0);
         windows.onSession(CLIENT, 1, 1, 0);
@@ -168,7 +168,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldGiveNoIncarnationThatAForgottenClientMayHaveHad()
+    void shouldNotReuseIncarnationOfEvictedClient()
     {
         windows.onSession(CLIENT, 9, 1, 0);
         for (long client = 100; client < 100 + ClientWindows.CLIENTS_MAX; client++)
@@ -182,7 +182,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldForgetWhatIsSuperseded()
+    void shouldRemoveSupersededFrames()
     {
         frames(CLIENT, 1, 3);
         supersedeFrom(3);
@@ -194,7 +194,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldNotFindADeadFrameWhoseSequenceIsFarFromAllOthers()
+    void shouldNotFindSupersededFrameWithOutlyingSequence()
     {
         frame(CLIENT, (1L << 32) + 2);
         final long far = Long.MIN_VALUE + 3; // So far that the distance overflows, onto the place of the dead frame.
@@ -205,7 +205,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldForgetAClientWhenAllThatItDidIsSuperseded()
+    void shouldRemoveClientWhenAllItsEntriesAreSuperseded()
     {
         frame(CLIENT, 1);
         frame(OTHER, 4);
@@ -219,7 +219,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldTakeBackAnIncarnationThatIsSuperseded()
+    void shouldRollBackSupersededIncarnation()
     {
         windows.onSession(CLIENT, 1, 1, 0);
         windows.onSession(CLIENT, 2, 2, 0);
@@ -231,7 +231,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldKeepAnIncarnationTooHighWhenMoreAreSupersededThanAreHeld()
+    void shouldKeepHigherIncarnationWhenMoreAreSupersededThanAreTracked()
     {
         for (int i = 1; i <= Incarnations.CAPACITY + 2; i++)
         {
@@ -244,7 +244,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldKnowAgainWhatDeadFramesHadPushedOut()
+    void shouldRestoreFramesEvictedBySupersededFrames()
     {
         frames(CLIENT, 1, WINDOW);
         final long live = txid;
@@ -258,7 +258,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldCallNothingNewThatLivesWhenMoreFramesDieThanAreHeld()
+    void shouldReportTooOldForSurvivingFramesWhenTruncationExceedsWindow()
     {
         frames(CLIENT, 1, 10);
         frames(CLIENT, 1_000_000, 2 * WINDOW + 5);
@@ -272,7 +272,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldMakeTheOldestFramesOfAllClientsTooOldWhenTheMarketHoldsItsMost()
+    void shouldEvictOldestFramesAcrossClientsAtMarketCapacity()
     {
         frame(OTHER, 1);
         frame(OTHER, 2);
@@ -294,7 +294,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldFindSequencesThatCameOutOfOrderAndWithHoles()
+    void shouldFindOutOfOrderSequencesWithGaps()
     {
         frame(CLIENT, 5);
         frame(CLIENT, 2);
@@ -313,7 +313,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldTellTheEpochInWhichAFrameWasMade()
+    void shouldReturnEpochOfFrame()
     {
         frames(CLIENT, 1, 2);
         final long second = Epoch.next(EPOCH, 2);
@@ -333,7 +333,7 @@ class ClientWindowsTest
     }
 
     @Test
-    void shouldGoItsOwnWayWhenItIsCopied()
+    void shouldCreateIndependentCopy()
     {
         frames(CLIENT, 1, 20);
         windows.onSession(CLIENT, 4, 21, 20);

@@ -24,7 +24,7 @@ class CommonPointTest
     }
 
     @Test
-    void shouldEndWhereTheShorterOneEndsInTheSameEpoch()
+    void shouldEndAtShorterLogWithinSameEpoch()
     {
         assertEquals(5, CommonPoint.position(chain(1, 1), 9, chain(1, 1), 5));
     }
@@ -49,14 +49,14 @@ class CommonPointTest
     }
 
     @Test
-    void shouldCompareFromTheOldestEpochThatBothState()
+    void shouldCompareFromOldestEpochInBothChains()
     {
         assertEquals(12, CommonPoint.position(chain(1, 1, 2, 3, 4, 9), 12, chain(2, 3, 4, 9), 13));
         assertEquals(8, CommonPoint.position(chain(4, 9), 12, chain(1, 1, 2, 3, 4, 9), 8));
     }
 
     @Test
-    void shouldTellTwoClustersByTheJournalsInWhichTheyWereBegun()
+    void shouldDistinguishClustersByOriginJournal()
     {
         assertEquals(101, CommonPoint.origin(begun(1, 101, true)));
         assertTrue(CommonPoint.isOtherCluster(101, 303));
@@ -66,7 +66,7 @@ class CommonPointTest
     }
 
     @Test
-    void shouldTellNoOriginOfAHistoryThatMayHaveBeenBegunBesideAnotherOne()
+    void shouldReportNoOriginForUnestablishedTruncatedOrForcedChain()
     {
         final EpochAllocator numbers = new EpochAllocator(BETA, Epoch.NONE, 0);
         numbers.skipFarAhead();

@@ -117,7 +117,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldRefuseWithPlaceAndSequenceWhenASyncedEntryIsDamaged() throws Exception
+    void shouldReportLocationAndSequenceOfCorruptFsyncedEntry() throws Exception
     {
         uncleanStop();
         final Path third = files().get(2);
@@ -130,7 +130,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldRefuseWhenTheLastEntryIsDamagedAfterACleanStop() throws Exception
+    void shouldRefuseCorruptLastEntryAfterCleanShutdown() throws Exception
     {
         final Path last = files().get(files().size() - 1);
         flip(last, offsetOf(last, 20), 1);
@@ -139,7 +139,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldDropADamagedLastEntryThatNothingVouchesFor() throws Exception
+    void shouldDropCorruptLastEntryAfterUncleanShutdown() throws Exception
     {
         uncleanStop();
         final Path last = files().get(files().size() - 1);
@@ -158,7 +158,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldRefuseWhenACycleHeaderIsDamaged() throws Exception
+    void shouldRefuseCorruptCycleHeader() throws Exception
     {
         uncleanStop();
         final Path third = files().get(2);
@@ -222,7 +222,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldPassOverEmptyAndZeroFilesBehindTheLast() throws Exception
+    void shouldSkipTrailingEmptyAndZeroedFiles() throws Exception
     {
         uncleanStop();
         Files.write(queue.resolve("29991231-235958B.cq4"), new byte[0]);
@@ -249,7 +249,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldRefuseANewerFormatWithWords() throws Exception
+    void shouldRefuseNewerFormatWithMessage() throws Exception
     {
         uncleanStop();
         makeNewer(files().get(3));
@@ -284,7 +284,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldRestoreAnEndMarkThatWasDamaged() throws Exception
+    void shouldRestoreCorruptEndMark() throws Exception
     {
         uncleanStop();
         final Path third = files().get(2);
@@ -307,7 +307,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldMakeADamagedSummaryAnew() throws Exception
+    void shouldRebuildCorruptSummary() throws Exception
     {
         final Path summary = CycleName.summary(files().get(1));
         flip(summary, 40, 1);
@@ -329,7 +329,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldNeverHandOverAWrongEntryWhateverBitFlips() throws Exception
+    void shouldNeverDeliverWrongEntryAfterAnyBitFlip() throws Exception
     {
         System.out.println("seed " + SEED);
         final Random random = new Random(SEED);

@@ -23,7 +23,7 @@ class DefaultWriteModeTest
     private final Frames frames = new Frames();
 
     @Test
-    void shouldWriteDirectlyAsNodesDo()
+    void shouldDefaultToDirectIoLikeNodes()
     {
         assertEquals(WriteMode.DIRECT, JournalConfig.of(directory).writeMode());
     }

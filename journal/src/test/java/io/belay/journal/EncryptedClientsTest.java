@@ -143,7 +143,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldForgetRatherThanCallNewWhenTheFileIsDamagedAndEntriesWereRetired() throws Exception
+    void shouldReportForgottenWhenClientsFileIsCorruptAndRetentionDeletedEntries() throws Exception
     {
         final long last = fillWithAQuietClient(1 << 20);
         flip(clientsFile(), 60);
@@ -164,7 +164,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldStayForgetfulWhenItIsOpenedAgain() throws Exception
+    void shouldStillReportForgottenAfterReopen() throws Exception
     {
         fillWithAQuietClient(1 << 20);
         Files.delete(clientsFile());
@@ -183,7 +183,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldMakeADamagedFileAnewWhenNoEntryIsMissing() throws Exception
+    void shouldRebuildCorruptClientsFileFromCompleteJournal() throws Exception
     {
         fillWithAQuietClient(0);
         flip(clientsFile(), 0);
@@ -204,7 +204,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldForgetWhenAnEntryThatWouldBeNeededIsDamaged() throws Exception
+    void shouldReportForgottenWhenEntryNeededForRebuildIsCorrupt() throws Exception
     {
         fillWithAQuietClient(0);
         Files.delete(clientsFile());
@@ -222,7 +222,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldKeepTheFilesFromRetentionThatTheOnlyWindowsLieBeside() throws Exception
+    void shouldRetainCycleThatHasTheOnlyClientsFile() throws Exception
     {
         fillWithAQuietClient(0);
         final Path newest = clientsFile();
@@ -248,7 +248,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldNotRetireAFileBeforeALaterOneHasTheWindows() throws Exception
+    void shouldNotDeleteCycleBeforeLaterOneHasClientsFile() throws Exception
     {
         fillWithAQuietClient(0);
         Files.delete(clientsFile());
@@ -282,7 +282,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldWaitWithASummaryWhenThereIsNoRoomForTheWindows() throws Exception
+    void shouldDeferSummaryWhenDiskHasNoSpaceForClientsFile() throws Exception
     {
         try (ChronicleJournal journal = open(0, new RefusingDisk()))
         {
@@ -300,7 +300,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldKnowAQuietClientWhenItsEntriesWereRetired() throws Exception
+    void shouldRememberIdleClientAfterRetentionDeletesItsEntries() throws Exception
     {
         fillWithAQuietClient(1 << 20);
         try (ChronicleJournal journal = open(1 << 20))
@@ -313,7 +313,7 @@ class EncryptedClientsTest
     }
 
     @Test
-    void shouldReadOnlyTheFilesBehindTheWindowsWhenItIsOpened() throws Exception
+    void shouldReadOnlyCyclesAfterClientsFileOnOpen() throws Exception
     {
         fillWithAQuietClient(0);
         final Path first = JournalFiles.open(directory).paths().get(0);
@@ -344,7 +344,7 @@ class EncryptedClientsTest
      */
     @ParameterizedTest
     @ValueSource(longs = {31, 32, 33, 34})
-    void shouldAnswerAlikeOnTwoReplicasOverRestartsSealingAndRetention(final long seed) throws Exception
+    void shouldDeduplicateIdenticallyOnTwoReplicasAcrossRestartsSealingAndRetention(final long seed) throws Exception
     {
         final SplittableRandom random = new SplittableRandom(seed);
         final LiveFrames live = new LiveFrames();

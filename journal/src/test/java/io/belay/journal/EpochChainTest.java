@@ -21,7 +21,7 @@ class EpochChainTest
     }
 
     @Test
-    void shouldLetNobodyGoAloneUntilAnEpochIsEstablished()
+    void shouldPermitNoDegradedModeBeforeEpochIsEstablished()
     {
         assertEquals(Alone.NONE, chain.alone());
         begin(1, BETAS, 2, Alone.STANDBY);
@@ -32,7 +32,7 @@ class EpochChainTest
     }
 
     @Test
-    void shouldLetNobodyGoAloneWhileTheRightMayHavePassedOn()
+    void shouldPermitNoDegradedModeWhilePermissionMayHaveMoved()
     {
         begin(1, BETAS, 2, Alone.STANDBY);
         chain.establish(1);
@@ -44,7 +44,7 @@ class EpochChainTest
     }
 
     @Test
-    void shouldLeaveItToTheArbiterUntilOneGoesAlone()
+    void shouldDeferToArbiterUntilDegradedEpochIsEstablished()
     {
         begin(1, BETAS, 2, Alone.ARBITER);
         chain.establish(1);

@@ -56,7 +56,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldRefuseAndKeepNothingWhenTheRoomIsTheJournals() throws IOException
+    void shouldRefuseSnapshotThatNeedsSpaceReservedForJournal() throws IOException
     {
         rig.disk.usableBytes((1 << 20) + 1000);
 
@@ -88,7 +88,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldRefuseWhenTheDigestOrTheLengthIsAnotherOne() throws IOException
+    void shouldRejectWrongDigestOrLength() throws IOException
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(SnapshotRig.random(1, 1000));
         try (SnapshotWriter writer = rig.store.begin(SnapshotRig.head(5), 1000))
@@ -109,7 +109,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldStoreNothingWhenAForceFails() throws IOException
+    void shouldStoreNothingWhenFsyncFails() throws IOException
     {
         rig.store(3, SnapshotRig.random(1, 100));
         for (int refused = 1; refused <= 2; refused++)
@@ -128,7 +128,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldShowNothingBeforeItIsCommitted()
+    void shouldHideSnapshotUntilCommitted()
     {
         try (SnapshotWriter writer = rig.store.begin(SnapshotRig.head(5), SnapshotHead.LENGTH_UNKNOWN))
         {
@@ -144,7 +144,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldReadBackWhatWasStoredAlsoInTheNextLife()
+    void shouldReadStoredSnapshotAfterRestart()
     {
         final byte[] bytes = SnapshotRig.random(42, 300_000);
         final StoredSnapshot stored = rig.store(1042, bytes);
@@ -162,7 +162,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldStoreASnapshotWithoutBytes()
+    void shouldStoreEmptySnapshot()
     {
         final StoredSnapshot stored = rig.store(7, new byte[0]);
 
@@ -185,7 +185,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldTakeTheLaterOfTwoAsOfOneTxid()
+    void shouldPreferLaterOfTwoSnapshotsAtSameTxid()
     {
         rig.store(10, new byte[1]);
         final StoredSnapshot later = rig.store(10, new byte[2]);
@@ -197,7 +197,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldKeepTheNewestAndDeleteTheOthersOnlyWhenNobodyReadsThem() throws IOException
+    void shouldDeleteOlderSnapshotsOnlyWhenNotBeingRead() throws IOException
     {
         final byte[] bytes = SnapshotRig.random(1, 5000);
         final StoredSnapshot first = rig.store(1, bytes);
@@ -223,7 +223,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldDeleteTheOldOneOnlyWhenTheNewOneIsOnTheDisk() throws IOException
+    void shouldDeleteOldSnapshotOnlyAfterNewOneIsDurable() throws IOException
     {
         rig.store(1, new byte[10]);
         rig.store(2, new byte[10]);
@@ -234,7 +234,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldSetAsideForGoodWhatIsOfUseNoMore() throws IOException
+    void shouldQuarantineSnapshotPermanently() throws IOException
     {
         final StoredSnapshot older = rig.store(5, new byte[10]);
         final StoredSnapshot givenUp = rig.store(6, new byte[20]);
@@ -250,7 +250,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldPassOverADamagedFileWithWords() throws IOException
+    void shouldSkipAndReportCorruptFile() throws IOException
     {
         final StoredSnapshot good = rig.store(10, SnapshotRig.random(1, 5000));
         final StoredSnapshot bad = rig.store(20, SnapshotRig.random(2, 5000));
@@ -282,7 +282,7 @@ class FileSnapshotStoreTest
     /** As the first release named them where the language has its own digits: Arabic, Persian, Bengali, Nepali and so on. */
     @ParameterizedTest
     @ValueSource(strings = {"ar-EG", "fa", "bn", "mr", "ne", "my", "dz", "sat", "th-TH-u-nu-thai"})
-    void shouldFindWhatWasStoredUnderNamesInOtherDigits(final String language) throws IOException
+    void shouldFindFilesNamedWithNonAsciiDigits(final String language) throws IOException
     {
         final StoredSnapshot older = rig.store(5, SnapshotRig.random(1, 5000));
         final StoredSnapshot newest = rig.store(6, SnapshotRig.random(2, 5000));
@@ -310,7 +310,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldKeepBothOfTwoThatHaveOneNumberInDifferentDigits() throws IOException
+    void shouldKeepBothFilesWhoseNamesDifferOnlyInDigitScript() throws IOException
     {
         final StoredSnapshot first = rig.store(5, SnapshotRig.random(1, 5000));
         final StoredSnapshot second = rig.store(5, SnapshotRig.random(2, 5000));
@@ -339,7 +339,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldSayWhenAFileWasCutUnderItsReader() throws IOException
+    void shouldReportFileTruncatedDuringRead() throws IOException
     {
         final StoredSnapshot stored = rig.store(10, SnapshotRig.random(1, 5000));
         final Path file = rig.folder().resolve(names().get(0));
@@ -355,7 +355,7 @@ class FileSnapshotStoreTest
     }
 
     @Test
-    void shouldDeleteWhatAnEarlierLifeHasBegun() throws IOException
+    void shouldDeleteIncompleteSnapshotAfterRestart() throws IOException
     {
         final StoredSnapshot stored = rig.store(10, new byte[10]);
         final SnapshotWriter writer = rig.store.begin(SnapshotRig.head(20), 1000);

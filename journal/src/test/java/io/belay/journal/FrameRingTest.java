@@ -84,7 +84,7 @@ class FrameRingTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldHoldWhatAListWould(final long seed)
+    void shouldMatchListModel(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);
         final List<Pair> pairs = new ArrayList<>(List.of(new Pair(new FrameRing(), new ArrayList<>())));

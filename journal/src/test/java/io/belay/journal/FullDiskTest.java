@@ -58,7 +58,7 @@ class FullDiskTest
     }
 
     @Test
-    void shouldRefuseBeforeWritingAndTakeEntriesAgainWhenThereIsRoom()
+    void shouldRefuseAppendsBeforeWritingAndResumeWhenSpaceIsFreed()
     {
         final JournalConfig config = journals.small(directory.resolve("journal")).withReserveBytes(1 << 20);
         try (ChronicleJournal journal = open(config, disk))
@@ -80,7 +80,7 @@ class FullDiskTest
     }
 
     @Test
-    void shouldRefuseToOpenWithoutRoomAndOpenLater()
+    void shouldRefuseToOpenUntilSpaceIsFreed()
     {
         try (ChronicleJournal journal = journals.open(directory.resolve("journal"), disk))
         {
@@ -95,7 +95,7 @@ class FullDiskTest
     }
 
     @Test
-    void shouldLiveOnARealFileSystemThatIsFull() throws Exception
+    void shouldSurviveRealFullFileSystem() throws Exception
     {
         final Path mount = Files.createDirectory(directory.resolve("mount"));
         assumeTrue(
@@ -148,7 +148,7 @@ class FullDiskTest
     }
 
     @Test
-    void shouldLiveOnARealDiskThatIsFull() throws Exception
+    void shouldSurviveRealFullDisk() throws Exception
     {
         final Path image = directory.resolve("disk.img");
         final Path mount = Files.createDirectory(directory.resolve("mount"));

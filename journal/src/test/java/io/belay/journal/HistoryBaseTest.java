@@ -62,7 +62,7 @@ class HistoryBaseTest
     }
 
     @Test
-    void shouldRefuseClientsAsForgottenWhenAnEntryCannotHoldAllThatIsKnownOfThem()
+    void shouldReportClientsAsForgottenWhenTableExceedsEntryLength()
     {
         final int length = head().encodeBase(base, 400);
         assertTrue(length <= 400, "an entry of " + length + " bytes");
@@ -74,7 +74,7 @@ class HistoryBaseTest
     }
 
     @Test
-    void shouldGoOnBehindTheSnapshotAfterRestartsAndWhenItsFileIsSealed()
+    void shouldContinueAfterSnapshotAcrossRestartsAndSealing()
     {
         long txid = 500;
         try (ChronicleJournal journal = open())

@@ -39,7 +39,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldNotHurryWhileThePresentFileIsAlmostEmpty()
+    void shouldNotBeUrgentWhileCurrentFileIsAlmostEmpty()
     {
         try (ChronicleJournal journal = open())
         {
@@ -62,7 +62,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldHurryWhenThePresentFileIsFourFifthsFull()
+    void shouldBeUrgentWhenCurrentFileIsFourFifthsFull()
     {
         try (ChronicleJournal journal = open())
         {
@@ -101,7 +101,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldHurryWhenMoreThanOneFileWaitsForItsSummary()
+    void shouldBeUrgentWhenSeveralFilesAwaitSealing()
     {
         try (ChronicleJournal journal = open())
         {
@@ -116,7 +116,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldLetGoOfAFileThatIsBeingSealedWhenTheJournalIsClosed()
+    void shouldReleaseFileBeingSealedOnClose()
     {
         int pieces = 0;
         try (ChronicleJournal twin = new Journals(WriteMode.DIRECT).open(directory.resolve("twin")))
@@ -152,7 +152,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldNotPauseWhereItIsUrgent()
+    void shouldNotPauseDuringUrgentWork()
     {
         idle.idle(JournalHousekeeping.URGENT);
 
@@ -160,7 +160,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldPauseAfterEachPieceThatIsNotUrgent()
+    void shouldPauseAfterEachNonUrgentStep()
     {
         idle.idle(RELAXED);
         idle.idle(RELAXED);
@@ -169,7 +169,7 @@ class HousekeepingTest
     }
 
     @Test
-    void shouldParkEverLongerWhenThereIsNothingToDo()
+    void shouldBackOffWhenIdle()
     {
         for (int i = 0; i < 20; i++)
         {

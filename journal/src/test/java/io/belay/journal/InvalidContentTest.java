@@ -69,7 +69,7 @@ class InvalidContentTest
     }
 
     @Test
-    void shouldRefuseWithWordsWhenAFilesLayoutsAreSaidToBeLongerThanTheirEntry() throws Exception
+    void shouldRefuseHeaderWhoseSchemaLengthExceedsEntry() throws Exception
     {
         for (final int length : new int[]{-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 20})
         {
@@ -97,7 +97,7 @@ class InvalidContentTest
     }
 
     @Test
-    void shouldPassOverASummaryWhoseGroupsReachBehindItsEnd() throws Exception
+    void shouldIgnoreSummaryWhoseGroupsExceedItsLength() throws Exception
     {
         overwriteSummary(files.get(0), HEADER + CycleSummaryEncoder.BLOCK_LENGTH + Short.BYTES, 0xFFFE);
         assertNull(SummaryFile.read(files.get(0)));
@@ -106,7 +106,7 @@ class InvalidContentTest
     }
 
     @Test
-    void shouldPassOverASummaryThatPutsTheEndOfItsFileElsewhere() throws Exception
+    void shouldIgnoreSummaryWithWrongFileLength() throws Exception
     {
         // A file of the last run: it is cut behind its end when it goes among the settled ones.
         final Path queue = root.resolve(JournalPaths.QUEUE);
@@ -134,7 +134,7 @@ class InvalidContentTest
     }
 
     @Test
-    void shouldRefuseToVerifyWhatItRefusesToOpenWhenTheMarkIsOfAnotherJournal() throws Exception
+    void shouldFailOpenAndVerifyWhenMarkerBelongsToAnotherJournal() throws Exception
     {
         new MarkerFile(77, 1).write(root.resolve(JournalPaths.IDENTITY), new KernelDisk());
         assertTrue(refusal().getMessage().contains("belongs to journal"));
@@ -142,7 +142,7 @@ class InvalidContentTest
     }
 
     @Test
-    void shouldSayWhatToDoWhenSomethingStandsInThePlaceOfTheLock() throws Exception
+    void shouldReportRemedyWhenLockPathIsObstructed() throws Exception
     {
         final Path lock = root.resolve(JournalPaths.LOCK);
         Files.delete(lock);

@@ -74,7 +74,7 @@ abstract class JournalContractTest
     }
 
     @Test
-    void shouldFailForGoodWhenASyncFailed()
+    void shouldFailPermanentlyAfterFsyncFailure()
     {
         append(1, 3);
         journal.sync();
@@ -88,7 +88,7 @@ abstract class JournalContractTest
     }
 
     @Test
-    void shouldHandNothingToReadersBeforeTheSync()
+    void shouldDeliverNothingToReadersBeforeFsync()
     {
         try (JournalReader reader = journal.newReader(1))
         {
@@ -106,7 +106,7 @@ abstract class JournalContractTest
     }
 
     @Test
-    void shouldReadFromASequenceOn()
+    void shouldReadFromGivenSequence()
     {
         append(1, 9);
         journal.sync();
@@ -121,7 +121,7 @@ abstract class JournalContractTest
     }
 
     @Test
-    void shouldHandAnEntryOverAgainWhenItWasNotTaken()
+    void shouldRedeliverDeclinedEntry()
     {
         append(1, 3);
         journal.sync();
@@ -135,7 +135,7 @@ abstract class JournalContractTest
     }
 
     @Test
-    void shouldKnowItsMarkets()
+    void shouldTrackMarketState()
     {
         append(1, 3);
 

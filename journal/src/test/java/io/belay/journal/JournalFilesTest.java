@@ -45,7 +45,7 @@ class JournalFilesTest
     }
 
     @Test
-    void shouldTakeTheSettledFileWhenARecoveryThatWasCutLeftBoth() throws Exception
+    void shouldPreferRecoveredFileWhenInterruptedRecoveryLeftTwoCopies() throws Exception
     {
         final Path queue = Files.createDirectories(directory.resolve(JournalPaths.QUEUE));
         final Path cycles = Files.createDirectories(directory.resolve(JournalPaths.CYCLES));
@@ -56,7 +56,7 @@ class JournalFilesTest
     }
 
     @Test
-    void shouldMissNoFileWhenARecoveryMovesThem() throws Exception
+    void shouldMissNoFileWhileRecoveryMovesFiles() throws Exception
     {
         try (ChronicleJournal journal = journals.open(directory))
         {
@@ -90,7 +90,7 @@ class JournalFilesTest
     }
 
     @Test
-    void shouldTakeForDamageWhatNoLivingWriterWillMend() throws Exception
+    void shouldReportCorruptionWhenNoLiveWriterCanCompleteEntry() throws Exception
     {
         final Path file = journalWithATornEnd(7);
         assertEquals(-1, JournalFiles.writerPid(directory));
@@ -112,7 +112,7 @@ class JournalFilesTest
     }
 
     @Test
-    void shouldWaitForTheRestOfAWriteThatIsUnderWay() throws Exception
+    void shouldWaitForWriteInProgress() throws Exception
     {
         final Path file = journalWithATornEnd(7);
         try (JournalLock writer = JournalLock.acquire(directory);

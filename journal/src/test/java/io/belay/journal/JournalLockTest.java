@@ -76,7 +76,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldKeepOthersOutAfterASecondOpeningWasRefusedWhateverPathItTook() throws IOException
+    void shouldKeepLockAfterRefusingSecondOpenThroughAnyPath() throws IOException
     {
         assertRefused(directory);
         assertRefused(Files.createSymbolicLink(root.resolve("symbolic"), directory));
@@ -89,7 +89,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldKeepOthersOutWhenItsOwnProcessLooksWhetherItIsHeld() throws IOException
+    void shouldKeepLockWhenOwnProcessProbesIt() throws IOException
     {
         assertTrue(JournalLock.isHeld(directory));
 
@@ -98,7 +98,7 @@ class JournalLockTest
 
     /** The JVM forgets a lock of which nobody keeps the object, and would give it to a second one. */
     @Test
-    void shouldRefuseASecondOpeningAfterACollection() throws IOException
+    void shouldRefuseSecondOpenAfterGarbageCollection() throws IOException
     {
         System.gc();
         assertRefused(directory);
@@ -107,7 +107,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldKeepOthersOutWhenASecondCopyOfTheseClassesAsksForIt() throws Exception
+    void shouldKeepLockWhenAnotherClassLoaderRequestsIt() throws Exception
     {
         final String[] classPath =
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")).split(":", -1);
@@ -141,7 +141,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldBeFreeForOthersOnceItIsClosed() throws IOException
+    void shouldReleaseLockOnClose() throws IOException
     {
         lock.close();
         assertFalse(JournalLock.isHeld(directory));
@@ -153,7 +153,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldKeepOthersOutBetweenTwoWritersWhileItIsKept() throws Exception
+    void shouldKeepRetainedLockBetweenTwoWriters() throws Exception
     {
         final AutoCloseable kept = JournalLock.reserve(directory);
         lock.close();
@@ -172,7 +172,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldNotWriteWhenItOnlyLooks() throws IOException
+    void shouldNotWriteWhenProbingLock() throws IOException
     {
         lock.close();
         final Path file = directory.resolve(JournalPaths.LOCK);

@@ -24,7 +24,7 @@ class MemoryJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldRefuseAndLaterTakeAnEntryWhenFull()
+    void shouldRefuseEntryWhileFullAndAcceptItLater()
     {
         memory.full(true);
         assertThrows(JournalFullException.class, () -> memory.append(frames.buffer(), 0, frames.frame(1, 1)));
@@ -47,7 +47,7 @@ class MemoryJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldRefuseARetiredSequence()
+    void shouldRefuseSequenceDeletedByRetention()
     {
         memory.append(frames.buffer(), 0, frames.frame(1, 1));
         memory.append(frames.buffer(), 0, frames.frame(2, 1));
@@ -57,7 +57,7 @@ class MemoryJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldKnowWhereEntriesStandOnceTheyAreSealed()
+    void shouldLocateEntriesAfterSealing()
     {
         memory.append(frames.buffer(), 0, frames.epochStart(Frames.MARKET, 1L << 16, 1, 1));
         memory.append(frames.buffer(), 0, frames.frame(Frames.MARKET, 2, 1, 1));

@@ -44,7 +44,7 @@ class OutputFileTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoPlaceForAFile() throws IOException
+    void shouldRejectInvalidOutputPath() throws IOException
     {
         final Path circle = folder.resolve("circle");
         Files.createSymbolicLink(circle, circle);
@@ -57,7 +57,7 @@ class OutputFileTest
     }
 
     @Test
-    void shouldSayThatADiskIsFullThoughAStreamHidesIt()
+    void shouldReportFullDiskEvenIfStreamSwallowsError()
     {
         final Path full = Path.of("/dev/full");
         final IOException ex = assertThrows(OutputFile.WriteException.class, () -> OutputFile.of(full).write((out) ->
@@ -72,7 +72,7 @@ class OutputFileTest
 
     /** The system takes what there is room for, and says so only with the next piece. */
     @Test
-    void shouldNotTakeAPartForTheWholeOnADiskThatIsNearlyFull() throws IOException, InterruptedException
+    void shouldDetectPartialWriteOnNearlyFullDisk() throws IOException, InterruptedException
     {
         final Path file = Files.writeString(folder.resolve("file"), "old");
         final List<String> command = Jvm.small(BigWriter.class, file.toString());
@@ -100,7 +100,7 @@ class OutputFileTest
     }
 
     @Test
-    void shouldLeaveAFileAsItIsWhenThereIsNothingWholeToWrite() throws IOException
+    void shouldLeaveFileUnchangedWhenOutputIsIncomplete() throws IOException
     {
         final Path file = Files.writeString(folder.resolve("file"), "old");
         assertThrows(IllegalStateException.class, () -> OutputFile.of(file).write((out) ->
@@ -114,7 +114,7 @@ class OutputFileTest
     }
 
     @Test
-    void shouldReplaceAFileBehindLinksAndKeepWhoMayReadIt() throws IOException
+    void shouldReplaceSymlinkTargetAndPreservePermissions() throws IOException
     {
         final Path other = Files.createDirectory(folder.resolve("disk"));
         final Path file = Files.writeString(other.resolve("file"), "old");
@@ -132,7 +132,7 @@ class OutputFileTest
     }
 
     @Test
-    void shouldMakeAFileWhereALinkLeadsNowhereYet() throws IOException
+    void shouldCreateTargetOfDanglingSymlink() throws IOException
     {
         final Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("file"));
         OutputFile.of(link).write(NEW);
@@ -166,7 +166,7 @@ class OutputFileTest
     }
 
     @Test
-    void shouldTakeAMinusAndItsDeviceForStandardOutput() throws IOException
+    void shouldTreatDashAndDevStdoutAsStandardOutput() throws IOException
     {
         final Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("/proc/self/fd/1"));
         final PrintStream before = System.out;

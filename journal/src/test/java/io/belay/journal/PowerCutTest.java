@@ -46,7 +46,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldHaveForcedEveryByteBeforeASyncReturns() throws Exception
+    void shouldFsyncEveryByteBeforeSyncReturns() throws Exception
     {
         final Path root = directory.resolve("journal");
         try (ChronicleJournal journal = journals.open(root, disk))
@@ -106,7 +106,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldKeepWhatWasAcknowledgedWhenASyncIsCutHalfway() throws Exception
+    void shouldKeepAcknowledgedEntriesWhenPowerFailsDuringFsync() throws Exception
     {
         final Random random = new Random(SEED);
         System.out.println("seed " + SEED);
@@ -148,7 +148,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldFindTheAcknowledgedPrefixWhereverTheLastPagesAreCut() throws Exception
+    void shouldRecoverAcknowledgedPrefixAfterAnyTruncationOfLastPages() throws Exception
     {
         final Path root = directory.resolve("journal");
         final Path live;
@@ -198,7 +198,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldRecoverAgainWhenTheRecoveryItselfIsCut() throws Exception
+    void shouldRecoverAfterPowerFailureDuringRecovery() throws Exception
     {
         final Random random = new Random(SEED);
         final Path root = directory.resolve("journal");
@@ -216,7 +216,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldRecoverAgainWhenWhatLayBehindTheHoleComesBackByTheCut() throws Exception
+    void shouldRecoverWhenPowerFailureRestoresDataAfterGap() throws Exception
     {
         final Path torn = journalWithFilesThatWereNotSynced(0);
         try (FileChannel channel = FileChannel.open(torn, StandardOpenOption.WRITE))
@@ -228,7 +228,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldRecoverAgainWhenOnlySomeOfTheFilesBehindAHoleComeBack() throws Exception
+    void shouldRecoverWhenOnlySomeFilesAfterGapReappear() throws Exception
     {
         final Path unnamed = journalWithFilesThatWereNotSynced(1);
         try (FileChannel channel = FileChannel.open(unnamed, StandardOpenOption.WRITE))
@@ -268,7 +268,7 @@ class PowerCutTest
 
     /** A node that was started and stopped leaves a file without an entry, which goes at the next start. */
     @Test
-    void shouldNotMissWhatWasRetiredBehindAFileWithoutAnEntry() throws Exception
+    void shouldRecoverAfterPowerFailureWhenRetentionDeletedFilesFollowingEmptyCycle() throws Exception
     {
         final Path root = directory.resolve("journal");
         final Path image = directory.resolve("image");
@@ -288,7 +288,7 @@ class PowerCutTest
 
     /** Versions up to 0.2 did not see to it that the deletion of such a file outlives a cut. */
     @Test
-    void shouldOpenAJournalInWhichAFileWithoutAnEntryCameBack() throws Exception
+    void shouldOpenJournalInWhichFileWithoutEntriesReappeared() throws Exception
     {
         final Path root = directory.resolve("journal");
         final Map<Path, byte[]> settled = new TreeMap<>();

@@ -48,7 +48,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldKeepEverythingAcknowledgedWhenTheWriterIsKilledAgainAndAgain() throws Exception
+    void shouldKeepAcknowledgedEntriesWhenWriterIsKilledRepeatedly() throws Exception
     {
         System.out.println("seed " + SEED);
         final Random random = new Random(SEED);
@@ -101,7 +101,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldHaveAskedTheKernelForEveryByteBeforeASyncReturned() throws Exception
+    void shouldIssueSystemCallsCoveringEveryByteBeforeSyncReturns() throws Exception
     {
         assumeTrue(isThere("strace"), "strace is not installed");
         final Path trace = directory.resolve("trace");

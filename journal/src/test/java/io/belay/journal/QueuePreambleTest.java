@@ -37,7 +37,7 @@ class QueuePreambleTest
 
     /** When a new version of the queue writes something else, the lines of the resource are those that this shows. */
     @Test
-    void shouldBeWhatTheQueueWritesItself() throws IOException
+    void shouldMatchPreambleWrittenByChronicleQueue() throws IOException
     {
         final byte[] preamble = QueuePreamble.read();
         final Path file;
@@ -68,7 +68,7 @@ class QueuePreambleTest
     }
 
     @Test
-    void shouldBeReadByTheQueuesOwnTailer() throws IOException
+    void shouldBeReadableByChronicleTailer() throws IOException
     {
         final int count = 3000;
         try (ChronicleJournal journal = new Journals(WriteMode.DIRECT).open(directory.resolve("journal")))

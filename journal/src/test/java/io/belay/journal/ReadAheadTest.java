@@ -59,7 +59,7 @@ class ReadAheadTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldHandOverFinishedFilesAndTheLivingOne(final WriteMode mode)
+    void shouldDeliverEntriesOfFinishedFilesAndActiveFile(final WriteMode mode)
     {
         try (ChronicleJournal journal = new Journals(mode).open(directory))
         {
@@ -89,7 +89,7 @@ class ReadAheadTest
     }
 
     @Test
-    void shouldHandOverWhatComesBeforeADamagedEntryAndThenSayWhatIsWrong() throws IOException
+    void shouldDeliverEntriesBeforeCorruptionAndThenReportIt() throws IOException
     {
         try (ChronicleJournal journal = new Journals(WriteMode.DIRECT).open(directory))
         {
@@ -140,7 +140,7 @@ class ReadAheadTest
     }
 
     @Test
-    void shouldCloseWhatItReadsWhenItIsClosedThoughNobodyTakesAnything() throws InterruptedException
+    void shouldCloseSourceOnCloseWhileConsumerIsStalled() throws InterruptedException
     {
         final CountDownLatch closed = new CountDownLatch(1);
         final JournalReader endless = new JournalReader()

@@ -20,13 +20,13 @@ class ReadPermissionTest
     private Path folder;
 
     @Test
-    void shouldMissNothingBehindAFile() throws IOException
+    void shouldNotReportDeniedForPathBelowRegularFile() throws IOException
     {
         assertFalse(ReadPermission.isDenied(Files.createFile(folder.resolve("file")).resolve("below")));
     }
 
     @Test
-    void shouldMissNothingThatComesAndGoes() throws InterruptedException
+    void shouldNotReportDeniedForConcurrentlyCreatedAndDeletedFile() throws InterruptedException
     {
         final Path file = folder.resolve("file");
         final AtomicBoolean isOver = new AtomicBoolean();

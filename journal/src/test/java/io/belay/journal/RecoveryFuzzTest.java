@@ -56,7 +56,7 @@ class RecoveryFuzzTest
     }
 
     @Test
-    void shouldOpenWhatIsNotDamaged() throws Exception
+    void shouldOpenIntactJournal() throws Exception
     {
         for (final FuzzImage image : images)
         {
@@ -72,7 +72,7 @@ class RecoveryFuzzTest
     }
 
     @Test
-    void shouldRefuseOrHandOverWhatWasWrittenWhateverIsDamaged()
+    void shouldRefuseOrDeliverOriginalEntriesAfterAnyCorruption()
     {
         FuzzRun.of("journal " + mode(), ROUNDS, random ->
         {

@@ -151,7 +151,8 @@ class RefusedWritesTest
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void shouldWaitAndGoOnByItself(final WriteMode mode, final Call call, final String name, final String words)
+    void shouldResumeAutomaticallyWhenWritesSucceedAgain(
+        final WriteMode mode, final Call call, final String name, final String words)
     {
         try (ChronicleJournal journal = open(mode))
         {
@@ -188,7 +189,7 @@ class RefusedWritesTest
 
     @ParameterizedTest
     @MethodSource("refusalsOfAFile")
-    void shouldRefuseAnAppendThatNeedsAFileAndTakeItLater(
+    void shouldRefuseAppendThatNeedsNewFileAndAcceptItLater(
         final WriteMode mode, final Call call, final String name, final String words)
     {
         try (ChronicleJournal journal = open(mode))
@@ -210,7 +211,7 @@ class RefusedWritesTest
 
     /** What is on its way when the disk is full still has its place. */
     @Test
-    void shouldSayThatThereIsNoRoomWhileHalfOfAFileIsLeft()
+    void shouldReportNoSpaceWhileHalfAFileRemains()
     {
         try (ChronicleJournal journal = open(WriteMode.DIRECT))
         {
@@ -231,7 +232,7 @@ class RefusedWritesTest
 
     @ParameterizedTest
     @EnumSource(WriteMode.class)
-    void shouldCloseInOrderWhenOnlyTheMarkOfThatIsRefused(final WriteMode mode)
+    void shouldCloseCleanlyWhenOnlyShutdownMarkerCannotBeWritten(final WriteMode mode)
     {
         final ChronicleJournal journal = open(mode);
         Journals.append(journal, frames, 20, 800);
@@ -249,7 +250,7 @@ class RefusedWritesTest
     }
 
     @Test
-    void shouldFailForGoodWhenAFinishedFileCannotBeForced()
+    void shouldFailPermanentlyWhenFsyncOfFinishedFileFails()
     {
         try (ChronicleJournal journal = open(WriteMode.QUEUE))
         {

@@ -86,7 +86,7 @@ class RetentionByAgeTest
     }
 
     @Test
-    void shouldKeepWhatIsYoungWhenTheClockWasBehindWhileItWasSealed()
+    void shouldKeepRecentFileSealedWhileClockWasBehind()
     {
         wallMs -= DAY_MS;
         try (ChronicleJournal journal = open())
@@ -101,7 +101,7 @@ class RetentionByAgeTest
     }
 
     @Test
-    void shouldDeleteWhatIsOldWhenTheClockWasAheadWhileItWasSealed()
+    void shouldDeleteOldFileSealedWhileClockWasAhead()
     {
         wallMs += TEN_YEARS_MS;
         try (ChronicleJournal journal = open())
@@ -116,7 +116,7 @@ class RetentionByAgeTest
     }
 
     @Test
-    void shouldCountTheTimeInWhichNobodyHadTheJournalOpen()
+    void shouldCountTimeWhileJournalWasClosed()
     {
         try (ChronicleJournal journal = open())
         {
@@ -138,7 +138,7 @@ class RetentionByAgeTest
     }
 
     @Test
-    void shouldCountTheTimeInWhichTheMachineWasOffOnceItsClockWasPutRight()
+    void shouldCountMachineDowntimeOnceClockIsCorrected()
     {
         try (ChronicleJournal journal = open())
         {
@@ -171,7 +171,7 @@ class RetentionByAgeTest
 
     /** Shortly after the machine's start no ages are kept, and none where an earlier release ran in between. */
     @Test
-    void shouldNotCountTheTimeOffForWhatWasSealedAfterIt()
+    void shouldNotCountDowntimeForFilesSealedAfterIt()
     {
         try (ChronicleJournal journal = open())
         {
@@ -198,7 +198,7 @@ class RetentionByAgeTest
     }
 
     @Test
-    void shouldNotTakeForTimeOffByHowMuchTheClockWasPutRight()
+    void shouldNotMistakeClockCorrectionForDowntime()
     {
         wallMs -= TEN_YEARS_MS;
         try (ChronicleJournal journal = open())
@@ -221,7 +221,7 @@ class RetentionByAgeTest
 
     /** The first release kept no ages. */
     @Test
-    void shouldTellTheAgesOfOlderFilesByComparingWhatTheySay() throws IOException
+    void shouldDeriveAgesOfOlderFilesFromTheirTimestamps() throws IOException
     {
         try (ChronicleJournal journal = open())
         {
@@ -246,7 +246,7 @@ class RetentionByAgeTest
     }
 
     @Test
-    void shouldGoOnWhenTheAgesCannotBeKept() throws IOException
+    void shouldContinueWhenAgesCannotBePersisted() throws IOException
     {
         Files.createDirectories(directory.resolve(JournalPaths.AGES).resolve("in the way"));
         try (ChronicleJournal journal = open())

@@ -98,7 +98,7 @@ class SealingTest
     }
 
     @Test
-    void shouldNotSealAFileBeforeTheNextOneHoldsAnEntryOnTheDisk()
+    void shouldNotSealFileBeforeNextFileHasDurableEntry()
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -119,7 +119,7 @@ class SealingTest
     }
 
     @Test
-    void shouldSumUpWhatASealedFileHolds() throws Exception
+    void shouldSummarizeSealedFile() throws Exception
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -156,7 +156,7 @@ class SealingTest
     }
 
     @Test
-    void shouldKnowItsMarketsFromSummariesAsFromEntries()
+    void shouldRecoverSameMarketStateFromSummariesAsFromEntries()
     {
         final List<Long> expected = new ArrayList<>();
         try (ChronicleJournal journal = open(0))
@@ -191,7 +191,7 @@ class SealingTest
     }
 
     @Test
-    void shouldFindDamageInASealedFileWhenItIsReadWhereOpeningDidNotLook() throws Exception
+    void shouldDetectCorruptionOnReadInSealedFileNotCheckedAtOpen() throws Exception
     {
         final Path file = damageTheFirstOfFour();
         final JournalConfig config = journals.small(directory).withCheckedBytes(Files.size(file));
@@ -209,7 +209,7 @@ class SealingTest
     }
 
     @Test
-    void shouldRefuseToOpenWhenASealedFileIsDamagedThatOpeningLooksAt() throws Exception
+    void shouldRefuseToOpenWhenCheckedSealedFileIsCorrupt() throws Exception
     {
         final Path file = damageTheFirstOfFour();
 
@@ -229,7 +229,7 @@ class SealingTest
     }
 
     @Test
-    void shouldTellAReaderWithWordsWhenAFileIsGone() throws Exception
+    void shouldReportMissingFileToReader() throws Exception
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -251,7 +251,7 @@ class SealingTest
     }
 
     @Test
-    void shouldTellAReaderWithWordsWhenAFileWasCutShortWhileItIsRead() throws Exception
+    void shouldReportFileTruncatedBetweenPolls() throws Exception
     {
         try (ChronicleJournal journal = open(0); JournalReader reader = journal.newReader(1))
         {
@@ -270,7 +270,7 @@ class SealingTest
     }
 
     @Test
-    void shouldTellAReaderWithWordsWhenAFileIsCutShortInTheMiddleOfAPoll() throws Exception
+    void shouldReportFileTruncatedDuringPoll() throws Exception
     {
         try (ChronicleJournal journal = open(0); JournalReader reader = journal.newReader(1))
         {
@@ -300,7 +300,7 @@ class SealingTest
     }
 
     @Test
-    void shouldMarkWhereTheJournalBeginsBeforeItDeletes()
+    void shouldPersistStartMarkerBeforeDeletingFiles()
     {
         final StableDisk disk = new StableDisk();
         final Path root = directory.resolve("journal");
@@ -344,7 +344,7 @@ class SealingTest
     }
 
     @Test
-    void shouldDeleteNothingWhenItsMarkCannotBeWritten() throws Exception
+    void shouldDeleteNothingWhenMarkerCannotBeWritten() throws Exception
     {
         try (ChronicleJournal journal = open(1 << 20))
         {
@@ -363,7 +363,7 @@ class SealingTest
     }
 
     @Test
-    void shouldFindAPlaceToStartFromAPosition()
+    void shouldFindStartSequenceForPosition()
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -382,7 +382,7 @@ class SealingTest
     }
 
     @Test
-    void shouldFindTheLiveEntryOfAPositionThatWasTakenBack()
+    void shouldFindLiveEntryAtSupersededPosition()
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -426,7 +426,7 @@ class SealingTest
     }
 
     @Test
-    void shouldTellAReaderWhoseNextFileWasRetiredThatNothingIsDamaged() throws Exception
+    void shouldReportRetentionRatherThanCorruptionWhenNextFileIsDeleted() throws Exception
     {
         try (ChronicleJournal journal = open(1 << 20))
         {
@@ -482,7 +482,7 @@ class SealingTest
     }
 
     @Test
-    void shouldKeepWhatIsHeld()
+    void shouldKeepFilesUnderRetentionHold()
     {
         try (ChronicleJournal journal = open(1))
         {
@@ -525,7 +525,7 @@ class SealingTest
 
     /** Of two holders with a limit the larger one counts; what neither pays for goes, the oldest first. */
     @Test
-    void shouldKeepForAHolderNoMoreThanItsLimit()
+    void shouldLimitBytesRetainedForHolder()
     {
         try (ChronicleJournal journal = open(1))
         {
@@ -554,7 +554,7 @@ class SealingTest
     }
 
     @Test
-    void shouldRefuseToOpenWhenNothingSaysWhatTheDeletedFilesHeld() throws Exception
+    void shouldRefuseToOpenWithoutSummaryOfDeletedFiles() throws Exception
     {
         try (ChronicleJournal journal = open(1 << 20))
         {
@@ -572,7 +572,7 @@ class SealingTest
     }
 
     @Test
-    void shouldFailWithWordsWhenTheHeaderOfAFileIsDamagedBeforeItIsSealed() throws Exception
+    void shouldReportHeaderCorruptedBeforeSealing() throws Exception
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -590,7 +590,7 @@ class SealingTest
     }
 
     @Test
-    void shouldSayThatSomethingStandsInThePlaceOfASummaryUntilItIsGone() throws Exception
+    void shouldReportObstructedSummaryPathUntilCleared() throws Exception
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -613,7 +613,7 @@ class SealingTest
     }
 
     @Test
-    void shouldNameTheFileThatIsNone() throws Exception
+    void shouldReportPathThatIsNotARegularFile() throws Exception
     {
         final Path summary = CycleName.summary(firstSealedFile());
         Files.delete(summary);
@@ -624,7 +624,7 @@ class SealingTest
     }
 
     @Test
-    void shouldMakeASummaryAnewThatIsLongerThanAnyCanBe() throws Exception
+    void shouldRebuildOversizedSummary() throws Exception
     {
         try (FileChannel channel =
             FileChannel.open(CycleName.summary(firstSealedFile()), StandardOpenOption.WRITE))
@@ -641,7 +641,7 @@ class SealingTest
     }
 
     @Test
-    void shouldTellItsListener()
+    void shouldNotifyListener()
     {
         final List<String> told = new ArrayList<>();
         final JournalListener listener = new JournalListener()

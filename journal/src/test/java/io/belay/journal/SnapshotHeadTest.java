@@ -60,7 +60,7 @@ class SnapshotHeadTest
     }
 
     @Test
-    void shouldLeaveOutWhatCameBehindTheFrame()
+    void shouldExcludeEntriesAfterSnapshotFrame()
     {
         frame(MARKET_ID, SECOND_EPOCH, 40, 33);
         final SnapshotHead head = asOf();
@@ -79,7 +79,7 @@ class SnapshotHeadTest
     }
 
     @Test
-    void shouldBeTheSameWhenItIsReadBack()
+    void shouldSurviveRoundTrip()
     {
         frame(MARKET_ID, THIRD_EPOCH, 55, 46);
         final SnapshotHead head = asOf().with(1_000_000_000_000L, SnapshotRig.digest(new byte[0]));
@@ -106,7 +106,7 @@ class SnapshotHeadTest
     }
 
     @Test
-    void shouldBeNoneWhenAnyBitOfItIsFlippedOrItIsCut()
+    void shouldRejectAnyBitFlipOrTruncation()
     {
         frame(MARKET_ID, THIRD_EPOCH, 55, 46);
         final byte[] bytes = SnapshotHeadCodec.encode(asOf().with(5, SnapshotRig.digest(new byte[0]))).array();

@@ -60,7 +60,7 @@ class SnapshotPowerCutTest
     }
 
     @Test
-    void shouldHoldTheOldOrTheNewSnapshotWhollyWhereverThePowerIsCut() throws IOException
+    void shouldKeepOldOrNewSnapshotIntactAfterAnyPowerFailure() throws IOException
     {
         final SnapshotRig rig = new SnapshotRig(directory.resolve("snapshots"));
         final StoredSnapshot first = rig.store(10, FIRST);
@@ -92,7 +92,7 @@ class SnapshotPowerCutTest
     }
 
     @Test
-    void shouldCompleteACopyOrRefuseItWhereverThePowerIsCut() throws IOException
+    void shouldCompleteOrRejectTransferAfterAnyPowerFailure() throws IOException
     {
         final SnapshotRig other = new SnapshotRig(directory.resolve("other"));
         final StoredSnapshot source = other.store(20, SECOND);

@@ -59,7 +59,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldRefuseLengthsThatNoSnapshotHas()
+    void shouldRejectInvalidLengths()
     {
         assertRefused(SnapshotException.Reason.DAMAGED, () -> rig.store.receive(MARKET_ID, source.headSha256(), 10, 100));
         assertRefused(
@@ -70,7 +70,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldRefuseAndKeepNothingWhenThereIsNoRoom()
+    void shouldRefuseAndKeepNothingWhenDiskIsFull()
     {
         rig.disk.usableBytes(1 << 20);
 
@@ -99,7 +99,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldRefuseAWrongHeadAsSoonAsItIsThere()
+    void shouldRejectInvalidHeaderAsSoonAsReceived()
     {
         whole[20] ^= 1;
         final SnapshotReceipt receipt = receive();
@@ -111,7 +111,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldRefuseAHeadOfAnotherMarketOrOfAnotherLength()
+    void shouldRejectHeaderWithWrongMarketOrLength()
     {
         final SnapshotReceipt other = rig.store.receive(
             MARKET_ID + 1, source.headSha256(), source.headLength(), source.totalLength());
@@ -124,7 +124,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldRefuseTooManyBytesAndToEndBeforeTheLast()
+    void shouldRejectExcessBytesAndPrematureCommit()
     {
         final SnapshotReceipt receipt = receive();
         append(receipt, whole.length - 1, 60_000);
@@ -137,7 +137,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldGoOnWithWhatAnEarlierLifeHasLeftOnceItIsCounted()
+    void shouldResumePartialFileAfterRestartOnceItIsHashed()
     {
         for (final int cut : new int[]{0, 1, source.headLength() - 1, source.headLength(), 70_000, whole.length})
         {
@@ -172,7 +172,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldFindOutWhenWhatWasLeftHasRotted() throws IOException
+    void shouldDetectCorruptPartialFile() throws IOException
     {
         append(receive(), 150_000, 30_000);
         final Path part = part();
@@ -201,7 +201,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldNotGoOnWithAFileThatIsTooLongOrOfAnotherName() throws IOException
+    void shouldNotResumeOversizedOrMisnamedFile() throws IOException
     {
         receive().close();
         Files.write(part(), new byte[whole.length + 1]);
@@ -214,7 +214,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldDeleteTheOldBeginningWhenAnotherSnapshotIsBegun()
+    void shouldDeletePartialFileWhenAnotherSnapshotStarts()
     {
         append(receive(), 1000, 1000);
         final Sha256 name = SnapshotRig.digest(BYTES);
@@ -224,7 +224,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldNotGoOnWithWhatAForceFailedFor()
+    void shouldNotResumeAfterFsyncFailure()
     {
         final SnapshotReceipt receipt = receive();
         append(receipt, whole.length, 60_000);
@@ -238,7 +238,7 @@ class SnapshotReceiptTest
     }
 
     @Test
-    void shouldKeepWhatIsThereWhenTheReceiptIsClosed()
+    void shouldKeepPartialFileOnClose()
     {
         final SnapshotReceipt receipt = receive();
         append(receipt, 1000, 1000);

@@ -66,7 +66,7 @@ class StreamingBytesTest
     }
 
     @Test
-    void shouldRefuseAFileThatIsNotThere()
+    void shouldRefuseMissingFile()
     {
         assertThrows(
             NoSuchFileException.class,
@@ -74,7 +74,7 @@ class StreamingBytesTest
     }
 
     @Test
-    void shouldRefuseADigestOfWhatHasPassedOrIsNotThere()
+    void shouldRefuseDigestOfConsumedOrMissingBytes()
     {
         try (CycleFile file = CycleFile.openInPassing(finishedFile(WriteMode.DIRECT), BLOCK, true))
         {
@@ -89,7 +89,7 @@ class StreamingBytesTest
     }
 
     @Test
-    void shouldSayThatAFileIsCutShort() throws IOException
+    void shouldReportTruncatedFile() throws IOException
     {
         final Path path = finishedFile(WriteMode.DIRECT);
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE))
@@ -106,7 +106,7 @@ class StreamingBytesTest
     }
 
     @Test
-    void shouldSayThatAFileIsCutShortWhileItIsRead() throws IOException
+    void shouldReportFileTruncatedDuringRead() throws IOException
     {
         final Path path = finishedFile(WriteMode.DIRECT);
         try (CycleFile file = CycleFile.openInPassing(path, BLOCK, true))
@@ -124,7 +124,7 @@ class StreamingBytesTest
     }
 
     @Test
-    void shouldFindDamageAsAMappedFileDoes() throws IOException
+    void shouldDetectSameCorruptionAsMappedFile() throws IOException
     {
         final Path path = finishedFile(WriteMode.DIRECT);
         final byte[] bytes = Files.readAllBytes(path);
@@ -157,13 +157,13 @@ class StreamingBytesTest
     }
 
     @Test
-    void shouldReadWhatAMappedFileShows() throws IOException
+    void shouldReadSameBytesAsMappedFile() throws IOException
     {
         compare(finishedFile(WriteMode.DIRECT));
     }
 
     @Test
-    void shouldReadWhatAQueueWrote() throws IOException
+    void shouldReadFileWrittenByChronicleQueue() throws IOException
     {
         compare(finishedFile(WriteMode.QUEUE));
     }

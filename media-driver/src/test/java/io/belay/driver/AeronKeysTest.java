@@ -54,7 +54,7 @@ class AeronKeysTest
     }
 
     @Test
-    void shouldLetTheFirstDriverDecideWhatAeronReadsOnceAndTellTheNext() throws Exception
+    void shouldApplyPerProcessSettingsOfFirstDriverAndWarnSecondDriver() throws Exception
     {
         try (URLClassLoader fresh = fresh())
         {
@@ -67,7 +67,7 @@ class AeronKeysTest
     }
 
     @Test
-    void shouldKnowAllThatAeronReadsWhenAClassIsFirstUsed() throws Exception
+    void shouldListAllPropertiesThatAeronReadsAtClassInitialization() throws Exception
     {
         final Set<String> read = new ConcurrentSkipListSet<>();
         final Properties before = System.getProperties();

@@ -57,7 +57,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldRefuseAndNameThePidWhenADriverLivesInTheDirectory()
+    void shouldRefuseDirectoryOfRunningDriverAndReportItsPid()
     {
         try (BelayDriver first = BelayDriver.launch(config))
         {
@@ -75,7 +75,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldRefuseWhenTheDirectoryHoldsWhatNoDriverMade() throws IOException
+    void shouldRefuseDirectoryWithUnrelatedFiles() throws IOException
     {
         final Path precious = Files.createDirectories(Path.of(config.directory())).resolve("orders.csv");
         Files.writeString(precious, "1,BTC-USD");
@@ -86,7 +86,7 @@ class BelayDriverTest
 
     /** They outlive a driver. */
     @Test
-    void shouldStartAndEndWhereReadersStillWrite() throws Exception
+    void shouldStartAndStopWhileReadersWriteToDirectory() throws Exception
     {
         final Path directory = Files.createDirectories(Path.of(config.directory()));
         for (int i = 0; i < 2_000; i++)
@@ -140,7 +140,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldRefuseAFolderWhoseNamesOnlyLookLikeADrivers() throws IOException
+    void shouldRefuseDirectoryWhoseFilesOnlyResembleDriverFiles() throws IOException
     {
         final Path images = Files.createDirectories(Path.of(config.directory()).resolve("images"));
         final Path precious = Files.writeString(images.resolve("holiday.jpg"), "a mountain");
@@ -151,7 +151,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldReplaceWhatIsLeftOfADriverThatWasKilledWhileItRemovedItsFiles() throws IOException
+    void shouldReplaceDirectoryOfDriverKilledDuringCleanup() throws IOException
     {
         final Path directory = Path.of(config.directory());
         Files.createFile(Files.createDirectories(directory).resolve("life.lock"));
@@ -177,7 +177,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldRefuseWithoutATraceWhenAeronRefusesTheConfiguration() throws IOException
+    void shouldLeaveNoFilesWhenAeronRejectsConfiguration() throws IOException
     {
         final DriverConfig misaligned = config.with("aeron.mtu.length", "1409", "-D");
         final DriverConfig unreadable = config.with("aeron.mtu.length", "8 apples", "-D");
@@ -191,7 +191,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldRefuseWhenThePreflightDoes()
+    void shouldRefuseToStartWhenPreflightFails()
     {
         final DriverConfig spinning = config
             .with("aeron.threading.mode", "DEDICATED", "-D").with("aeron.receiver.idle.strategy", "spin", "-D");
@@ -203,7 +203,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldLetOneOfTwoStartWhenBothWantTheDirectory() throws InterruptedException, ExecutionException
+    void shouldStartOnlyOneOfTwoDriversRacingForDirectory() throws InterruptedException, ExecutionException
     {
         final ExecutorService threads = Executors.newFixedThreadPool(2);
         try
@@ -279,7 +279,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldTakeThePropertiesThatItLentToAeronBack()
+    void shouldRestoreSystemPropertiesAfterLaunch()
     {
         assertNull(System.getProperty("aeron.threading.mode"));
         System.setProperty("aeron.mtu.length", "1408");
@@ -376,7 +376,7 @@ class BelayDriverTest
 
     /** As systemd does when the driver's user logs out. */
     @Test
-    void shouldEndWhenItsDirectoryIsDeletedAndLeaveThatOfTheNextDriverAlone() throws InterruptedException
+    void shouldStopWhenDirectoryIsDeletedAndPreserveDirectoryOfNextDriver() throws InterruptedException
     {
         final CountDownLatch ended = new CountDownLatch(1);
         final Machine machine = Machine.probe(Path.of(config.directory()));
@@ -403,7 +403,7 @@ class BelayDriverTest
     }
 
     @Test
-    void shouldEndWholeWhenOneOfItsThreadsDies() throws InterruptedException
+    void shouldStopCompletelyWhenOneThreadDies() throws InterruptedException
     {
         Dying.isTime = false;
         final CountDownLatch ended = new CountDownLatch(1);

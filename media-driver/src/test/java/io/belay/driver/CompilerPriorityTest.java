@@ -104,7 +104,7 @@ class CompilerPriorityTest
         "0, 0, 0, 1ffffffffff, 0, 4294967295, true",
         "20, 0, 1000, 0, 0, 65536, true",
         "unlimited, -5, 1000, 0, 0, 4294967295, true"})
-    void shouldKnowWhoMayRestoreThePriority(
+    void shouldDetectPermissionToRestorePriority(
         final String limit,
         final int nice,
         final int uid,
@@ -138,7 +138,7 @@ class CompilerPriorityTest
     }
 
     @Test
-    void shouldTakeNeitherASleepingNorARunningThreadForStarved() throws IOException
+    void shouldNotTreatSleepingOrRunningThreadAsStarved() throws IOException
     {
         final Path stat = Files.createFile(directory.resolve("stat"));
         final Path schedstat = Files.createFile(directory.resolve("schedstat"));

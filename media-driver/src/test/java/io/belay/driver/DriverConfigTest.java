@@ -22,7 +22,7 @@ class DriverConfigTest
     private Path folder;
 
     @Test
-    void shouldRefuseWhenAFileIsNeitherThereNorBundled()
+    void shouldRejectFileThatNeitherExistsNorIsBundled()
     {
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV);
 
@@ -32,7 +32,7 @@ class DriverConfigTest
     }
 
     @Test
-    void shouldRefuseWhenAFileIsNoPropertiesFile() throws IOException
+    void shouldRejectInvalidPropertiesFile() throws IOException
     {
         final Path broken = Files.writeString(folder.resolve("broken.properties"), "aeron.mtu.length=\\u00zz\n");
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV);
@@ -42,7 +42,7 @@ class DriverConfigTest
     }
 
     @Test
-    void shouldRefuseAFileInWhichAKeyStandsTwice() throws IOException
+    void shouldRejectDuplicateKey() throws IOException
     {
         final Path twice = Files.writeString(folder.resolve("twice.properties"), MTU + "=1504\n" + MTU + "=1408\n");
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV);
@@ -61,7 +61,7 @@ class DriverConfigTest
     }
 
     @Test
-    void shouldFindAProfileByTheNameThatItHas()
+    void shouldFindProfileByName()
     {
         for (final DriverProfile profile : DriverProfile.values())
         {
@@ -70,7 +70,7 @@ class DriverConfigTest
     }
 
     @Test
-    void shouldLetTheNearestWinAndSayWhoItWas() throws IOException
+    void shouldApplySettingsByPrecedenceAndReportTheirOrigin() throws IOException
     {
         final Path first =
             Files.writeString(folder.resolve("first.properties"), MTU + "=1504\naeron.socket.so_sndbuf=1m\n");
@@ -102,7 +102,7 @@ class DriverConfigTest
     }
 
     @Test
-    void shouldChooseByTheCoresOfTheMachine()
+    void shouldChooseProfileByCpuCount()
     {
         assertEquals(DriverProfile.FRUGAL, DriverProfile.of(1));
         assertEquals(DriverProfile.FRUGAL, DriverProfile.of(3));
@@ -110,7 +110,7 @@ class DriverConfigTest
     }
 
     @Test
-    void shouldBeAsInDevWhenFrugalButForTheThreadThatIsWoken()
+    void shouldDifferFromDevProfileOnlyInBlockingThreadWhenFrugal()
     {
         final DriverConfig frugal = DriverConfig.of(DriverProfile.FRUGAL);
 

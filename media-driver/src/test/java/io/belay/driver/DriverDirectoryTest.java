@@ -35,7 +35,7 @@ class DriverDirectoryTest
 
     @ParameterizedTest
     @CsvSource({"rwxr-xr-x, rwx------", "rwxrwxr-x, rwx------", "rwxr-x---, rwx------", "rwxrwx---, rwxrwx---"})
-    void shouldLetNobodyInButAGroupThatTheUmaskNames(final String made, final String left) throws IOException
+    void shouldRestrictAccessToOwnerAndGroupAllowedByUmask(final String made, final String left) throws IOException
     {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(made));
 
@@ -45,7 +45,7 @@ class DriverDirectoryTest
     }
 
     @Test
-    void shouldSeeALivingDriverWhenTheWallClockWasSet()
+    void shouldDetectLiveDriverAfterWallClockJump()
     {
         final Path path = folder.resolve("driver");
         try (BelayDriver driver = BelayDriver.launch(
@@ -61,7 +61,7 @@ class DriverDirectoryTest
     }
 
     @Test
-    void shouldSeeNobodyWhenTheHeartbeatIsOldAndItsProcessIsGone() throws IOException
+    void shouldDetectNoDriverWhenHeartbeatIsStaleAndProcessHasExited() throws IOException
     {
         final Path dead = copyOfALivingOne("dead");
         Files.createFile(dead.resolve("life.lock"));
@@ -73,7 +73,7 @@ class DriverDirectoryTest
     }
 
     @Test
-    void shouldBelieveAMovingHeartbeatOfAProcessThatItCannotSee() throws IOException
+    void shouldTrustAdvancingHeartbeatOfInvisibleProcess() throws IOException
     {
         final Path path = folder.resolve("driver");
         try (BelayDriver driver = BelayDriver.launch(
@@ -88,13 +88,13 @@ class DriverDirectoryTest
     }
 
     @Test
-    void shouldSeeNobodyWhenAFreshHeartbeatStandsStillAndItsProcessIsGone() throws IOException
+    void shouldDetectNoDriverWhenRecentHeartbeatStopsAndProcessHasExited() throws IOException
     {
         assertEquals(-1, new DriverDirectory(copyOfALivingOne("dead")).livePid());
     }
 
     @Test
-    void shouldBelieveALockThatIsHeldWhateverTheClocksAndPidsSay() throws IOException
+    void shouldTrustFileLockRegardlessOfClocksAndPids() throws IOException
     {
         final Path frozen = copyOfALivingOne("frozen");
         clock.update(System.currentTimeMillis() + 2 * HEARTBEAT_MAX_AGE_MS);
@@ -108,7 +108,7 @@ class DriverDirectoryTest
     }
 
     @Test
-    void shouldSeeAtOnceThatADriverWasKilled() throws Exception
+    void shouldDetectKilledDriverImmediately() throws Exception
     {
         final Path path = folder.resolve("driver");
         final Process process = new ProcessBuilder(Jvm.small(LivingDriver.class, path.toString()))
@@ -150,7 +150,7 @@ class DriverDirectoryTest
 
     /** One is killed; the next one ends when its only thread does. */
     @Test
-    void shouldLeaveNothingOfProgramsThatDoNotCloseTheirOwnDriver() throws Exception
+    void shouldCleanUpAfterProgramsThatDoNotCloseEmbeddedDriver() throws Exception
     {
         final Process killed = forgetful("waits");
         final Path left;
@@ -217,7 +217,7 @@ class DriverDirectoryTest
     }
 
     @Test
-    void shouldRefuseWhenAnotherGenerationOfAeronMadeTheFile() throws IOException
+    void shouldRejectCncFileOfIncompatibleAeronVersion() throws IOException
     {
         final byte[] bytes = new byte[1 << 20];
         bytes[2] = 7; // Version 7.0.0, little-endian.

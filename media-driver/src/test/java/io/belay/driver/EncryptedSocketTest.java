@@ -97,7 +97,7 @@ class EncryptedSocketTest
     }
 
     @Test
-    void shouldRefuseAnotherSecretAnotherClusterAndPlain() throws IOException
+    void shouldRejectWrongSecretWrongClusterAndPlaintext() throws IOException
     {
         final LinkConfig other = SecretFiles.write(folder.resolve("other"), SecretFile.newSecret()).withCluster("prod");
 
@@ -124,7 +124,7 @@ class EncryptedSocketTest
     }
 
     @Test
-    void shouldRefuseEachAlteredBitAndEachOtherLength() throws IOException
+    void shouldRejectAnyFlippedBitOrChangedLength() throws IOException
     {
         assertNull(send(next(datagramEncryptor)));
         final byte[] datagram = next(datagramEncryptor);
@@ -145,7 +145,7 @@ class EncryptedSocketTest
     }
 
     @Test
-    void shouldTakeWhatIsReorderedOnceAndNothingFromBeforeTheWindow() throws IOException
+    void shouldAcceptReorderedDatagramsOnceWithinReplayWindow() throws IOException
     {
         final List<byte[]> sent = Stream.generate(() -> next(datagramEncryptor)).limit(8_193).toList();
 
@@ -157,7 +157,7 @@ class EncryptedSocketTest
     }
 
     @Test
-    void shouldMindAClockThatIsOffBeforeTheFirstWordOnly() throws IOException
+    void shouldCheckClockSkewOnlyUntilFirstAcceptedDatagram() throws IOException
     {
         for (final long skew : new long[]{TWENTY_MINUTES_MS, -TWENTY_MINUTES_MS})
         {

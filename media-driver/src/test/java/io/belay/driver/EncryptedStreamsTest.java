@@ -111,7 +111,7 @@ class EncryptedStreamsTest
     }
 
     @Test
-    void shouldRefuseToStartWhereSomethingWouldStayPlain()
+    void shouldRefuseToStartIfAnyTrafficWouldStayUnencrypted()
     {
         assertRefused("requires a secret file", () -> start(DriverConfig.embedded().with("belay.link", "sealed", "test")));
         assertRefused("unknown key 'belay.link.secretfile'",
@@ -132,7 +132,7 @@ class EncryptedStreamsTest
     }
 
     @Test
-    void shouldLetNoProgramSpeakThroughADriverThatLacksItsSecret() throws IOException
+    void shouldRefuseProgramWhoseSecretTheDriverLacks() throws IOException
     {
         final String plain = start(DriverConfig.embedded()).context().aeronDirectoryName();
         final String sealed = start(config()).context().aeronDirectoryName();
@@ -184,7 +184,7 @@ class EncryptedStreamsTest
     }
 
     @Test
-    void shouldCarryAllOverANetworkThatLosesAndRepeats() throws IOException
+    void shouldDeliverAllMessagesDespiteLossAndDuplication() throws IOException
     {
         final Aeron sender = start(config());
         final Aeron receiver = start(config());

@@ -50,7 +50,7 @@ class LaunchLockTest
     }
 
     @Test
-    void shouldLetInOneProcessAtATimeAndLeaveNothingBehind() throws Exception
+    void shouldAdmitOneProcessAtATimeAndLeaveNoFiles() throws Exception
     {
         final Path count = Files.writeString(folder.resolve("count"), "0");
         final List<Process> processes = new ArrayList<>();

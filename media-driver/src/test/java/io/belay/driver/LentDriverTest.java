@@ -37,7 +37,7 @@ class LentDriverTest
     }
 
     @Test
-    void shouldKeepAThreadThatPolls()
+    void shouldNotOfferInvokerModeWithPollingProfile()
     {
         try (BelayDriver driver = launch(DriverProfile.DEV))
         {
@@ -46,7 +46,7 @@ class LentDriverTest
     }
 
     @Test
-    void shouldServeItsClientsBeforeTheLoanWhileTheBorrowerIsAwayAndAfterwards()
+    void shouldServeClientsBeforeInvokerStartsWhileItPausesAndAfterItStops()
     {
         try (BelayDriver driver = launch(DriverProfile.FRUGAL);
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));

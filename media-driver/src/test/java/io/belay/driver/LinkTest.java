@@ -48,7 +48,7 @@ class LinkTest
     }
 
     @Test
-    void shouldGoOnAsBeforeAndSaySoOnceWhenTheFileBecomesBad() throws IOException
+    void shouldKeepSecretsAndWarnOnceWhenFileBecomesInvalid() throws IOException
     {
         SecretFiles.write(file, "short");
         look(5);
@@ -104,7 +104,7 @@ class LinkTest
     }
 
     @Test
-    void shouldTakeNoFileThatIsHalfWritten() throws IOException
+    void shouldIgnorePartiallyWrittenSecretFile() throws IOException
     {
         SecretFiles.write(file, next);
         look(1);
@@ -120,7 +120,7 @@ class LinkTest
 
     /** As those who mount secrets into containers change them. */
     @Test
-    void shouldFollowALinkThatIsSwapped() throws IOException
+    void shouldFollowSwappedSymlink() throws IOException
     {
         SecretFiles.write(folder.resolve("second"), secret, next);
         final Path swapped = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("second"));

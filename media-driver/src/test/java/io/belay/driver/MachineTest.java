@@ -17,7 +17,7 @@ class MachineTest
     private Path folder;
 
     @Test
-    void shouldLookAtTheFileSystemThatADirectoryWillBeMadeIn()
+    void shouldInspectFileSystemOfDirectoryThatDoesNotExistYet()
     {
         final Machine machine = Machine.probe(folder.resolve("not/there/yet"));
 
@@ -38,7 +38,7 @@ class MachineTest
     }
 
     @Test
-    void shouldFindTheSocketBuffersThatTheKernelNames() throws IOException
+    void shouldReadKernelSocketBufferLimits() throws IOException
     {
         final Path named = Path.of("/proc/sys/net/core/rmem_max");
         assumeTrue(Files.isReadable(named), "the kernel does not name it here");

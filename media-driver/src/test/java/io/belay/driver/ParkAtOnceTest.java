@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ParkAtOnceTest
 {
     @Test
-    void shouldParkLongerAndLongerWhenThereIsNothingToDo()
+    void shouldBackOffWhenIdle()
     {
         final ParkAtOnce idle = new ParkAtOnce();
         final long startNs = System.nanoTime();

@@ -70,7 +70,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldCountWhatIsUsedWhenItSaysHowLargeToMount()
+    void shouldIncludeUsedSpaceInRecommendedMountSize()
     {
         final Finding finding = only(check(
             DriverConfig.of(DriverProfile.DEV), Machines.withFree("tmpfs", 1_000L * MIB, 24L * MIB)));
@@ -121,7 +121,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldLowerItsOwnBuffersWhenTheDevProfileMeetsASmallKernel()
+    void shouldReduceDevProfileBuffersToKernelLimit()
     {
         final Preflight preflight = BelayDriver.preflight(
             DriverConfig.of(DriverProfile.DEV), Machines.withSockets(DEBIAN_SOCKET_MAX, DEBIAN_SOCKET_MAX));
@@ -139,7 +139,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldRefuseWhenAUserAsksForMoreThanTheKernelGives()
+    void shouldRefuseExplicitBufferSizeAboveKernelLimit()
     {
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV).with("aeron.socket.so_rcvbuf", "32m", "-D");
         final Preflight preflight = BelayDriver.preflight(config, Machines.ample());
@@ -150,7 +150,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldRefuseWhenAProfileForSpeedMeetsASmallKernel()
+    void shouldRefusePerformanceProfileWhenKernelLimitIsTooLow()
     {
         final List<Finding> findings = check(
             DriverConfig.of(DriverProfile.THROUGHPUT), Machines.withSockets(DEBIAN_SOCKET_MAX, DEBIAN_SOCKET_MAX));
@@ -192,7 +192,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldRefuseAKeyThatOnlyLooksLikeAerons()
+    void shouldRejectKeyThatOnlyResemblesAeronKey()
     {
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV).with("Aeron.threading.mode", "SHARED", "file a");
         final Finding finding = only(check(config, Machines.ample()));
@@ -212,7 +212,7 @@ class PreflightTest
         "aeron.driver.timeout,5000,has no effect in a driver",
         "aeron.sender.idle.strategy,noop,has no effect: with aeron.threading.mode=SHARED",
         "aeron.term.buffer.sparse.file,yes,is read as false"})
-    void shouldSayWhenAKeyHasNoEffect(final String key, final String value, final String why)
+    void shouldReportKeyWithoutEffect(final String key, final String value, final String why)
     {
         final Finding finding = only(check(DriverConfig.of(DriverProfile.DEV).with(key, value, "-D"), Machines.ample()));
         assertTrue(finding.what().startsWith(key + "=" + value + " (-D) " + why), finding.what());
@@ -220,7 +220,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldFindNothingWhenAProfileMeetsAnAmpleMachine()
+    void shouldReportNoFindingsOnSufficientMachine()
     {
         for (final DriverProfile profile : DriverProfile.values())
         {
@@ -229,7 +229,7 @@ class PreflightTest
     }
 
     @Test
-    void shouldListWhatPassesBesideWhatADriverSaysAtItsStart()
+    void shouldListPassedChecksWithStartupFindings()
     {
         final DriverConfig config = DriverConfig.of(DriverProfile.DEV);
         final Machine machine = Machines.withSockets(16 * MIB, DEBIAN_SOCKET_MAX);

@@ -52,14 +52,14 @@ class PropertyFileTest
     }
 
     @Test
-    void shouldRefuseToSwallowTheNextKey()
+    void shouldRejectLineContinuationThatSwallowsNextKey()
     {
         assertEquals("line 1, 'belay.dir=C:\\\\data\\', ends with a backslash, which would make the next line part of its " +
             "value; remove the backslash", refusal("belay.dir=C:\\\\data\\\nbelay.node=alpha\n"));
     }
 
     @Test
-    void shouldNameTheLineWhoseBytesAreNoText() throws IOException
+    void shouldReportLineWithInvalidEncoding() throws IOException
     {
         final byte[] latin = "# für alle\r\nbelay.dir=/data/Müller".getBytes(StandardCharsets.ISO_8859_1);
         final String message = assertThrows(IllegalArgumentException.class, () -> read(latin)).getMessage();
@@ -71,7 +71,7 @@ class PropertyFileTest
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void shouldReadEachEncodingWithAndWithoutItsMark(final String name) throws IOException
+    void shouldReadEachEncodingWithAndWithoutByteOrderMark(final String name) throws IOException
     {
         final Charset charset = Charset.forName(name);
         assertEquals(TWO, read("\uFEFFbelay.node=alpha\nbelay.dir=/data\n".getBytes(charset)));
@@ -79,7 +79,7 @@ class PropertyFileTest
     }
 
     @Test
-    void shouldReadWhatPeopleWrite() throws IOException
+    void shouldParseCommonHandwrittenSyntax() throws IOException
     {
         for (final String text : List.of(
             "belay.node=alpha\r\nbelay.dir=/data\r\n",
@@ -99,7 +99,7 @@ class PropertyFileTest
     }
 
     @Test
-    void shouldLeaveAFolderItsNameWhenItIsThere() throws IOException
+    void shouldTreatHashAsPartOfPathOnlyIfDirectoryExists() throws IOException
     {
         final Path odd = Files.createDirectory(folder.resolve("disk #1"));
         assertEquals(Map.of("belay.dir", odd.toString()), read("belay.dir=" + odd));
@@ -110,14 +110,14 @@ class PropertyFileTest
     @ParameterizedTest
     @CsvSource({"~,~", "~/belay,~", "~alice/belay,~", "${HOME}/belay,variable", "/data/$USER,variable", "\"/data,quote",
         "a\tb,tab"})
-    void shouldMakeNoFolderOfWhatAShellReplaces(final String text, final String why)
+    void shouldRejectPathWithUnexpandedShellSyntax(final String text, final String why)
     {
         final Exception ex = assertThrows(IllegalArgumentException.class, () -> InputText.path(text));
         assertTrue(ex.getMessage().contains(why), ex.getMessage());
     }
 
     @Test
-    void shouldTakeAnOddPathThatIsThere() throws IOException
+    void shouldAcceptUnusualPathThatExists() throws IOException
     {
         assertEquals(Path.of("~x"), InputText.path("~x"));
         final Path odd = Files.createDirectories(folder.resolve("${HOME}"));

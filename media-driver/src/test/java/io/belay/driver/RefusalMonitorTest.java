@@ -39,7 +39,7 @@ class RefusalMonitorTest implements RefusalMonitor.Listener
     }
 
     @Test
-    void shouldSayNothingOfStrayDatagrams()
+    void shouldNotWarnOfOccasionalRejectedDatagrams()
     {
         for (int i = 0; i < 5; i++)
         {
@@ -51,7 +51,7 @@ class RefusalMonitorTest implements RefusalMonitor.Listener
     }
 
     @Test
-    void shouldSayOnceThatTheyKeepComingAndOnceThatItIsOver()
+    void shouldLogOnceWhenPersistentRejectionsStartAndOnceWhenTheyStop()
     {
         pass(30, 10);
         pass(RefusalMonitor.SECONDS_TO_END - 1, 0);

@@ -121,7 +121,7 @@ class RoleGateTest
     }
 
     @Test
-    void shouldKeepOthersOutOfASession()
+    void shouldRejectOtherSendersInASession()
     {
         openSession(RISK);
 
@@ -182,7 +182,7 @@ class RoleGateTest
     }
 
     @Test
-    void shouldLimitTheSessionsOfOneClientUntilTheyHaveBeenSilent()
+    void shouldLimitSessionsPerClientUntilTheyTimeOut()
     {
         for (int id = 0; id < RequestSessions.SESSIONS_PER_CLIENT_MAX; id++)
         {

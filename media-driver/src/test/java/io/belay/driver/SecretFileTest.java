@@ -51,7 +51,7 @@ class SecretFileTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoPrivateFile() throws IOException
+    void shouldRejectPathThatIsNotAPrivateFile() throws IOException
     {
         assertRefused(LinkConfig.of(file), "does not exist", "belay link new > " + file);
         assertRefused(LinkConfig.of(folder), "is not a regular file", "belay link new");
@@ -65,7 +65,7 @@ class SecretFileTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoSecret() throws IOException
+    void shouldRejectInvalidSecret() throws IOException
     {
         assertRefused(SecretFiles.write(file, new byte[0]), "is empty", "belay link new");
         assertRefused(SecretFiles.write(file, "# soon", " "), "is empty", "belay link new");
@@ -121,7 +121,7 @@ class SecretFileTest
     }
 
     @Test
-    void shouldWarnOfPlaintextBesideSealedLinksOrRoles() throws IOException
+    void shouldWarnOfPlaintextCombinedWithEncryptionOrRoles() throws IOException
     {
         assertEquals(List.of(), new SecretFile(SecretFiles.write(file, secret, "plain")).warnings());
         assertEquals(List.of(SecretFile.PLAINTEXT_ACCEPTED_WARNING),
@@ -141,14 +141,14 @@ class SecretFileTest
     }
 
     @Test
-    void shouldRefuseALineTwice() throws IOException
+    void shouldRejectDuplicateLine() throws IOException
     {
         assertRefused(SecretFiles.write(file, secret, other, "", secret), "repeats line 1 in line 4", "remove one");
         assertRefused(SecretFiles.write(file, secret, "plain", "PLAIN"), "repeats line 2 in line 3", "remove one");
     }
 
     @Test
-    void shouldRefuseToSendPlainWhereLinksMustBeSealed() throws IOException
+    void shouldRefuseToSendPlaintextWhenEncryptionIsRequired() throws IOException
     {
         final LinkConfig sealed = new LinkConfig(LinkConfig.Mode.SEALED, file, "");
         SecretFiles.write(file, "plain");
@@ -158,7 +158,7 @@ class SecretFileTest
     }
 
     @Test
-    void shouldShowNoSecretThatStandsInTheWrongPlace() throws IOException
+    void shouldNotRevealMisplacedSecret() throws IOException
     {
         SecretFiles.write(file, "# the new one", secret);
         final Path byHand = SecretFiles.write(folder.resolve("by-hand"), secret.substring(13) + "=").secretFile();
@@ -176,7 +176,7 @@ class SecretFileTest
     }
 
     @Test
-    void shouldSealWithTheFirstLineAndOpenWithEach() throws IOException
+    void shouldEncryptWithFirstSecretAndDecryptWithAny() throws IOException
     {
         final String id = Secret.nameOf(read(secret).sealingId());
         final String otherId = Secret.nameOf(read(other).sealingId());

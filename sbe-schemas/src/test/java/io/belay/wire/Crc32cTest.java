@@ -45,7 +45,7 @@ class Crc32cTest
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void shouldRefuseWhenTheRangeLiesOutside(final String kind)
+    void shouldRejectRangeOutsideBuffer(final String kind)
     {
         final DirectBuffer buffer = filled(kind);
 
@@ -56,7 +56,7 @@ class Crc32cTest
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void shouldAgreeWithTheChecksumOfThePlatformWhateverHoldsTheBytes(final String kind)
+    void shouldMatchJdkChecksumForEveryBufferType(final String kind)
     {
         System.out.println(kind + " with seed " + SEED);
         final DirectBuffer buffer = filled(kind);
@@ -73,7 +73,7 @@ class Crc32cTest
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void shouldMatchWhatItSealedAndNothingElse(final String kind)
+    void shouldMatchStoredChecksumOnlyForUnmodifiedMessage(final String kind)
     {
         final MutableDirectBuffer buffer = filled(kind);
         final int offset = 40;
@@ -95,7 +95,7 @@ class Crc32cTest
     }
 
     @Test
-    void shouldSeeTheBytesOfNowWhenABufferIsMetAgain()
+    void shouldChecksumCurrentContentOfReusedBuffer()
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(128));
         final int before = crc.compute(buffer, 0, 128);
@@ -107,7 +107,7 @@ class Crc32cTest
     }
 
     @Test
-    void shouldTellBuffersApartWhenTheirNumberExceedsTheViewsThatAreKept()
+    void shouldDistinguishMoreBuffersThanViewCacheHolds()
     {
         final UnsafeBuffer[] buffers = new UnsafeBuffer[200];
         final int[] expected = new int[buffers.length];

@@ -52,7 +52,7 @@ class EntryTest
 
     @ParameterizedTest
     @MethodSource("others")
-    void shouldRefuseWhenTheMessageIsNoEntry(final String name)
+    void shouldRejectMessageThatIsNotAnEntry(final String name)
     {
         final Defect expected = name.startsWith("wal/") ? Defect.UNKNOWN_TEMPLATE : Defect.WRONG_SCHEMA;
 
@@ -61,7 +61,7 @@ class EntryTest
 
     @ParameterizedTest
     @MethodSource("entries")
-    void shouldRefuseWhenTheEntryIsCutAnywhere(final String name)
+    void shouldRejectEntryTruncatedAtAnyOffset(final String name)
     {
         final byte[] entry = SampleMessages.of(name);
 
@@ -117,7 +117,7 @@ class EntryTest
 
     @ParameterizedTest
     @MethodSource("entries")
-    void shouldDetectTwoBytesThatChangedPlaces(final String name)
+    void shouldDetectTwoSwappedBytes(final String name)
     {
         final byte[] entry = SampleMessages.of(name);
 
@@ -133,7 +133,7 @@ class EntryTest
     }
 
     @Test
-    void shouldNameWhatIsWrongWithTheHeader()
+    void shouldReportEachHeaderDefect()
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(SampleMessages.of("wal/WalFrame"));
 
@@ -145,7 +145,7 @@ class EntryTest
     }
 
     @Test
-    void shouldNameTheNewerVersionWhenItsKindOfEntryIsUnknownToo()
+    void shouldReportNewerVersionBeforeUnknownTemplate()
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(SampleMessages.of("wal/WalFrame"));
         buffer.putShort(VERSION_OFFSET, (short)(WalFrameDecoder.SCHEMA_VERSION + 1), LITTLE_ENDIAN);
@@ -155,7 +155,7 @@ class EntryTest
 
     @ParameterizedTest
     @ValueSource(ints = { 0, 28, 30, 1 << 30, (1 << 30) + 1, Integer.MAX_VALUE, Integer.MIN_VALUE, -1 })
-    void shouldRefuseWhenTheDeclaredLengthOfAFrameIsNotItsOwn(final int declared)
+    void shouldRejectFrameWithWrongDeclaredLength(final int declared)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(SampleMessages.of("wal/WalFrame"));
         buffer.putInt(Entry.PREFIX_LENGTH, declared, LITTLE_ENDIAN);
@@ -165,7 +165,7 @@ class EntryTest
 
     @ParameterizedTest
     @ValueSource(ints = { 0, 1, 3, 65_534, 65_535 })
-    void shouldRefuseWhenTheChainIsNotAsLongAsItSays(final int count)
+    void shouldRejectEpochChainWithWrongDeclaredLength(final int count)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(SampleMessages.of("wal/EpochStart"));
 
@@ -174,7 +174,7 @@ class EntryTest
     }
 
     @Test
-    void shouldPassAnEmptyFrame()
+    void shouldAcceptEmptyFrame()
     {
         final byte[] entry = Arrays.copyOf(SampleMessages.of("wal/WalFrame"), Entry.FRAME_BYTES_OFFSET);
         final UnsafeBuffer buffer = new UnsafeBuffer(entry);
@@ -187,7 +187,7 @@ class EntryTest
 
     @ParameterizedTest
     @MethodSource("entries")
-    void shouldReadThePrefixAsEveryDecoderDoes(final String name)
+    void shouldReadSamePrefixAsGeneratedDecoders(final String name)
     {
         final byte[] entry = SampleMessages.of(name);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[entry.length + 5]);
@@ -200,7 +200,7 @@ class EntryTest
     }
 
     @Test
-    void shouldKeepTheChecksumAtOnePlace()
+    void shouldStoreChecksumAtSameOffsetInAllEntries()
     {
         final int expected = Entry.CRC_OFFSET - Entry.HEADER_LENGTH;
 

@@ -28,7 +28,7 @@ class EpochTest
 
     @ParameterizedTest
     @ValueSource(longs = { Epoch.NONE, 1, 65_535, 65_536, 65_537, 1L << 40, LAST - 65_536 })
-    void shouldMakeAHigherEpochWhoeverMadeTheKnownOne(final long known)
+    void shouldAllocateEpochAboveKnownEpochOfAnyNode(final long known)
     {
         for (final int nodeId : new int[]{ 0, 1, Epoch.NODE_ID_MAX })
         {
@@ -41,13 +41,13 @@ class EpochTest
     }
 
     @Test
-    void shouldNeverMakeTheEpochOfAnotherNode()
+    void shouldNeverAllocateSameEpochAsAnotherNode()
     {
         assertEquals(Epoch.next(Epoch.NONE, 1) + 1, Epoch.next(Epoch.NONE, 2));
     }
 
     @Test
-    void shouldShowCounterAndMaker()
+    void shouldFormatAsTermAndNodeId()
     {
         assertEquals("3.1", Epoch.toString(Epoch.next(Epoch.next(Epoch.next(Epoch.NONE, 7), 2), 1)));
         assertEquals("0.0", Epoch.toString(Epoch.NONE));

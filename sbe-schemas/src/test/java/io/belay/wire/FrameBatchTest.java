@@ -41,7 +41,7 @@ class FrameBatchTest
     }
 
     @Test
-    void shouldDetectCorruptionAndNeverReadOutsideABatchThatPassed()
+    void shouldDetectCorruptionAndStayWithinBoundsOfAcceptedBatch()
     {
         final Random random = new Random(49);
         for (int i = 0; i < 20_000; i++)

@@ -49,14 +49,14 @@ class GoldenFilesTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldEncodeTheBytesThatWereAgreed(final String name)
+    void shouldEncodeGoldenBytes(final String name)
     {
         assertEquals(GoldenFiles.format(GOLDEN.read(name)), GoldenFiles.format(SampleMessages.of(name)), name);
     }
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldDecodeTheBytesThatWereAgreed(final String name)
+    void shouldDecodeGoldenBytes(final String name)
     {
         final byte[] message = GOLDEN.read(name);
 

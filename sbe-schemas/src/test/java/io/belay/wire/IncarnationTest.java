@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class IncarnationTest
 {
     @Test
-    void shouldBeHigherInEachLaterEpochWhoeverMadeIt()
+    void shouldIncreaseWithEachLaterEpochOfAnyNode()
     {
         final long earlier = Epoch.next(Epoch.NONE, Epoch.NODE_ID_MAX);
         final long later = Epoch.next(earlier, 0);
@@ -19,7 +19,7 @@ class IncarnationTest
     }
 
     @Test
-    void shouldBeginFarApartWhenTwoNodesProposeOneCounter()
+    void shouldStartFarApartWhenTwoNodesProposeSameTerm()
     {
         final long[] firsts = {first(1), first(2), first(3)};
 

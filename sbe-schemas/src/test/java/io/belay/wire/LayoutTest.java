@@ -163,7 +163,7 @@ class LayoutTest
     }
 
     @Test
-    void shouldBeginEachResponseAlike()
+    void shouldUseSameFieldOffsetsInAllResponses()
     {
         final List<Integer> expected = List.of(0, 1, 9, 17, 25, 33, 41);
 
@@ -185,7 +185,7 @@ class LayoutTest
     }
 
     @Test
-    void shouldSealAChunkOfASnapshotAsAnEntryIsSealed()
+    void shouldStoreSnapshotChunkChecksumAtSameOffsetAsEntryChecksum()
     {
         assertEquals(Entry.CRC_OFFSET, Entry.HEADER_LENGTH + SnapshotResponseDecoder.crc32cEncodingOffset());
     }
@@ -199,7 +199,7 @@ class LayoutTest
     }
 
     @Test
-    void shouldNumberTheSchemasApart()
+    void shouldUseDistinctSchemaIds()
     {
         assertEquals(List.of(1, 2, 3),
             List.of(WalFrameDecoder.SCHEMA_ID, CycleHeaderDecoder.SCHEMA_ID, AppendDecoder.SCHEMA_ID));

@@ -19,7 +19,7 @@ class MarketIdTest
     @ParameterizedTest
     @ValueSource(strings = {
         "", " ", "-BTC", ".", "/BTC", "BTC USD", "BTC\n", "BTC\0", "BTC:USD", "B\u00e9", "BTC,ETH"})
-    void shouldRefuseWhenTheNameHasAnotherForm(final String name)
+    void shouldRejectMalformedName(final String name)
     {
         final Exception refusal = assertThrows(IllegalArgumentException.class, () -> MarketId.of(name));
 
@@ -39,7 +39,7 @@ class MarketIdTest
         "ETH-USD, da5711a0b4d42d1c",
         "A, 59204324efc4c3ff"
     })
-    void shouldDeriveTheIdsThatWereAgreed(final String name, final String id)
+    void shouldDeriveKnownIds(final String name, final String id)
     {
         assertEquals(id, MarketId.toHex(MarketId.of(name)));
     }
@@ -51,7 +51,7 @@ class MarketIdTest
     }
 
     @Test
-    void shouldTellNamesApart()
+    void shouldDeriveDistinctIdsForDistinctNames()
     {
         final Set<Long> ids = new HashSet<>();
         for (int i = 0; i < 2_000; i++)

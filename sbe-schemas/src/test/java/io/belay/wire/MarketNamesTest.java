@@ -13,14 +13,14 @@ class MarketNamesTest
     private final MarketNames names = new MarketNames();
 
     @Test
-    void shouldRefuseWhenANameIsNoMarketName()
+    void shouldRejectInvalidMarketName()
     {
         assertThrows(IllegalArgumentException.class, () -> names.add(""));
         assertEquals(List.of(), List.copyOf(names.names()));
     }
 
     @Test
-    void shouldRefuseWhenANameComesTwice()
+    void shouldRejectDuplicateName()
     {
         names.add("BTC-USD");
 
@@ -44,7 +44,7 @@ class MarketNamesTest
     }
 
     @Test
-    void shouldAnswerThatAMarketIsNotKnown()
+    void shouldReportUnknownMarket()
     {
         assertNull(names.name(7));
         assertEquals(MarketId.NONE, names.id("BTC-USD"));
@@ -52,7 +52,7 @@ class MarketNamesTest
     }
 
     @Test
-    void shouldLookUpBothWays()
+    void shouldLookUpByNameAndById()
     {
         final long marketId = names.add("BTC-USD");
 
@@ -63,7 +63,7 @@ class MarketNamesTest
     }
 
     @Test
-    void shouldListNamesInOneOrderWhicheverTheyWereAddedIn()
+    void shouldListNamesIndependentlyOfInsertionOrder()
     {
         List.of("SOL-USD", "BTC-USD", "ETH-USD").forEach(names::add);
 

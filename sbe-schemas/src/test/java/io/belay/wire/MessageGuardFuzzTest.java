@@ -21,7 +21,7 @@ class MessageGuardFuzzTest
     private static final int MARGIN = 64;
 
     @Test
-    void shouldPassOnlyWhatItsDecoderReadsWithinBounds()
+    void shouldAcceptOnlyMessagesThatDecodeWithinBounds()
     {
         FuzzRun.of("message guard", ROUNDS, random ->
         {

@@ -28,7 +28,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldRefuseWhenTheMessageIsCutAnywhere(final String name)
+    void shouldRejectMessageTruncatedAtAnyOffset(final String name)
     {
         final byte[] message = SampleMessages.of(name);
 
@@ -45,7 +45,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldRefuseWhenTheMessageGoesOnBehindItsEnd(final String name)
+    void shouldRejectTrailingBytes(final String name)
     {
         final byte[] message = SampleMessages.of(name);
 
@@ -54,7 +54,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldNameTheNewerVersionWhateverTheTemplate(final String name)
+    void shouldReportNewerVersionForAnyTemplate(final String name)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(SampleMessages.of(name));
         buffer.putShort(VERSION_OFFSET, (short)1, LITTLE_ENDIAN);
@@ -69,7 +69,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldRefuseWhenTheSchemaOrTheTemplateIsNotOurs(final String name)
+    void shouldRejectUnknownSchemaOrTemplate(final String name)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(SampleMessages.of(name));
         final short schemaId = buffer.getShort(SCHEMA_ID_OFFSET, LITTLE_ENDIAN);
@@ -89,7 +89,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldPassOnlyWhatTheDecoderReadsWithinBoundsWhenOneByteHasAnyValue(final String name)
+    void shouldAcceptOnlyMessagesThatDecodeWithinBoundsAfterAnyByteChange(final String name)
     {
         final byte[] message = SampleMessages.of(name);
 
@@ -107,7 +107,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldPassOnlyWhatTheDecoderReadsWithinBoundsWhenManyBitsAreFlipped(final String name)
+    void shouldAcceptOnlyMessagesThatDecodeWithinBoundsAfterManyBitFlips(final String name)
     {
         final long seed = 0xB31A_0001L + name.hashCode();
         final Random random = new Random(seed);
@@ -127,7 +127,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
-    void shouldPassTheMessageWhereverItBegins(final String name)
+    void shouldAcceptMessageAtAnyOffset(final String name)
     {
         final byte[] message = SampleMessages.of(name);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[message.length + 32]);

@@ -30,7 +30,7 @@ class MessageLayoutBuilderTest
     }
 
     @Test
-    void shouldRefuseAGroupThatIsCountedOtherwise()
+    void shouldRejectUnsupportedGroupSizeEncoding()
     {
         final List<IrToken> field = field(enumOf(IrType.UINT8, 0));
 
@@ -39,7 +39,7 @@ class MessageLayoutBuilderTest
     }
 
     @Test
-    void shouldRefuseDataThatIsMeasuredOtherwise()
+    void shouldRejectUnsupportedDataLengthEncoding()
     {
         final String words = "Some.text does not begin with a length of uint32 that has a maxValue";
 
@@ -74,7 +74,7 @@ class MessageLayoutBuilderTest
     }
 
     @Test
-    void shouldTakeTheValuesOfAnEnumInAnyOrder()
+    void shouldAcceptEnumValuesInAnyOrder()
     {
         final MessageLayout form = form(field(enumOf(IrType.UINT8, 1, 0, 2)));
         final UnsafeBuffer message = new UnsafeBuffer(new byte[Entry.HEADER_LENGTH + 1]);

@@ -283,7 +283,7 @@ class AccessTest
     }
 
     @Test
-    void shouldServeRedisCliOverTlsAndNobodyWithoutIt() throws IOException, InterruptedException
+    void shouldServeRedisCliOverTlsAndRejectPlaintext() throws IOException, InterruptedException
     {
         final RedisGateway gateway = gateways.start(config().passwordFile(users).tls(rsa.certificate(), rsa.key()));
         final RespClient plain = gateways.connect(gateway);

@@ -255,7 +255,7 @@ class BadInputTest
     }
 
     @Test
-    void shouldCloseTheConnectionThatHoldsMostAtTheMemoryLimit()
+    void shouldCloseLargestConnectionAtMemoryLimit()
     {
         useGateway(gateways.config(PLAIN).memoryBytes(12 * MIB));
         final RespClient modest = written("*2\r\n$4\r\nECHO\r\n$100000\r\n" + "m".repeat(99_999));

@@ -257,7 +257,7 @@ class BugReportsTest
     // https://github.com/apache/kvrocks/issues/3023
     // https://github.com/apache/kvrocks/issues/1836
     @Test
-    void shouldFindMatchingKeysBehindManyOthersAndInLaterShards()
+    void shouldFindMatchingKeysAfterManyOthersAndInLaterShards()
     {
         final String others =
             IntStream.range(0, 300).mapToObj((i) -> "a" + i + " 1 m" + i + " 1").collect(Collectors.joining(" "));

@@ -26,7 +26,7 @@ class StreamRetentionTest
     private Path directory;
 
     @Test
-    void shouldReportAnIdBehindRetentionAndNeverSkipFrames()
+    void shouldReportIdDeletedByRetentionAndNeverSkipFrames()
     {
         final Site site = gateways.closeLater(new Site(directory, TICKS));
         site.cluster.with("belay.journal.retention.bytes", "4m");

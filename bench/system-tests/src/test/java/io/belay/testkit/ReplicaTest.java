@@ -132,7 +132,7 @@ class ReplicaTest
     }
 
     @Test
-    void shouldSayThatThereIsNoPrimary()
+    void shouldReportMissingPrimary()
     {
         final Replica standby = site.start(site.at(BETA), new Ledger(), Role.STANDBY);
 
@@ -222,7 +222,7 @@ class ReplicaTest
     }
 
     @Test
-    void shouldGiveARestartedGatewayItsFirstReplies()
+    void shouldReturnOriginalRepliesToRestartedGateway()
     {
         final Ledger ledger = new Ledger();
         site.start(site.at(ALPHA), ledger, Role.PRIMARY);

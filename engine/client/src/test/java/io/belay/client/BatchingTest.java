@@ -118,7 +118,7 @@ class BatchingTest
     }
 
     @Test
-    void shouldSendTheLastBatchOnCloseAndEndEachAppend()
+    void shouldSendLastBatchOnCloseAndCompleteEachAppend()
     {
         burst(3);
         rig.client.close();

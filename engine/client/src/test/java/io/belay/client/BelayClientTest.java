@@ -43,7 +43,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldFailToConnectWhenTheNodeRefusesForAReasonOfTheFuture()
+    void shouldFailToConnectOnUnknownRefusalCode()
     {
         node.sessionCodes.add(200);
 
@@ -51,7 +51,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldFailToConnectWhenTheNodeIsSilent()
+    void shouldFailToConnectToUnresponsiveNode()
     {
         node.isSilent = true;
 
@@ -77,7 +77,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldNameTheOwnerWhenTheNodeIsNotIt()
+    void shouldReportOwnerWhenNodeIsNotOwner()
     {
         node.marketCodes.add(2);
         rig.connect();
@@ -172,7 +172,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldRefuseAWindowThatIsNoPowerOfTwo()
+    void shouldRejectWindowThatIsNotAPowerOfTwo()
     {
         assertThrows(IllegalArgumentException.class, () -> new BelayClient.Context().window(1000));
         assertThrows(IllegalArgumentException.class, () -> new BelayClient.Context().window(0));
@@ -180,7 +180,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldGiveNoSequenceAgainThatAnEarlierProcessHasUsed()
+    void shouldNotReuseSequenceOfEarlierProcess()
     {
         final Market market = rig.connect().market();
         assertEquals(1, rig.append(market, 8));
@@ -198,7 +198,7 @@ class BelayClientTest
 
     /** What another process has stored under the same number is then no answer for it. */
     @Test
-    void shouldSayWhetherItSendsItsOwnAppendAgain()
+    void shouldFlagRetryOfOwnAppend()
     {
         final Market market = rig.connect().market();
         for (final long sequence : new long[] {1, 3})
@@ -229,7 +229,7 @@ class BelayClientTest
 
     /** The outcome of the first attempt may come when the caller has given it up and sent it again. */
     @Test
-    void shouldCallAnAppendRepeatedWhenItsOwnerHadItBeforeItWasSentAgain()
+    void shouldReportRepeatedWhenOwnerHadAppendBeforeRetry()
     {
         final Market market = rig.connect().market();
         for (final boolean isFirstLost : new boolean[] {false, true})
@@ -251,7 +251,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldLeaveAnAppendInDoubtWhoseSequenceAnotherProcessHasUsed()
+    void shouldReportUnknownWhenAnotherProcessUsedTheSequence()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -267,7 +267,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAskToTryLaterWhenTheWindowIsFull()
+    void shouldSignalBackPressureWhenWindowIsFull()
     {
         final Market market = rig.connect().market();
         for (int i = 1; i <= 8; i++)
@@ -285,7 +285,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldKeepToTheNodesWindowWhenThatIsSmallerAndOdd()
+    void shouldRespectSmallerNodeWindowThatIsNotAPowerOfTwo()
     {
         node.windowMax = 3;
         final Market market = rig.connect().market();
@@ -306,7 +306,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAskToTryLaterWhenTheNodePushesBack()
+    void shouldSignalBackPressureFromNode()
     {
         rig.context.window(1024);
         final Market market = rig.connect().market();
@@ -330,7 +330,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldHandOverWhatTheNodeSaysWhenItIsDurable()
+    void shouldDeliverFieldsOfDurableOutcome()
     {
         final Market market = rig.connect().market();
         final long appendTimeNs = rig.nowNs;
@@ -394,7 +394,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldHandOverTheReasonWhenTheNodeRefuses()
+    void shouldDeliverRefusalReason()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -414,7 +414,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldKnowEachCodeOfTheLayout()
+    void shouldMapEveryRefusalCodeOfSchema()
     {
         for (final io.belay.sbe.client.RefusalCode code : io.belay.sbe.client.RefusalCode.values())
         {
@@ -433,7 +433,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldEndUnknownOnceWhenTheOutcomeComesTooLate()
+    void shouldReportUnknownOnceWhenOutcomeArrivesLate()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -456,7 +456,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldNotDeclareUnknownWhatHasArrivedWhenTheProcessWasPaused()
+    void shouldNotTimeOutOutcomesReceivedDuringProcessPause()
     {
         rig.context.window(2048);
         node.windowMax = 2048;
@@ -474,7 +474,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldCountAndPassOverWhatMakesNoSense()
+    void shouldCountAndSkipInvalidResponses()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -548,7 +548,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldHandOverTheRestWhenAHandlerThrew()
+    void shouldDeliverRemainingOutcomesAfterHandlerThrows()
     {
         final List<Long> seen = new ArrayList<>();
         rig.context.outcomeHandler((outcome) ->
@@ -578,7 +578,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAppendFromTheHandlerButNotPollOrBlock()
+    void shouldAllowAppendButNotPollOrBlockingCallFromHandler()
     {
         final List<Class<?>> refused = new ArrayList<>();
         rig.context.window(1).outcomeHandler((outcome) ->
@@ -603,7 +603,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldEndAllUnknownAtOnceWhenTheNodeIsLost()
+    void shouldCompleteAllAsUnknownImmediatelyWhenNodeIsLost()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -630,7 +630,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldEndAllUnknownWhenTheDriverIsLost()
+    void shouldCompleteAllAsUnknownWhenDriverIsLost()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -642,7 +642,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldNameTheDriverWhenItsLossIsNoticedAfterThatOfTheNode()
+    void shouldReportDriverLossDetectedAfterNodeLoss()
     {
         final Market market = rig.connect().market();
         rig.streams.die(node.responses, 1);
@@ -656,7 +656,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldEndAllUnknownWhenTheRequestStreamIsClosedUnderTheClient()
+    void shouldCompleteAllAsUnknownWhenRequestStreamCloses()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -670,7 +670,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldEndAllUnknownWhenTheNodeEndsTheSession()
+    void shouldCompleteAllAsUnknownWhenNodeClosesSession()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -684,7 +684,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldEndAllUnknownWhenTheClientCloses()
+    void shouldCompleteAllAsUnknownOnClose()
     {
         final List<Throwable> errors = new ArrayList<>();
         rig.context.errorHandler(errors::add).outcomeHandler((outcome) ->
@@ -715,7 +715,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldGiveTheSameMarketWhenAskedAgain()
+    void shouldReturnSameMarketWhenReopened()
     {
         rig.connect();
 
@@ -724,7 +724,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAwaitItsOwnOutcomeAndHandOverTheOthers()
+    void shouldAwaitOwnOutcomeAndDeliverOthersToHandler()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -750,7 +750,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldTryAgainWhileThereIsNoQuorum()
+    void shouldRetryWhileThereIsNoQuorum()
     {
         final Market market = rig.connect().market();
         rig.onIdle = () ->
@@ -773,7 +773,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAnswerTheRefusalWhenThereIsNoQuorumForTooLongOrAnotherReason()
+    void shouldReturnRefusalAfterQuorumTimeoutOrForOtherReason()
     {
         final Market market = rig.connect().market();
         final int[] code = {5};
@@ -797,7 +797,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldParkLongerAndLongerBetweenTriesAndNotSpin()
+    void shouldBackOffBetweenRetriesWithoutSpinning()
     {
         final Market market = rig.connect().market();
         rig.onIdle = () -> node.outcome(FakeNode.REFUSED, 5, node.appends.size(), BTC);
@@ -813,7 +813,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldHandOverOtherOutcomesWhileItWaitsForTheNextTry()
+    void shouldDeliverOtherOutcomesWhileWaitingToRetry()
     {
         rig.context.window(64);
         final Market market = rig.connect().market();
@@ -848,7 +848,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAnswerUnknownWhenNoOutcomeComes()
+    void shouldReturnUnknownWhenNoOutcomeArrives()
     {
         final Market market = rig.connect().market();
 
@@ -857,7 +857,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldAnswerWindowFullWhenNothingCouldBeSent()
+    void shouldReturnWindowFullWhenNothingCouldBeSent()
     {
         rig.context.window(1024);
         final Market market = rig.connect().market();

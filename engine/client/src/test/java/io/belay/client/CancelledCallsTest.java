@@ -44,7 +44,7 @@ class CancelledCallsTest
     }
 
     @Test
-    void shouldSendNothingWhenTheFlagIsSetBeforeTheCall()
+    void shouldSendNothingWhenInterruptedBeforeCall()
     {
         final Market market = rig.connect().market();
         Thread.currentThread().interrupt();
@@ -54,7 +54,7 @@ class CancelledCallsTest
     }
 
     @Test
-    void shouldEndEachWaitForASilentNode()
+    void shouldCancelEachWaitForUnresponsiveNode()
     {
         rig.connect().market();
         rig.isNodeAsleep = true;

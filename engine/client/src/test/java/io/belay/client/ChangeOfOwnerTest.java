@@ -19,7 +19,7 @@ class ChangeOfOwnerTest
     private final FakeNode alpha = rig.node;
 
     @Test
-    void shouldNameTheNodeAndSayWhatToDoWhenTheOwnerIsOnAnotherMachine()
+    void shouldReportNodeAndRemedyWhenOwnerIsRemote()
     {
         alpha.isOwner = false;
         rig.connect();
@@ -32,7 +32,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldNameTheNodeWhenAMarketGoesToAnotherMachine()
+    void shouldReportNodeWhenMarketMovesToAnotherMachine()
     {
         final Market market = rig.connect().market();
         alpha.answersAtOnce = true;
@@ -49,7 +49,7 @@ class ChangeOfOwnerTest
 
     /** Whoever asks for it before each append waits for nobody. */
     @Test
-    void shouldKnowAnOpenMarketThoughItsNodeIsSilent()
+    void shouldReturnOpenMarketWhileNodeIsUnresponsive()
     {
         final Market market = rig.connect().market();
         rig.isNodeAsleep = true;
@@ -60,7 +60,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldFindTheOwnerWhenTheOwnNodeIsSilent()
+    void shouldFindOwnerWhenLocalNodeIsUnresponsive()
     {
         rig.connect();
         final FakeNode beta = rig.beside("beta");
@@ -73,7 +73,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldFindTheOwnerWhenTheOwnNodeDiesBeforeItAnswers()
+    void shouldFindOwnerWhenLocalNodeDiesBeforeResponding()
     {
         rig.connect();
         final FakeNode beta = rig.beside("beta");
@@ -90,7 +90,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldAppendAtTheOwnerWhenTheOwnNodeNamesIt()
+    void shouldFollowRedirectFromLocalNodeToOwner()
     {
         final FakeNode beta = rig.beside("beta");
         alpha.isOwner = false;
@@ -105,7 +105,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldConnectToTheNextOwnerWhileTheOwnerStillTakesAppends()
+    void shouldConnectToNextOwnerWhileCurrentOwnerAcceptsAppends()
     {
         final Market market = rig.connect().market();
         final FakeNode beta = rig.beside("beta");
@@ -121,7 +121,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldGoOnAtTheNewOwnerWithTheNextSequence()
+    void shouldContinueAtNewOwnerWithNextSequence()
     {
         final Market market = rig.connect().market();
         final FakeNode beta = rig.beside("beta");
@@ -160,7 +160,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldFindAnOwnerThatComesLateWhenAllCallsOfTheClientBlock()
+    void shouldDiscoverLateOwnerUsingOnlyBlockingCalls()
     {
         final Market market = rig.connect().market();
         final FakeNode beta = rig.beside("beta");
@@ -180,7 +180,7 @@ class ChangeOfOwnerTest
 
     /** Its standby goes on long before the outcome would count as UNKNOWN. */
     @Test
-    void shouldSendAgainWhenItBlocksAndTheOwnerHasDied()
+    void shouldResendBlockingAppendAfterOwnerDies()
     {
         rig.context.outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -200,7 +200,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldOnlyPauseWhenItMaySendAgain()
+    void shouldOnlyPauseOnFailoverWhenResendIsEnabled()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -229,7 +229,7 @@ class ChangeOfOwnerTest
 
     /** Nothing but the buffer is set: a rolling upgrade, or an operator, may take longer than a process waits by default. */
     @Test
-    void shouldOnlyPauseWhileItsOwnerIsStartedAgain()
+    void shouldOnlyPauseWhileOwnerRestarts()
     {
         rig.context.resendBufferLength(10_000);
         final Market market = rig.connect().market();
@@ -256,7 +256,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldOnlyPauseWhileItsOwnerIsSilentOrHasNoQuorum()
+    void shouldOnlyPauseWhileOwnerIsUnresponsiveOrLacksQuorum()
     {
         rig.context.resendBufferLength(10_000);
         final Market market = rig.connect().market();
@@ -279,7 +279,7 @@ class ChangeOfOwnerTest
 
     /** An earlier process left it in doubt. */
     @Test
-    void shouldGoOnWithARetryUntilItIsDurable()
+    void shouldResendRetryUntilDurable()
     {
         rig.context.resendBufferLength(10_000);
         final Market market = rig.connect().market();
@@ -342,7 +342,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldTellOfEachRetryWhenItKeepsNone()
+    void shouldReportRefusedRetryWithoutResendBuffer()
     {
         final Market market = rig.connect().market();
         alpha.answersAtOnce = true;
@@ -354,7 +354,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldEndWhenItsCallerSaysThoughItMaySendAgain()
+    void shouldRespectOutcomeTimeoutWithResendBuffer()
     {
         rig.context.outcomeTimeoutNs(500_000_000L).resendBufferLength(10_000);
         final Market market = rig.connect().market();
@@ -401,7 +401,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldKeepTheNumberThatItsFirstOwnerGave()
+    void shouldKeepIncarnationAssignedByFirstOwner()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -420,7 +420,7 @@ class ChangeOfOwnerTest
 
     /** Before that nobody can say which sequences an earlier process with its id has used. */
     @Test
-    void shouldAppendOnceALiveOwnerHasGivenItANumber()
+    void shouldAppendOnceLiveOwnerAssignsIncarnation()
     {
         alpha.incarnation = 0;
         final Market market = rig.connect().market();
@@ -452,7 +452,7 @@ class ChangeOfOwnerTest
 
     /** The last appends of the process before it came when the market had told it what was used. */
     @Test
-    void shouldNumberAnewWhenItIsToldThatASequenceIsUsed()
+    void shouldRenumberAfterSequenceUsedRefusal()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -475,7 +475,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldNumberAnewWithoutAWordWhenItBlocks()
+    void shouldRenumberBlockingAppendTransparently()
     {
         final Market market = rig.connect().market();
         alpha.lastSequence = 100;
@@ -494,7 +494,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldSayThatALaterProcessHasTakenItsPlace()
+    void shouldReportFencingByLaterProcess()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -514,7 +514,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldSendTheFirstAloneUntilItIsTaken()
+    void shouldResendOnlyFirstAppendUntilAccepted()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -538,7 +538,7 @@ class ChangeOfOwnerTest
 
     /** All have waited for as long; only the first one was sent, and nothing says that it was taken. */
     @Test
-    void shouldSendTheNextAloneWhenTheTimeOfTheFirstIsUp()
+    void shouldResendOnlyNextAppendWhenFirstTimesOut()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(2_000_000_000L);
         final Market market = rig.connect().market();
@@ -561,7 +561,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldTellDoubtFromRefusalWhenTheTimeIsUp()
+    void shouldDistinguishUnknownFromRefusedOnTimeout()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(2_000_000_000L);
         final Market market = rig.connect().market();
@@ -581,7 +581,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldNotCallRefusedWhatAnEarlierAttemptMayHaveAppended()
+    void shouldNotReportRefusedWhenEarlierAttemptMayBeStored()
     {
         final Market market = appendToANodeThatStartsAgain();
         alpha.answersAtOnce = true;
@@ -594,7 +594,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldNotCallRefusedWhatMayBeThereWhenItBlocks()
+    void shouldNotReturnRefusedForBlockingAppendThatMayBeStored()
     {
         final Market market = rig.connect().market();
         rig.onIdle = () ->
@@ -612,7 +612,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldNotAskASilentNodeAgainAndAgain()
+    void shouldNotFloodUnresponsiveNodeWithRequests()
     {
         rig.context.outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -626,7 +626,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldFindTheNextOwnerAtOnceHoweverLongThatOneHadNothingToSay()
+    void shouldFindNextOwnerImmediatelyAfterLongIdleConnection()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -650,7 +650,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldLeaveANodeThatIsSilentWhenAnotherOneHasTakenItsPlace()
+    void shouldSwitchFromUnresponsiveNodeToItsSuccessor()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -670,7 +670,7 @@ class ChangeOfOwnerTest
 
     /** No standby goes on sooner than after three heartbeats. */
     @Test
-    void shouldKnowTheOthersBeforeOneOfThemGoesOnInPlaceOfADeadOwner()
+    void shouldConnectToOtherNodesBeforeOneReplacesDeadOwner()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
@@ -687,7 +687,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldTakeNoMoreForANodeThatStaysSilentUntilItSpeaksAgain()
+    void shouldAcceptNoAppendsForUnresponsiveNodeUntilItResponds()
     {
         final Market market = rig.connect().market();
         alpha.answersAtOnce = true;
@@ -709,7 +709,7 @@ class ChangeOfOwnerTest
 
     /** The driver forgets a dead node's name before its streams end. */
     @Test
-    void shouldNotTakeASilentNodeForOneOfAnotherMachine()
+    void shouldNotMistakeUnresponsiveNodeForRemoteNode()
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
@@ -722,7 +722,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldGoOnWithANodeThatWasStartedAgain()
+    void shouldContinueWithRestartedNode()
     {
         final Market market = appendToANodeThatStartsAgain();
         rig.pass(5);
@@ -735,7 +735,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldOpenAMarketOnceTheNodeThatWasStartedAgainHasAnswered()
+    void shouldOpenMarketOnceRestartedNodeResponds()
     {
         rig.connect().market();
         rig.streams.die(alpha.responses, 0);

@@ -77,7 +77,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldSayThatThereIsNoDriver()
+    void shouldReportMissingDriver()
     {
         final String directory = folder.resolve("nowhere").toString();
 
@@ -88,7 +88,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldSayThatThereIsNoNode()
+    void shouldReportMissingNode()
     {
         failure(BelayException.Code.NO_NODE, context().connectTimeoutNs(50_000_000));
         announce("alpha", FakeNode.APPEND_STREAM_ID);
@@ -114,7 +114,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldSayThatTheNodeDoesNotListen()
+    void shouldReportNodeThatIsNotListening()
     {
         announce("alpha", FakeNode.APPEND_STREAM_ID);
 
@@ -123,7 +123,7 @@ class DriverClientTest
 
     /** A node that is starting needs the processor more than those who wait for it. */
     @Test
-    void shouldLeaveTheProcessorToOthersWhileNoNodeAnswers()
+    void shouldNotSpinWhileNoNodeResponds()
     {
         requireRest(BelayException.Code.NO_NODE);
 
@@ -144,7 +144,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldFindTheNewestWhenANodeWasRestarted()
+    void shouldFindNewestInstanceOfRestartedNode()
     {
         announce("alpha", 999);
         startNode();
@@ -191,7 +191,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldAwaitOneOutcomeAndTakeLeave()
+    void shouldAwaitOutcomeAndCloseSession()
     {
         startNode();
         try (BelayClient client = BelayClient.connect(context()))
@@ -203,7 +203,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldEndUnknownWhenTheNodeDies() throws InterruptedException
+    void shouldReportUnknownWhenNodeDies() throws InterruptedException
     {
         startNode();
         try (BelayClient client = BelayClient.connect(context().outcomeTimeoutNs(1_000_000_000)))
@@ -228,7 +228,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldEndUnknownWhenTheDriverDies() throws InterruptedException
+    void shouldReportUnknownWhenDriverDies() throws InterruptedException
     {
         startNode();
         try (AeronStreams streams = connect();
@@ -256,7 +256,7 @@ class DriverClientTest
     }
 
     @Test
-    void shouldLeaveTheStreamsOpenWhenTheyAreNotItsOwn()
+    void shouldNotCloseStreamsOwnedByCaller()
     {
         startNode();
         try (AeronStreams streams = connect())

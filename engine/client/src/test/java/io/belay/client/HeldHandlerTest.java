@@ -29,7 +29,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldNotAskWithoutAHandlerNorTakeTheWord()
+    void shouldNeitherRequestNorAcceptEarlyAcksWithoutHandler()
     {
         final Market market = rig.connect().market();
         node.held(rig.append(market, 1), BTC);
@@ -39,7 +39,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldPassOverWordsAboutWhatItHasNotSentThere()
+    void shouldIgnoreEarlyAckForAppendNotSentToThatNode()
     {
         final long sequence = rig.append(connect(), 1);
         node.held(sequence + 1, BTC);
@@ -50,7 +50,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldNotCallHeldWhatEndsOtherwiseThanDurable()
+    void shouldNotSynthesizeEarlyAckForNonDurableOutcome()
     {
         final Market market = connect();
         node.outcome(FakeNode.REFUSED, FakeNode.NO_QUORUM, rig.append(market, 1), BTC);
@@ -63,7 +63,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldHandOverTheOutcomeThoughTheHandlerOfTheEarlyWordThrows()
+    void shouldDeliverOutcomeWhenHeldHandlerThrows()
     {
         rig.context.heldHandler((held) ->
         {
@@ -81,7 +81,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldNotLoseTheOutcomeOfABlockingCallWhenThatHandlerThrows()
+    void shouldNotLoseBlockingOutcomeWhenHeldHandlerThrows()
     {
         rig.context.heldHandler((held) ->
         {
@@ -96,7 +96,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldAskBeforeItOpensAMarketAndTellEachAppendOnceBeforeItsOutcome()
+    void shouldRequestEarlyAcksBeforeOpeningMarketAndDeliverEachOnceBeforeOutcome()
     {
         final Market market = connect();
         assertEquals(0, node.openedBeforeHeldRequest);
@@ -112,7 +112,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldTellWhatNoNodeHasToldJustBeforeItIsDurable()
+    void shouldSynthesizeMissingEarlyAckBeforeDurableOutcome()
     {
         final Market market = connect();
         final List<String> expected = new ArrayList<>();
@@ -127,7 +127,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldSayWhetherTheWordIsTheNodes()
+    void shouldIndicateWhetherEarlyAckCameFromNode()
     {
         final List<Boolean> early = new ArrayList<>();
         rig.context.heldHandler((held) -> early.add(held.isEarly()));
@@ -141,7 +141,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldTellARetryAsAnAppend()
+    void shouldDeliverEarlyAckForRetry()
     {
         final Market market = connect();
         node.outcome(FakeNode.UNKNOWN, FakeNode.JOURNAL_UNAVAILABLE, rig.append(market, 1), BTC);
@@ -156,7 +156,7 @@ class HeldHandlerTest
     }
 
     @Test
-    void shouldTellOnceWhatABlockingCallHasSentTwice()
+    void shouldDeliverOneEarlyAckForResentBlockingAppend()
     {
         final Market market = connect();
         rig.onIdle = () ->

@@ -40,7 +40,7 @@ class ResponseFuzzTest
         "client/SessionOpened", "client/MarketOpened", "client/Outcome", "client/SessionClosed"};
 
     @Test
-    void shouldReadNothingOutsideOfAMessageWhateverItHolds()
+    void shouldStayWithinBoundsOfArbitraryResponse()
     {
         FuzzRun.of("client messages", MESSAGE_ROUNDS, random ->
         {
@@ -83,7 +83,7 @@ class ResponseFuzzTest
     }
 
     @Test
-    void shouldHandOverOneOutcomeForEachAppendWhateverTheNodeSays()
+    void shouldDeliverOneOutcomePerAppendForArbitraryResponses()
     {
         FuzzRun.of("client sessions", SESSION_ROUNDS, random ->
         {

@@ -76,7 +76,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldSayWhyWhenTheNodeRefuses()
+    void shouldReportRefusalReason()
     {
         final SnapshotCode[] refusals = {
             SnapshotCode.NOT_COMMITTED, SnapshotCode.OLDER, SnapshotCode.RETIRED, SnapshotCode.NOT_OWNER,
@@ -97,7 +97,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldEndUnknownWhenTheNodeIsSilent()
+    void shouldReportUnknownWhenNodeIsUnresponsive()
     {
         node.isSilent = true;
         final SnapshotOutcome outcome = store(BYTES, 3 * SECOND_NS);
@@ -108,7 +108,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldEndUnknownWhenTheNodeIsLost()
+    void shouldReportUnknownWhenNodeIsLost()
     {
         onIdle = () -> isUsable = node.taken.size() < 100_000;
 
@@ -117,7 +117,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldSayWhenTheFileCannotBeReadOrIsCut() throws IOException
+    void shouldReportUnreadableOrTruncatedFile() throws IOException
     {
         assertThrows(UncheckedIOException.class, () -> SnapshotBytes.of(directory.resolve("none")));
         final UncheckedIOException pipe =
@@ -146,7 +146,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldStoreAFileAndTellHowFarItIs() throws Exception
+    void shouldStoreFileAndReportProgress() throws Exception
     {
         final Path file = Files.write(directory.resolve("state"), BYTES);
         final List<Long> told = new ArrayList<>();
@@ -167,14 +167,14 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldStoreNoBytesAtAll() throws Exception
+    void shouldStoreEmptySnapshot() throws Exception
     {
         assertTrue(store(new byte[0], SECOND_NS).isStored());
         assertEquals(hex(new byte[0]), HexFormat.of().formatHex(node.sha256));
     }
 
     @Test
-    void shouldComeThroughLostPartsAndAnswersBySeed() throws Exception
+    void shouldCompleteDespiteRandomLossOfChunksAndResponses() throws Exception
     {
         for (int seed = 1; seed <= 20; seed++)
         {
@@ -189,7 +189,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldBeginAgainWhenTheNodeHasForgottenTheBeginning() throws Exception
+    void shouldRestartUploadWhenNodeLostPartialSnapshot() throws Exception
     {
         onIdle = () ->
         {
@@ -206,7 +206,7 @@ class SnapshotCallsTest
     }
 
     @Test
-    void shouldRefuseAnAnswerThatIsCutOrNotToAQuestion()
+    void shouldRejectTruncatedOrUnsolicitedResponse()
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
         for (int length = 0; length < 45; length++)

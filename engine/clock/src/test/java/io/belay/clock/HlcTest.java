@@ -31,7 +31,7 @@ class HlcTest
         "2026-11-21T09:30:00.125Z+65536", "2026-11-21T09:30:00.125Z+99999999999", "2026-11-21T09:30:00.1255Z",
         "1969-12-31T23:59:59.999Z", "+9999-11-21T09:30:00Z+1", "+1000000000-12-31T23:59:59Z"
     })
-    void shouldRefuseWhenTheTextIsNoTimestamp(final String text)
+    void shouldRejectMalformedTimestampText(final String text)
     {
         final Exception refusal = assertThrows(IllegalArgumentException.class, () -> Hlc.parse(text));
 
@@ -72,7 +72,7 @@ class HlcTest
 
     @ParameterizedTest
     @ValueSource(longs = { 31, 32 })
-    void shouldParseWhatItShowed(final long seed)
+    void shouldParseFormattedTimestamp(final long seed)
     {
         System.out.println("timestamps with seed " + seed);
         final Random random = new Random(seed);

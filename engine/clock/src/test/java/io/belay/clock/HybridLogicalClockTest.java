@@ -38,7 +38,7 @@ class HybridLogicalClockTest
     }
 
     @Test
-    void shouldRefuseAnObservedTimestampWhenItIsNegativeThoughTheBoundAllowsAll()
+    void shouldRejectNegativeObservedTimestampEvenWithUnlimitedDrift()
     {
         final HybridLogicalClock unbounded = new HybridLogicalClock(this::wallMs, Hlc.MILLIS_MAX);
 
@@ -47,7 +47,7 @@ class HybridLogicalClockTest
     }
 
     @Test
-    void shouldRefuseAFloorOrCeilingWhenItIsNoTimestamp()
+    void shouldRejectInvalidFloorOrCeiling()
     {
         assertThrows(IllegalArgumentException.class, () -> clock.floor(-1));
         assertThrows(IllegalArgumentException.class, () -> clock.ceilingMs(-1));
@@ -81,7 +81,7 @@ class HybridLogicalClockTest
     }
 
     @Test
-    void shouldStopWhenTheLastTimestampOfAllWasIssued()
+    void shouldStopAfterMaximumTimestamp()
     {
         clock.floor(Long.MAX_VALUE - 1);
 
@@ -133,7 +133,7 @@ class HybridLogicalClockTest
     }
 
     @Test
-    void shouldKeepRisingWhenTheWallClockStandsStill()
+    void shouldKeepIncreasingWhenWallClockStalls()
     {
         long last = clock.next();
         for (int i = 0; i < 3 * Hlc.LOGICAL_MAX; i++)
@@ -157,7 +157,7 @@ class HybridLogicalClockTest
 
     @ParameterizedTest
     @ValueSource(longs = { Long.MIN_VALUE, -1, 0, Hlc.MILLIS_MAX + 1, Long.MAX_VALUE })
-    void shouldIssuePositiveTimestampsWhenTheWallClockIsOutOfItsMind(final long brokenMs)
+    void shouldIssuePositiveTimestampsWhenWallClockIsOutOfRange(final long brokenMs)
     {
         wallMs = brokenMs;
 
@@ -169,7 +169,7 @@ class HybridLogicalClockTest
 
     @ParameterizedTest
     @ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 })
-    void shouldOnlyRiseWhenTheWallClockWalksAtRandom(final long seed)
+    void shouldStayMonotonicUnderRandomWallClockJumps(final long seed)
     {
         System.out.println("wall clock walks with seed " + seed);
         final Random random = new Random(seed);
@@ -191,7 +191,7 @@ class HybridLogicalClockTest
 
     @ParameterizedTest
     @ValueSource(longs = { 11, 12, 13, 14, 15 })
-    void shouldOnlyRiseOverRestartsWhenTheFloorIsTheLastIssued(final long seed)
+    void shouldStayMonotonicAcrossRestartsWithLastTimestampAsFloor(final long seed)
     {
         System.out.println("restarts with seed " + seed);
         final Random random = new Random(seed);

@@ -13,7 +13,7 @@ class TimeBucketsTest
     private final TimeBuckets times = new TimeBuckets();
 
     @Test
-    void shouldTellNothingWhenNothingWasCounted()
+    void shouldReportNothingWhenEmpty()
     {
         assertEquals(0, times.percentileNs(50));
         assertEquals(0, times.percentileNs(100));
@@ -22,7 +22,7 @@ class TimeBucketsTest
     }
 
     @Test
-    void shouldTakeWhatNoClockShouldSay()
+    void shouldAcceptOutOfRangeDurations()
     {
         times.record(Long.MIN_VALUE);
         times.record(-1);
@@ -34,7 +34,7 @@ class TimeBucketsTest
     }
 
     @Test
-    void shouldTellEachDurationNeverShorterAndAtMostAnEighthLonger()
+    void shouldRoundDurationsUpByAtMostOneEighth()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final SplittableRandom random = new SplittableRandom(seed);
@@ -52,7 +52,7 @@ class TimeBucketsTest
     }
 
     @Test
-    void shouldAgreeWithSortedDurationsWhenTwoArePutTogether()
+    void shouldMatchSortedDurationsAfterMerge()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final SplittableRandom random = new SplittableRandom(seed);
@@ -78,7 +78,7 @@ class TimeBucketsTest
     }
 
     @Test
-    void shouldForgetAllWhenReset()
+    void shouldClearOnReset()
     {
         times.record(5000);
         times.reset();

@@ -87,7 +87,7 @@ class CoordinatorArbiterTest
 
     /** Its disks are lost, or it is one that the other node does not ask: who else went on alone it does not know. */
     @Test
-    void shouldLetNobodyGoOnWhenTheGroupWasBegunAnew()
+    void shouldGrantNoPermissionAfterCoordinatorsLoseState()
     {
         final ExpandableArrayBuffer empty = new ExpandableArrayBuffer();
         state.restore(empty, 0, new CoordinationState(3).snapshot(empty));
@@ -100,7 +100,7 @@ class CoordinatorArbiterTest
 
     /** Its first word of a market may be that it wants to go on alone. */
     @Test
-    void shouldKnowAMarketByItsNameWhateverItHearsFirst()
+    void shouldLearnMarketNameFromAnyFirstRequest()
     {
         final ExpandableArrayBuffer empty = new ExpandableArrayBuffer();
         state.restore(empty, 0, new CoordinationState(3).snapshot(empty));
@@ -112,7 +112,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldLetNobodyGoOnBeforeMostMembersHaveCarriedThatOut()
+    void shouldGrantNoPermissionBeforeMajorityAppliesIt()
     {
         assertFalse(alpha.asks(5, 5, ALPHA));
         group.carriedOutBy(1);
@@ -126,7 +126,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldRefuseTheOtherNodeUntilTheMarketHadTwoDisksAgain()
+    void shouldRefuseOtherNodeUntilMarketHasTwoReplicasAgain()
     {
         alpha.asks(5, 5, ALPHA);
         group.carriedOutBy(1, 2, 3);
@@ -141,7 +141,7 @@ class CoordinatorArbiterTest
 
     /** The other one came back, and died before an epoch with two disks was established. */
     @Test
-    void shouldLetAnOwnerGoOnThatWasAloneAlready()
+    void shouldGrantPermissionToAlreadyDegradedOwner()
     {
         alpha.asks(5, 5, ALPHA);
         group.carriedOutBy(1, 2, 3);
@@ -172,7 +172,7 @@ class CoordinatorArbiterTest
 
     /** The owner went on with it, and died before it could tell the group. */
     @Test
-    void shouldLetANodeGoOnThatTheGroupHasNotHeardOf()
+    void shouldGrantPermissionToNodeUnknownToCoordinators()
     {
         alpha.asks(5, 5, ALPHA);
         gamma.asks(7, 7, GAMMA, ALPHA);
@@ -184,7 +184,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldGiveTheRightBackForTheOtherNode()
+    void shouldGrantReturnedPermissionToOtherNode()
     {
         alpha.asks(5, 5, ALPHA);
         group.carriedOutBy(1, 2, 3);
@@ -198,7 +198,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldNotUseARightWhileItIsGivenBack()
+    void shouldNotUsePermissionWhileReturningIt()
     {
         alpha.asks(5, 5, ALPHA);
         group.carriedOutBy(1, 2, 3);
@@ -211,7 +211,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldChangeNothingWhenACommandComesAgain()
+    void shouldIgnoreDuplicateCommand()
     {
         alpha.asks(5, 5, ALPHA);
         alpha.rests(5, ALPHA, BETA);
@@ -222,7 +222,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldAskAgainWhenTheGroupHasLostWhatItHadAnswered()
+    void shouldRetryWhenCoordinatorsLoseAcknowledgedRequest()
     {
         final ExpandableArrayBuffer before = new ExpandableArrayBuffer();
         final int length = state.snapshot(before);
@@ -237,7 +237,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldBeTheSameFromASnapshot()
+    void shouldRestoreSameStateFromSnapshot()
     {
         alpha.asks(5, 5, ALPHA);
         group.carriedOutBy(1, 3);
@@ -254,7 +254,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldTellOfALaterEpochThoughTheAnswerToAnEarlierOneIsOnItsWay()
+    void shouldReportLaterEpochWhileEarlierResponseIsInFlight()
     {
         alpha.arbiter.releasePermit(MARKET, ALPHA, Chains.of(ALPHA, BETA, 6, 6));
         nowNs += 100_000_000;
@@ -266,7 +266,7 @@ class CoordinatorArbiterTest
 
     /** The next leader's clock may be behind. */
     @Test
-    void shouldKnowSinceWhenWhoKeepsAMarket()
+    void shouldTrackReplicaSetAndTimeOfLastChange()
     {
         group.leaderMs = 1_000;
         alpha.rests(6, ALPHA, BETA);
@@ -292,7 +292,7 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoSnapshotAndKeepWhatItKnows()
+    void shouldRejectInvalidSnapshotAndKeepState()
     {
         alpha.asks(5, 5, ALPHA);
         final byte[] command = group.commands.get(0);

@@ -72,7 +72,7 @@ class FileReporterTest
     }
 
     @Test
-    void shouldNotTakeAnOldReportThatComesLate()
+    void shouldIgnoreDelayedStaleReport()
     {
         holds(FileFate.REPLACED, 10);
         final List<byte[]> old = List.copyOf(group.commands);
@@ -90,7 +90,7 @@ class FileReporterTest
     }
 
     @Test
-    void shouldTellAgainWhatTheGroupHasLost()
+    void shouldResendReportLostByCoordinators()
     {
         final ExpandableArrayBuffer before = new ExpandableArrayBuffer();
         final int length = state.snapshot(before);
@@ -109,7 +109,7 @@ class FileReporterTest
     }
 
     @Test
-    void shouldSayWhyTheLastFilesAreGone()
+    void shouldRecordWhyRecentFilesWereRemoved()
     {
         holds(FileFate.REPLACED, 10);
         holds(FileFate.REPLACED, 20, 10);
@@ -129,7 +129,7 @@ class FileReporterTest
 
     /** Their disk may be waited for in between, which the group's thread must not do. */
     @Test
-    void shouldTellWhatWasHeldWhenThatWasSaidAndNotWhatIsHeldNow()
+    void shouldReportFilesAsOfChangeNotification()
     {
         holds(FileFate.REPLACED, 10);
         held = List.of(snapshot(20), snapshot(10));
@@ -163,7 +163,7 @@ class FileReporterTest
     }
 
     @Test
-    void shouldForgetNoNodeThatKeepsAMarket()
+    void shouldRefuseToRemoveNodeInAReplicaSet()
     {
         holds(FileFate.REPLACED, 10);
         node.releasePermit(8, 2, Chains.of(2, 3, 1, 1));
@@ -176,7 +176,7 @@ class FileReporterTest
     }
 
     @Test
-    void shouldForgetANodeThatIsGoneUntilItTellsAnew()
+    void shouldForgetRemovedNodeUntilItReportsAgain()
     {
         holds(FileFate.REPLACED, 10);
         final List<byte[]> old = List.copyOf(group.commands);
@@ -199,7 +199,7 @@ class FileReporterTest
 
     /** That may last, and a node may have thousands of markets. */
     @Test
-    void shouldPrepareOneMessageOfAKindWhileNobodyTakesIt()
+    void shouldQueueOneMessagePerKindUnderBackPressure()
     {
         final ReplicatedLog away = new ReplicatedLog()
         {
@@ -235,7 +235,7 @@ class FileReporterTest
 
     /** A market has a thousandth part of what a message may hold. */
     @Test
-    void shouldKeepAllWhenMembersBeginFromASnapshot()
+    void shouldPreserveReportsWhenCoordinatorsRestoreSnapshot()
     {
         held = List.of(snapshot(2), snapshot(1));
         LongStream.rangeClosed(1, 3_000).forEach((marketId) -> node.files().onChange(marketId, FileFate.MISSING));

@@ -43,7 +43,7 @@ class LinearizableReadsTest
     }
 
     @Test
-    void shouldAnswerNothingWithoutAMark()
+    void shouldNotRespondWithoutReadBarrier()
     {
         group.carriedOutBy(0, 1, 2);
 
@@ -51,7 +51,7 @@ class LinearizableReadsTest
     }
 
     @Test
-    void shouldAnswerNothingBeforeMostMembersHaveCarriedOutItsMark()
+    void shouldNotRespondBeforeMajorityAppliesReadBarrier()
     {
         mark(reads.nextBarrierId(MARKED_NS, 0));
         group.carriedOutBy(1);
@@ -62,7 +62,7 @@ class LinearizableReadsTest
     }
 
     @Test
-    void shouldRelyOnItsLeadOnlyWhileNobodyCanHaveSucceededIt()
+    void shouldRelyOnLeaderLeaseOnlyWhileNoSuccessorIsPossible()
     {
         markAndCarryOut();
 
@@ -74,7 +74,7 @@ class LinearizableReadsTest
     }
 
     @Test
-    void shouldAnswerWhoAskedBeforeTheMarkWheneverItComes()
+    void shouldRespondToRequestsPrecedingBarrierHoweverLateItCommits()
     {
         markAndCarryOut();
 
@@ -83,7 +83,7 @@ class LinearizableReadsTest
     }
 
     @Test
-    void shouldHaveOneMarkForAllWhoWait()
+    void shouldShareOneReadBarrierAmongWaitingRequests()
     {
         final long first = reads.nextBarrierId(MARKED_NS, 0);
         assertEquals(first, reads.nextBarrierId(100, 0));

@@ -107,14 +107,14 @@ class AgentReaderTest
     }
 
     @Test
-    void shouldRefuseWhatOnlyABelayReaderCanAndAMarketThatIsNotThere()
+    void shouldRejectUnsupportedOptionsAndUnknownMarket()
     {
         assertThrows(IllegalArgumentException.class, () -> new AgentReader(context().journal(directory), sleeper));
         assertThrows(ReaderException.class, () -> new AgentReader(context().markets("other"), sleeper));
     }
 
     @Test
-    void shouldNotAskANodeOfAnEarlierVersionToBeWoken()
+    void shouldNotRequestWakeUpsFromOlderNode()
     {
         new AgentReader(context(), sleeper).close();
 
@@ -123,7 +123,7 @@ class AgentReaderTest
     }
 
     @Test
-    void shouldLeaveTheLongestNameWholeWhenAskingForItsMarket()
+    void shouldNotTruncateLongestNameInWakeUpRequest()
     {
         writer.wakeByMarket(owner);
         assertFalse(live.wantsWakeUps(live.row(1)));
@@ -134,7 +134,7 @@ class AgentReaderTest
     }
 
     @Test
-    void shouldBeWokenForItsOwnMarketAlone() throws IOException
+    void shouldWakeOnlyForOwnMarket() throws IOException
     {
         writer.wakeByMarket(owner);
         new AgentReader(context(), sleeper).close();
@@ -155,7 +155,7 @@ class AgentReaderTest
     }
 
     @Test
-    void shouldHandOverWhatIsCommittedAndKnowWhereItStands()
+    void shouldDeliverCommittedFramesAndTrackPosition()
     {
         IntStream.range(0, 3).forEach((i) -> append(entries.frame("frame " + i)));
         try (AgentReader reader = new AgentReader(context(), sleeper))
@@ -211,7 +211,7 @@ class AgentReaderTest
     }
 
     @Test
-    void shouldWaitAtAFormerOwnerThatHasNotHeardOfItsSuccessor()
+    void shouldWaitAtFormerOwnerUnawareOfSuccessor()
     {
         marks(0).onCommitted(1);
         entries.epochStart(2);

@@ -159,7 +159,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldJumpToTheNodeOnlyBehindWhatTheArchiveHas()
+    void shouldResetToNodeOnlyAfterReadingArchive()
     {
         archive(0, 5);
         keep(19, 20);
@@ -171,7 +171,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldBeTooLateWhenTheArchiveBeginsBehindTheReader()
+    void shouldReportRetiredWhenArchiveStartsAfterReaderPosition()
     {
         archive(6, 15);
         keep(12, 20);
@@ -182,7 +182,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldBeTooLateBehindAnArchiveThatEndsBeforeTheNodeBegins()
+    void shouldReportRetiredOnGapBetweenArchiveAndNode()
     {
         archive(0, 10);
         keep(12, 20);
@@ -193,7 +193,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldLeapOverNoHoleInTheArchive()
+    void shouldNotSkipGapInArchive()
     {
         archived.put(MARKET, Stream.concat(history.subList(0, 7).stream(), history.subList(8, 16).stream()).toList());
         keep(12, 20);
@@ -204,7 +204,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldBeTooLateThoughAnotherMarketMovesOn()
+    void shouldReportRetiredEvenIfAnotherMarketAdvances()
     {
         final WalEntries busy = new WalEntries(OTHER);
         markets.add(OTHER);
@@ -228,7 +228,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldTakeNothingFromAnArchiveOfAnotherHistory()
+    void shouldRejectArchiveOfDivergedLog()
     {
         archived.put(MARKET, history(new WalEntries(MARKET).tick(1)));
         keep(12, 20);
@@ -239,7 +239,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldTellOfAnArchiveThatCannotBeReadAndGoOnWhenItCan()
+    void shouldReportUnreadableArchiveAndResumeWhenReadable()
     {
         archive(0, 18);
         keep(17, 20);
@@ -287,7 +287,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldTakeWhatIsRetiredFromTheArchiveAndTheRestFromTheNode()
+    void shouldReadDeletedFramesFromArchiveAndRemainderFromNode()
     {
         archive(0, 11);
         keep(12, 18);
@@ -303,7 +303,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldHandOverAgainWhatWasRefusedAtTheEndOfTheArchive()
+    void shouldRedeliverFrameDeclinedAtEndOfArchive()
     {
         archive(0, 2);
         keep(3, 20);
@@ -316,7 +316,7 @@ class ArchivedFramesTest
     }
 
     @Test
-    void shouldLeaveTheArchiveAloneWhileTheNodeHasAll()
+    void shouldNotReadArchiveWhileNodeHasAllFrames()
     {
         archive(0, 15);
         keep(2, 20);
@@ -339,7 +339,7 @@ class ArchivedFramesTest
 
     /** An EpochStart bears the txid of the frame that is to come, a position that of the last one. */
     @Test
-    void shouldLetAReaderOfWholeEntriesGoOnBehindAnEpochStart()
+    void shouldResumeWholeEntryReaderAfterEpochStart()
     {
         final WalEntries entries = new WalEntries(MARKET);
         node.add(entries.epochStart(1));

@@ -44,7 +44,7 @@ class CommittedFramesTest
     }
 
     @Test
-    void shouldPassAMarketByThatWaitsForItsCommit()
+    void shouldNotBlockOnMarketAwaitingCommit()
     {
         log.add(btc.frame("waits"));
         log.add(eth.frame("a"));
@@ -81,7 +81,7 @@ class CommittedFramesTest
     }
 
     @Test
-    void shouldLetEachMarketHaveItsTurnWhenLittleIsTakenAtOnce()
+    void shouldPollMarketsFairlyWithSmallLimit()
     {
         for (int i = 0; i < 3; i++)
         {
@@ -100,7 +100,7 @@ class CommittedFramesTest
     }
 
     @Test
-    void shouldBelieveAMarkOnlyWhenAllWasReadThatWasThere()
+    void shouldTrustCommitMarkOnlyAfterReadingPrecedingEntries()
     {
         log.add(btc.frame("lost"));
         for (int i = 0; i < 10; i++)
@@ -134,7 +134,7 @@ class CommittedFramesTest
 
     /** A journal of years fits into no memory. */
     @Test
-    void shouldReadNoFurtherThanItsReaderComes()
+    void shouldNotReadAheadOfConsumer()
     {
         for (int i = 0; i < 10_000; i++)
         {
@@ -151,7 +151,7 @@ class CommittedFramesTest
 
     /** Nor do a few hundred of the longest frames. */
     @Test
-    void shouldHoldFewLongFramesAtOnce()
+    void shouldBufferFewLargeFrames()
     {
         final int count = 100;
         for (int i = 0; i < count; i++)
@@ -170,7 +170,7 @@ class CommittedFramesTest
     }
 
     @Test
-    void shouldReadOnWhenThereIsNoLimit()
+    void shouldKeepReadingWithoutLimit()
     {
         log.add(btc.frame("a"));
         commit(btc);
@@ -180,7 +180,7 @@ class CommittedFramesTest
     }
 
     @Test
-    void shouldGoOnAtAnotherNodeAfterAFrameFoundNoRoom()
+    void shouldContinueAtAnotherNodeAfterBackPressure()
     {
         log.add(btc.frame("a"));
         commit(btc);
@@ -196,7 +196,7 @@ class CommittedFramesTest
     }
 
     @Test
-    void shouldKeepItsPlaceWhenAHandlerThrows()
+    void shouldKeepPositionWhenHandlerThrows()
     {
         log.add(btc.frame("a"));
         commit(btc);

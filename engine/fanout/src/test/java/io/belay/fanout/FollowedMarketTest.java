@@ -62,7 +62,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldHoldAFrameUntilItIsCommitted()
+    void shouldBufferFrameUntilCommitted()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
@@ -76,7 +76,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldNeverHandOverWhatWasSuperseded()
+    void shouldNeverDeliverSupersededFrames()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
@@ -91,7 +91,7 @@ class FollowedMarketTest
 
     /** An attempt that came to nothing, in a higher epoch than those of the snapshot that covers it. */
     @Test
-    void shouldPassWhatASnapshotCovers()
+    void shouldSkipFramesCoveredBySnapshot()
     {
         take(log.epochStart(ALPHA));
         final long epoch = log.epoch();
@@ -108,7 +108,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldRefuseToGoOnWhenWhatWasReadIsGivenUp()
+    void shouldFailWhenDeliveredFramesAreDiscarded()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
@@ -121,7 +121,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldGoOnBehindTheFrameThatWasHandledLast()
+    void shouldResumeAfterLastHandledFrame()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
@@ -146,7 +146,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldRefuseToGoOnBehindAFrameThatIsNotThere()
+    void shouldRefuseToResumeAfterNonexistentFrame()
     {
         followed.begin(new ReadPosition(77 << 16, 2, 1));
         take(log.epochStart(ALPHA));
@@ -158,7 +158,7 @@ class FollowedMarketTest
 
     /** Both disks were emptied, and all numbers are the same again: else the first frames would be left out. */
     @Test
-    void shouldRefuseToGoOnInAMarketThatHasBegunAnew()
+    void shouldRefuseToResumeInRecreatedMarket()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
@@ -190,7 +190,7 @@ class FollowedMarketTest
 
     /** Else the frames up to the one that it claims would be left out. */
     @Test
-    void shouldRefuseToGoOnBehindATxidThatTheFrameNeverHad()
+    void shouldRefuseToResumeWithMismatchedTxid()
     {
         take(log.epochStart(ALPHA));
         followed.begin(new ReadPosition(log.epoch(), 2, 3));
@@ -205,7 +205,7 @@ class FollowedMarketTest
 
     /** Both disks were emptied, and the market begins anew: what comes up to the place that was read is other frames. */
     @Test
-    void shouldRefuseToWaitWhereTheOwnerHasLessThanWasRead()
+    void shouldFailWhenOwnerLogIsShorterThanReaderPosition()
     {
         take(log.epochStart(ALPHA));
         followed.begin(new ReadPosition(log.epoch(), 9, 7));
@@ -222,7 +222,7 @@ class FollowedMarketTest
 
     /** What it says to be committed is of its own term, and what was read is of a later one. */
     @Test
-    void shouldWaitAtAFormerOwnerThatHasNotHeardOfItsSuccessor()
+    void shouldWaitAtFormerOwnerUnawareOfSuccessor()
     {
         final WalEntries successor = new WalEntries(MARKET);
         successor.epochStart(ALPHA);
@@ -245,7 +245,7 @@ class FollowedMarketTest
 
     /** Its standby has acknowledged them, and went on alone: there they were read. */
     @Test
-    void shouldWaitAtAFormerOwnerThatHoldsWhatWasReadAndHasNotHeardThatItIsCommitted()
+    void shouldWaitAtFormerOwnerUnawareThatReadFramesAreCommitted()
     {
         take(log.epochStart(ALPHA));
         followed.begin(new ReadPosition(log.epoch(), 3, 2));
@@ -260,7 +260,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldRefuseToLeaveOutWhatRetentionHasDeleted()
+    void shouldRefuseToSkipFramesDeletedByRetention()
     {
         take(log.epochStart(ALPHA));
         followed.begin(new ReadPosition(log.epoch(), 2, 1));
@@ -274,7 +274,7 @@ class FollowedMarketTest
 
     /** As behind a snapshot: nobody knows the position. */
     @Test
-    void shouldRefuseToLeaveOutWhatRetentionHasDeletedBehindATxid()
+    void shouldRefuseToSkipDeletedFramesWhenResumingFromTxid()
     {
         log.epochStart(ALPHA);
         log.frame("a");
@@ -293,7 +293,7 @@ class FollowedMarketTest
 
     /** Else the frames up to the one that it claims would be left out. */
     @Test
-    void shouldRefuseATxidThatLiesBehindItsPosition()
+    void shouldRejectTxidBeyondItsPosition()
     {
         followed.begin(new ReadPosition(0, 2, 3));
         take(log.epochStart(ALPHA));
@@ -308,7 +308,7 @@ class FollowedMarketTest
 
     /** It was refused, and so it comes again. */
     @Test
-    void shouldHandOverTheFirstFrameThatRetentionHasLeftWhenThereIsRoomForIt()
+    void shouldDeliverFirstRetainedFrameAfterBackPressure()
     {
         log.epochStart(ALPHA);
         log.frame("a");
@@ -321,7 +321,7 @@ class FollowedMarketTest
 
     /** Nobody appended until retention had deleted its last frame: nothing was missed, also when a new term has begun since. */
     @Test
-    void shouldGoOnBehindAFrameThatWasDeletedWhenNoneCameSince()
+    void shouldResumeAfterDeletedFrameWhenNoneWasMissed()
     {
         log.epochStart(ALPHA);
         log.frame("read");
@@ -342,7 +342,7 @@ class FollowedMarketTest
 
     /** A standby knows no committed position, and a quiet market brings no later frame: they would pile up in memory. */
     @Test
-    void shouldLetGoOfACeilingWhenTheNextOneOfItsEpochComes()
+    void shouldDropBufferedCeilingWhenNextOneOfSameEpochArrives()
     {
         final FollowedMarket whole = new FollowedMarket(MARKET, MarketId.of(MARKET), true);
         whole.begin(ReadPosition.BEGINNING);
@@ -362,7 +362,7 @@ class FollowedMarketTest
 
     /** An operator has accepted their loss, and no frame was among them. */
     @Test
-    void shouldGoOnWhenCeilingsThatWereLetGoAreSuperseded()
+    void shouldContinueWhenDroppedCeilingsAreSuperseded()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
@@ -381,7 +381,7 @@ class FollowedMarketTest
     }
 
     @Test
-    void shouldHandAFrameOverAgainWhenItsHandlerThrew()
+    void shouldRedeliverFrameAfterHandlerThrows()
     {
         take(log.epochStart(ALPHA));
         take(log.frame("a"));

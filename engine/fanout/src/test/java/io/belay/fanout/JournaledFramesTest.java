@@ -128,7 +128,7 @@ class JournaledFramesTest
 
     /** Two clusters may have a market of the same name, and count its epochs alike. */
     @Test
-    void shouldRefuseToGoOnInAnotherCluster()
+    void shouldRefuseToResumeInAnotherCluster()
     {
         final Map<String, ReadPosition> handled = run(reader(node, Map.of()));
         final FakeLog other = new FakeLog();
@@ -146,7 +146,7 @@ class JournaledFramesTest
 
     /** Somebody has deleted the file that names the markets, and reads on with what is live. */
     @Test
-    void shouldRefuseToLeaveAHoleInTheJournal()
+    void shouldRefuseToLeaveGapInJournal()
     {
         final Map<String, ReadPosition> handled = run(reader(node, Map.of()));
         append(5);
@@ -155,7 +155,7 @@ class JournaledFramesTest
     }
 
     @Test
-    void shouldHoldAllThatCameBeforeItsDiskWasFullAndGoOnWhenThereIsRoom()
+    void shouldKeepStoredFramesOnFullDiskAndResumeWhenSpaceIsFreed()
     {
         final JournaledFrames reader = reader(node, Map.of());
         run(reader);
@@ -172,7 +172,7 @@ class JournaledFramesTest
     }
 
     @Test
-    void shouldHaveAFrameOnItsDiskBeforeItIsHandedOver()
+    void shouldPersistFrameBeforeDelivery()
     {
         reader(node, Map.of()).poll((frame) -> read.add(journal.durableSequence() - frame.position()), 1);
 
@@ -181,7 +181,7 @@ class JournaledFramesTest
 
     /** Its handler is behind its journal. */
     @Test
-    void shouldGoOnWhereTheJournalEndsAndWhereTheHandlerWas()
+    void shouldResumeFromJournalEndAndFromHandlerPosition()
     {
         final JournaledFrames first = reader(node, Map.of());
         first.poll((frame) -> read.add(frame.txid()), 1);
@@ -194,7 +194,7 @@ class JournaledFramesTest
     }
 
     @Test
-    void shouldHandOverAMarketThatTheNodeKeepsSinceItsRestart()
+    void shouldDeliverMarketAddedByNodeRestart()
     {
         final FakeFrames source = new FakeFrames(node, BTC, wanted(Map.of()));
         final JournaledFrames reader = new JournaledFrames(journal, Map.of(), (ends) -> source);
@@ -211,7 +211,7 @@ class JournaledFramesTest
 
     /** As behind a snapshot. */
     @Test
-    void shouldBeginItsJournalBehindAPlaceInTheMiddle()
+    void shouldStartJournalAfterMidLogPosition()
     {
         run(reader(node, Map.of(BTC, new ReadPosition(0, 4, 2))));
 
@@ -221,7 +221,7 @@ class JournaledFramesTest
 
     /** A node that was filled from a snapshot has no frames at first. */
     @Test
-    void shouldGoOnWhereItHasReadControlEntriesAlone()
+    void shouldResumeAfterReadingOnlyControlEntries()
     {
         final FakeLog filled = new FakeLog();
         filled.add(btc.epochStart(2));

@@ -114,7 +114,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldLetGoOfEachLifeOfItsNode() throws IOException
+    void shouldReleaseResourcesOfEachNodeInstance() throws IOException
     {
         assertEquals(1, mappedCount());
         log.close();
@@ -181,7 +181,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldReadTheFilesFirstAndThenTheRingWhatIsInNoFileYet()
+    void shouldReadFilesFirstAndThenRingBuffer()
     {
         readAll();
         assertEquals(upTo(1), sequences);
@@ -194,7 +194,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldHandAnEntryOverAgainWhenItCouldNotBeTaken()
+    void shouldRedeliverDeclinedEntry()
     {
         readAll();
         append(entries.frame("from the ring"));
@@ -205,7 +205,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldReadFromTheFilesWhatTheRingHasForgotten()
+    void shouldReadFromFilesWhenRingBufferIsOverwritten()
     {
         readAll();
         append(entries.frame("a"));
@@ -224,7 +224,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldBeginInTheFileThatHasTheFrameBehindATxid() throws IOException
+    void shouldStartInFileContainingFrameAfterTxid() throws IOException
     {
         for (int i = 0; i < 40; i++)
         {
@@ -249,7 +249,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldReadFromTheRingWhatJustFitsIntoIt()
+    void shouldReadLargestFittingEntryFromRingBuffer()
     {
         readAll();
         final int most = LiveLog.RING_BYTES / 8;
@@ -261,7 +261,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldReadFromTheFilesWhatIsTooLongForTheRing()
+    void shouldReadOversizedEntryFromFiles()
     {
         readAll();
         append(entries.frame(new byte[LiveLog.RING_BYTES / 8]));
@@ -273,7 +273,7 @@ class LocalLogTest
     }
 
     @Test
-    void shouldTellHowFarARecordIsAheadAlsoWhereTypesBeginAnew()
+    void shouldComputeRecordDistanceAcrossTypeWraparound()
     {
         for (final long sequence : List.of(1L, LiveLog.TYPES - 1, LiveLog.TYPES, 5 * LiveLog.TYPES + 3))
         {

@@ -76,14 +76,14 @@ class LocalNodesTest
 
     /** Two that keep journals would wait for each other, once their node is away. */
     @Test
-    void shouldLetWhoKeepsAJournalNameTheCopy()
+    void shouldLetJournalingReaderSelectDropCopyByName()
     {
         refuses(null, "another");
         assertEquals("copy", chosen("copy", "another"));
     }
 
     @Test
-    void shouldChooseItByItselfOnlyWhereNoNodeHasBeen() throws IOException
+    void shouldSelectDropCopyAutomaticallyOnlyWhenNoNodeHasRun() throws IOException
     {
         assertEquals("copy", chosen(null, null));
 
@@ -98,7 +98,7 @@ class LocalNodesTest
     }
 
     @Test
-    void shouldTakeTheNodeWhenACopyHasItsName() throws IOException
+    void shouldPreferNodeToDropCopyWithSameName() throws IOException
     {
         copy.close();
         copy = new DropCopyPublisher(directory, "alpha", journal, directory.resolve("copy"), MARKETS);
@@ -111,7 +111,7 @@ class LocalNodesTest
     }
 
     @Test
-    void shouldBeGoneWithItsReader()
+    void shouldRemoveDropCopyWhenItsReaderCloses()
     {
         copy.close();
         final ReaderException ex = assertThrows(ReaderException.class, () -> chosen("copy", null));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ReadPositionTest
 {
     @Test
-    void shouldRefuseWhatIsNoPosition()
+    void shouldRejectMalformedPosition()
     {
         for (final String text : List.of("", "1 2", "1 2 x 4", "1,2,3,4", "ReadPosition[epoch=1]"))
         {
@@ -24,7 +24,7 @@ class ReadPositionTest
     }
 
     @Test
-    void shouldComeBackFromItsText()
+    void shouldRoundTripThroughText()
     {
         final ReadPosition position = new ReadPosition(65_537, 12, 10, 117_000_000_000_000_001L);
         assertEquals(position.hlc(), ReadPosition.parse(position.toString()).hlc());
@@ -33,7 +33,7 @@ class ReadPositionTest
 
     /** As programs of earlier versions keep it. */
     @Test
-    void shouldTakeOneWithoutATimestamp()
+    void shouldParsePositionWithoutTimestamp()
     {
         assertEquals(new ReadPosition(1, 2, 3), ReadPosition.parse("1 2 3"));
         assertEquals(new ReadPosition(1, 2, 3), ReadPosition.parse("ReadPosition[epoch=1, position=2, txid=3]"));
@@ -41,7 +41,7 @@ class ReadPositionTest
 
     /** So a program sees that a reader has come to where another one was. */
     @Test
-    void shouldEqualOneThatWasMadeOfItsThreeNumbers()
+    void shouldEqualPositionWithSameEpochPositionAndTxid()
     {
         final ReadPosition position = new ReadPosition(1, 2, 3, 4);
         assertEquals(Set.of(position), Set.of(new ReadPosition(1, 2, 3)));

@@ -111,7 +111,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldTellAReaderWhyItCannotGoOn()
+    void shouldSendReasonForEndingSession()
     {
         refusal = new ReaderException(ReaderException.Code.RETIRED, "deleted");
         final RemoteFrames reader = reader(new BelayReader.Context());
@@ -126,7 +126,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldTellAReaderThatAnotherOneHasTakenItsName()
+    void shouldNotifyReaderReplacedByAnotherWithSameName()
     {
         final RemoteFrames older = reader(new BelayReader.Context().name("risk"));
         run(older, 100);
@@ -155,7 +155,7 @@ class ReadServerTest
 
     /** The reader has asked, and hears nothing yet. */
     @Test
-    void shouldSendWhatComesWhileAConversationBegins()
+    void shouldSendFramesCommittedDuringSessionSetup()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a");
@@ -172,7 +172,7 @@ class ReadServerTest
 
     /** A reader asks until it hears the answer. */
     @Test
-    void shouldOpenOneSessionForARequestThatComesTwice()
+    void shouldOpenOneSessionForDuplicateRequest()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a");
@@ -190,7 +190,7 @@ class ReadServerTest
 
     /** Nothing is left out in silence, be it followed by another frame or not. */
     @Test
-    void shouldAskAgainForWhatTheNetworkHasLost()
+    void shouldRequestLostFramesAgain()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a");
@@ -214,7 +214,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldAskAgainForTheFrameBehindATxidWhenTheNetworkHasLostIt()
+    void shouldRequestLostFirstFrameAgainWhenStartingFromTxid()
     {
         append("a");
         final RemoteFrames reader = reader(new BelayReader.Context().positions(Map.of(BTC, new ReadPosition(0, 0, 1))));
@@ -230,7 +230,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldAskAgainForAFrameThatCameDamaged()
+    void shouldRequestCorruptFrameAgain()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a");
@@ -244,7 +244,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldHandAFrameOverAgainWhenItsHandlerThrew()
+    void shouldRedeliverFrameAfterHandlerThrows()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a", "b", "c");
@@ -266,7 +266,7 @@ class ReadServerTest
 
     /** The server has forgotten it by then, and what it had sent is old. */
     @Test
-    void shouldGoOnWithAReaderThatWasStoppedForAMinute()
+    void shouldResumeReaderPausedForAMinute()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a");
@@ -286,7 +286,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldGoOnBehindAPlaceThatIsKnown()
+    void shouldResumeAfterKnownPosition()
     {
         append("a", "b", "c");
         run(reader(new BelayReader.Context()
@@ -297,7 +297,7 @@ class ReadServerTest
 
     /** A node's marks of position and txid are of two threads: where a live reader begins, the txid may be an older one. */
     @Test
-    void shouldGoOnBehindAPositionWhoseTxidIsNotKnownYet()
+    void shouldResumeAfterPositionWhoseTxidIsNotKnownYet()
     {
         append("a", "b", "c");
         run(reader(new BelayReader.Context().positions(Map.of(BTC, new ReadPosition(0, btc.position() - 1, 1)))), 200);
@@ -307,7 +307,7 @@ class ReadServerTest
 
     /** A message that the network has lost for good ends the stream; the next one goes on from the reader's own place. */
     @Test
-    void shouldAskAgainWhenTheServerFallsSilentOrBeginsAnew()
+    void shouldReconnectWhenServerTimesOutOrRestarts()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a");
@@ -324,7 +324,7 @@ class ReadServerTest
 
     /** The first one's machine is dead; later the second one's node is gone, and the first has come back. */
     @Test
-    void shouldAskTheNextServerWhenOneIsSilentOrHasNoNode()
+    void shouldTryNextServerWhenOneIsUnresponsiveOrHasNoNode()
     {
         answers = network.inbound(READER + "10.0.0.9:1", STREAM, SourceListener.NONE);
         final RemoteFrames reader = new RemoteFrames(new BelayReader.Context(),
@@ -375,7 +375,7 @@ class ReadServerTest
 
     /** Both disks were emptied there, and all numbers are the same again. */
     @Test
-    void shouldRefuseAPlaceInAHistoryThatHasEnded()
+    void shouldRejectPositionInDiscardedHistory()
     {
         append("a", "b");
         final RemoteFrames reader = reader(new BelayReader.Context());
@@ -394,7 +394,7 @@ class ReadServerTest
 
     /** Else it would look there as if it had died, and fall behind for ever. */
     @Test
-    void shouldHearHowFarAReaderIsThatReadsElsewhere()
+    void shouldTrackPositionOfReaderUsingAnotherServer()
     {
         final Map<String, Map<String, ReadPosition>> told = new LinkedHashMap<>();
         final ReadServer left = new ReadServer(
@@ -415,7 +415,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldForgetAReaderThatIsSilent()
+    void shouldExpireUnresponsiveReader()
     {
         run(reader(new BelayReader.Context()), 200);
         server.doWork();
@@ -428,7 +428,7 @@ class ReadServerTest
 
     /** Its stream fills up: what does not fit waits in the log, and the other reader goes on. */
     @Test
-    void shouldHoldUpNobodyForASlowReader()
+    void shouldNotBlockOthersForSlowReader()
     {
         final RemoteFrames slow = reader(new BelayReader.Context());
         run(slow, 100);
@@ -459,7 +459,7 @@ class ReadServerTest
 
     /** It is not silence when the handler takes long. */
     @Test
-    void shouldStayWithAReaderThatTakesItsTime()
+    void shouldKeepSessionOfSlowReader()
     {
         final RemoteFrames reader = reader(new BelayReader.Context());
         append("a", "b", "c");
@@ -502,7 +502,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldSendNothingToWhatIsNoAddress()
+    void shouldSendNothingToInvalidAddress()
     {
         for (final String endpoint : List.of("some.host:1", "10.0.0.1:1|mtu=64", "10.0.0.1", ""))
         {
@@ -516,7 +516,7 @@ class ReadServerTest
     }
 
     @Test
-    void shouldSayWhenItCannotReadAMessage()
+    void shouldReportMalformedMessage()
     {
         network.outbound(REQUESTS, STREAM).offer(btc.frame("not for a server").buffer(), 0, 20);
         server.doWork();

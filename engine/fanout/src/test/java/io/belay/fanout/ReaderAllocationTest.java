@@ -102,7 +102,7 @@ class ReaderAllocationTest
     }
 
     @Test
-    void shouldAllocateNothingOnceItRuns()
+    void shouldNotAllocateInSteadyState()
     {
         final WalEntries entries = new WalEntries(BTC);
         entries.epochStart(1);

@@ -52,7 +52,7 @@ class ReaderStatusWriterTest
     }
 
     @Test
-    void shouldSeeNoPositionInGarbage() throws IOException
+    void shouldReadNoPositionFromGarbage() throws IOException
     {
         Files.createDirectory(directory.resolve("belay-reader-folder.row"));
         Files.createSymbolicLink(directory.resolve("belay-reader-link.row"), directory.resolve("belay-reader-0.row"));
@@ -92,7 +92,7 @@ class ReaderStatusWriterTest
     }
 
     @Test
-    void shouldRefuseTheNameOfALivingReader() throws IOException
+    void shouldRefuseNameOfRunningReader() throws IOException
     {
         try (ReaderStatusWriter risk = take("risk", 3); ReaderStatusWriter other = take("other", 4))
         {
@@ -113,7 +113,7 @@ class ReaderStatusWriterTest
 
     /** It may have moved to the server of another machine. */
     @Test
-    void shouldShowHowFarAReaderIsThatHasLeft() throws IOException
+    void shouldShowPositionOfStoppedReader() throws IOException
     {
         final Map<String, ReadPosition> places = Map.of("BTC-USD", new ReadPosition(1 << 16, 9, 8, 1L << 16));
         ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
@@ -135,7 +135,7 @@ class ReaderStatusWriterTest
 
     /** It was given an older place to go on from, and needs the files behind that. */
     @Test
-    void shouldBelieveAReaderThatGoesBack() throws IOException
+    void shouldAcceptPositionMovingBackwards() throws IOException
     {
         take("risk", 9).close();
         take("risk", 4).close();
@@ -144,7 +144,7 @@ class ReaderStatusWriterTest
     }
 
     @Test
-    void shouldRemoveWhatADeadReaderWithoutANameHasLeft() throws IOException
+    void shouldRemoveStatusOfDeadAnonymousReader() throws IOException
     {
         final ReaderStatusWriter nameless = take("", 3);
         final Path left = directory.resolve("belay-reader-~dead.row");
@@ -159,7 +159,7 @@ class ReaderStatusWriterTest
     }
 
     @Test
-    void shouldTakeAnyName() throws IOException
+    void shouldAcceptAnyName() throws IOException
     {
         for (final String name : List.of("../../etc/x", "two\nlines", ".", "é".repeat(300), "é".repeat(301)))
         {
@@ -172,7 +172,7 @@ class ReaderStatusWriterTest
 
     /** Names come from other machines, too. */
     @Test
-    void shouldForgetThoseLongestAwayWhenThereAreMany() throws IOException
+    void shouldEvictLongestStoppedReadersAtLimit() throws IOException
     {
         try (ReaderStatusWriter first = take("first", 3))
         {

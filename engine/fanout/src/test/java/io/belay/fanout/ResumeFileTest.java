@@ -30,7 +30,7 @@ class ResumeFileTest
     }
 
     @Test
-    void shouldLeaveWhatIsSomethingElseAloneAndTakeAnEmptyFile() throws IOException
+    void shouldPreserveUnrelatedFileAndAcceptEmptyFile() throws IOException
     {
         final Path notes = Files.writeString(directory.resolve("notes"), "mine");
         assertThrows(ReaderException.class, () -> ResumeFile.open(notes));
@@ -49,7 +49,7 @@ class ResumeFileTest
         "belay read 1\n65537 264 256 BTC-USD\n", "belay read 1 \n65537 264 256 BTC-USD \n",
         "belay read 1\n65537 264 256 BTC-USD\n\n", "\uFEFFbelay read 1\r\n65537\t264  256 BTC-USD",
         "\nbelay read 2\n65537 264 256 BTC-USD 0\n"})
-    void shouldTakeTheFileAsItWasSavedByHandOrByAnEarlierVersion(final String text) throws IOException
+    void shouldAcceptHandEditedFileAndOlderFormat(final String text) throws IOException
     {
         try (ResumeFile file = ResumeFile.open(Files.writeString(directory.resolve("places"), text)))
         {
@@ -69,7 +69,7 @@ class ResumeFileTest
     }
 
     @Test
-    void shouldKeepThePlacesOfMarketsThatAreNotReadNowAndFollowALink() throws IOException
+    void shouldPreservePositionsOfUnreadMarketsAndFollowSymlink() throws IOException
     {
         final Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("places"));
         final ReadPosition btc = new ReadPosition(1 << 16, 7, 3, 77L << 16);
@@ -102,7 +102,7 @@ class ResumeFileTest
     }
 
     @Test
-    void shouldStayWithItsReaderWhenAnotherOneOfTheProcessAsksForIt() throws IOException
+    void shouldKeepLockWhenAnotherReaderInProcessRequestsFile() throws IOException
     {
         final Path path = directory.resolve("position");
         try (ResumeFile file = ResumeFile.open(path))

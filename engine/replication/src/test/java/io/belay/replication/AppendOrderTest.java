@@ -27,7 +27,7 @@ class AppendOrderTest
     }
 
     @Test
-    void shouldNotTakeWhatWasSentBeforeItsClientKnewOfTheRefusal()
+    void shouldRefuseAppendSentBeforeClientSawRefusal()
     {
         cluster.append("b");
         cluster.append("c");
@@ -45,7 +45,7 @@ class AppendOrderTest
 
     /** It waited in the stream to a node that was not the owner meanwhile, and its client has gone on without it. */
     @Test
-    void shouldNotTakeWhatComesBehindALaterAppend()
+    void shouldRefuseAppendThatArrivesAfterLaterOne()
     {
         cluster.refusalsSeen = 1;
         cluster.append("b");
@@ -63,7 +63,7 @@ class AppendOrderTest
     }
 
     @Test
-    void shouldTakeAllOfAClientThatSendsNothingAgain()
+    void shouldAcceptAnyOrderFromClientThatNeverResends()
     {
         cluster.refusalsSeen = AppendEncoder.refusalsSeenNullValue();
         cluster.append("b");

@@ -269,7 +269,7 @@ class BatchTest
     }
 
     @Test
-    void shouldReportEachFrameOfABatchAsHeld()
+    void shouldSendEarlyAckForEachFrameOfBatch()
     {
         cluster.askForBatches();
         cluster.askForHeld();

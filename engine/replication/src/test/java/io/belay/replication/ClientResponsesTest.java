@@ -22,7 +22,7 @@ class ClientResponsesTest
     private final TestCluster cluster = TestCluster.live();
 
     @Test
-    void shouldCutAClientOffThatIsOwedMoreThanItsWindow()
+    void shouldDisconnectClientWhosePendingResponsesExceedWindow()
     {
         loseStandby();
         cluster.responses.block(true);
@@ -36,7 +36,7 @@ class ClientResponsesTest
     }
 
     @Test
-    void shouldAnswerRefusalsInOrderWhenTheStreamHasRoomAgain()
+    void shouldSendRefusalsInOrderAfterBackPressure()
     {
         loseStandby();
         cluster.responses.block(true);
@@ -58,7 +58,7 @@ class ClientResponsesTest
     }
 
     @Test
-    void shouldTakeAppendsToOtherMarketsThoughTheWindowWaitsForAStandby()
+    void shouldAcceptAppendsToOtherMarketsWhileWindowWaitsForStandby()
     {
         final TestCluster both = new TestCluster(2);
         both.startAlpha();
@@ -105,7 +105,7 @@ class ClientResponsesTest
     }
 
     @Test
-    void shouldCutAClientOffThatTakesNoOutcomesRatherThanHoldTheOthers()
+    void shouldDisconnectSlowClientRatherThanBlockOthers()
     {
         final long prompt = cluster.sessionId;
         final Pipe stuck = new Pipe();

@@ -14,7 +14,7 @@ class ClockCeilingTest
     private final TestCluster cluster = TestCluster.live();
 
     @Test
-    void shouldRefuseAnAppendWhenTheCeilingCannotBeRaisedAndTakeTheNextOneWhenItCan()
+    void shouldRefuseAppendsUntilCeilingCanBeRaised()
     {
         cluster.append("a");
         cluster.run(10);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class DeposedOwnerTest
 {
     @Test
-    void shouldGoOnAboveAnAttemptThatWasNeverEstablished()
+    void shouldContinueAboveEpochThatWasNeverEstablished()
     {
         final TestCluster cluster = TestCluster.live();
         final long higher = Epoch.next(cluster.view.epoch(), TestCluster.BETA);
@@ -35,7 +35,7 @@ class DeposedOwnerTest
     }
 
     @Test
-    void shouldAnswerUnknownToAllThatWaitWhenItStepsDown()
+    void shouldCompletePendingAppendsAsUnknownOnStepDown()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.betaAcks.block(true);

@@ -48,7 +48,7 @@ class DivergedLogsTest
     }
 
     @Test
-    void shouldLeaveOneOwnerAndDropNothingWhenTheyMeet()
+    void shouldKeepOneOwnerAndDiscardNothingWhenDivergedNodesReconnect()
     {
         meet();
 
@@ -60,7 +60,7 @@ class DivergedLogsTest
     }
 
     @Test
-    void shouldNotTakeAppendsAgainWhenTheOldOwnerIsRestarted()
+    void shouldNotAcceptAppendsAfterOldOwnerRestarts()
     {
         meet();
         alpha.kill();
@@ -76,7 +76,7 @@ class DivergedLogsTest
     }
 
     @Test
-    void shouldGiveUpWhatOnlyTheOldOwnerHoldsWhenAnOperatorSaysSo()
+    void shouldDiscardDivergentEntriesOfOldOwnerOnOperatorCommand()
     {
         meet();
         final String refused = beta.command(Command.ASSIGN, BTC, "alpha", false, false);

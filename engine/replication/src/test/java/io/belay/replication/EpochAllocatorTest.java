@@ -43,7 +43,7 @@ class EpochAllocatorTest
     }
 
     @Test
-    void shouldProposeAnEpochAboveADeadOneOfItsOwnJournal()
+    void shouldProposeEpochAboveSupersededEpochInLocalJournal()
     {
         final TestCluster cluster = new TestCluster(2);
         final TestEntries entries = new TestEntries(cluster.market.marketId());
@@ -57,7 +57,7 @@ class EpochAllocatorTest
     }
 
     @Test
-    void shouldTakeNoNumberForAnEpochThatNoMakerCanHaveMade()
+    void shouldIgnoreInvalidEpoch()
     {
         final EpochAllocator numbers = new EpochAllocator(TestCluster.ALPHA, FIRST_EPOCH, 7);
         numbers.observe(Long.MAX_VALUE);
@@ -69,7 +69,7 @@ class EpochAllocatorTest
 
     /** A disk that was lost twice, or an old copy of one, begins from the same numbers again. */
     @Test
-    void shouldNotMakeTheNumbersOfAnEarlierLifeThatItsDiskForgot()
+    void shouldNotReuseEpochsLostFromDiskBeforeRestart()
     {
         final Set<Long> made = new HashSet<>();
         for (long life = 1; life <= 20; life++)

@@ -32,7 +32,7 @@ class FollowingTest
     }
 
     @Test
-    void shouldHandOverNothingThatOneDiskAloneHolds()
+    void shouldNotDeliverFrameStoredOnOnlyOneReplica()
     {
         nodes.startAll();
         alpha.append(MARKET, "both");
@@ -50,7 +50,7 @@ class FollowingTest
     }
 
     @Test
-    void shouldReadTheSameAtTheStandbyAndGoOnWhenThatOwnsTheMarket()
+    void shouldReadSameFramesAtStandbyAndContinueAfterItsPromotion()
     {
         nodes.startAll();
         final CommittedFrames reader = beta.follow(MARKET);
@@ -65,7 +65,7 @@ class FollowingTest
     }
 
     @Test
-    void shouldSayWhatIsMissingWhenRetentionWasFaster()
+    void shouldReportMissingFramesWhenRetentionOvertakesReader()
     {
         nodes.startAll();
         alpha.append(MARKET, "one");
@@ -79,7 +79,7 @@ class FollowingTest
 
     /** An operator accepts that alpha gives up what it had gone on with alone, and what was read there. */
     @Test
-    void shouldNotPassOverWhatTakesThePlaceOfEntriesThatWereRead()
+    void shouldNotSkipReplacementsOfEntriesAlreadyRead()
     {
         nodes.markets.clear();
         nodes.markets.add(new MarketDefinition(

@@ -13,7 +13,7 @@ class HeldTest
     private final TestCluster cluster = TestCluster.live();
 
     @Test
-    void shouldCostNothingWhileNobodyAsks()
+    void shouldSendNoEarlyAcksUnlessRequested()
     {
         cluster.pass(2 * TestCluster.HEARTBEAT_NS);
 
@@ -21,7 +21,7 @@ class HeldTest
     }
 
     @Test
-    void shouldCostNothingOnceThoseWhoAskedHaveGone()
+    void shouldStopEarlyAcksAfterRequestingClientsLeave()
     {
         cluster.askForHeld();
         cluster.closeSession();
@@ -32,7 +32,7 @@ class HeldTest
     }
 
     @Test
-    void shouldSayNothingWhereOneDiskIsEnough()
+    void shouldSendNoEarlyAckAtW1()
     {
         final TestCluster alone = TestCluster.live(new TestCluster(1));
         alone.askForHeld();
@@ -45,7 +45,7 @@ class HeldTest
     }
 
     @Test
-    void shouldSayNothingWhileOnlyOneJournalHasIt()
+    void shouldSendNoEarlyAckWhileOnlyOneJournalHasAppend()
     {
         cluster.askForHeld();
 
@@ -58,7 +58,7 @@ class HeldTest
     }
 
     @Test
-    void shouldNotTakeTheStandbysWordForTheOwnJournals()
+    void shouldNotCountEarlyAckOfStandbyForLocalJournal()
     {
         cluster.askForHeld();
 
@@ -68,7 +68,7 @@ class HeldTest
     }
 
     @Test
-    void shouldTellEachAppendOnceBeforeEitherSyncAndAcknowledgeItAsEver()
+    void shouldSendOneEarlyAckBeforeEitherFsyncAndThenDurableOutcome()
     {
         cluster.askForHeld();
         cluster.append("a");
@@ -86,7 +86,7 @@ class HeldTest
     }
 
     @Test
-    void shouldSyncWhatItHoldsThoughMoreKeepsComing()
+    void shouldFsyncReceivedEntriesUnderContinuousLoad()
     {
         cluster.askForHeld();
 
@@ -97,7 +97,7 @@ class HeldTest
     }
 
     @Test
-    void shouldStoreWhatItHoldsWhenItIsClosed()
+    void shouldStoreReceivedEntriesOnClose()
     {
         cluster.askForHeld();
         append("a", cluster.alpha, cluster.beta);
@@ -108,7 +108,7 @@ class HeldTest
     }
 
     @Test
-    void shouldKeepAHeldAppendWhenTheOwnerDiesBeforeItsSync()
+    void shouldKeepEarlyAcknowledgedAppendWhenOwnerDiesBeforeFsync()
     {
         cluster.askForHeld();
         append("a", cluster.alpha, cluster.beta);

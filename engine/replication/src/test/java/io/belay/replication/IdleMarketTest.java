@@ -57,7 +57,7 @@ class IdleMarketTest
     }
 
     @Test
-    void shouldWriteTheFirstAppendAfterAQuietMinuteAtOnce()
+    void shouldWriteFirstAppendAfterIdleMinuteImmediately()
     {
         start(BTC);
         alpha.append(BTC, "a");
@@ -72,7 +72,7 @@ class IdleMarketTest
     }
 
     @Test
-    void shouldNeverLetTheCeilingComeCloseNorPutItFurtherAheadThanInUse()
+    void shouldRenewCeilingEarlyButNoFurtherAheadThanForActiveMarket()
     {
         start(BTC);
         for (int i = 0; i < 1_000; i++)
@@ -94,7 +94,7 @@ class IdleMarketTest
     }
 
     @Test
-    void shouldStopWhenTheClientHasClosed()
+    void shouldStopRenewingCeilingWhenClientCloses()
     {
         start(BTC);
         alpha.client.close();
@@ -103,7 +103,7 @@ class IdleMarketTest
     }
 
     @Test
-    void shouldStopWhenTheClientHasDied()
+    void shouldStopRenewingCeilingWhenClientDies()
     {
         start(BTC);
         alpha.client.requests().restart(0);
@@ -138,7 +138,7 @@ class IdleMarketTest
     }
 
     @Test
-    void shouldPileNothingUpWhileTheStandbyIsAway()
+    void shouldNotAccumulateRenewalsWhileStandbyIsDown()
     {
         start(BTC);
         beta.kill();
@@ -162,7 +162,7 @@ class IdleMarketTest
     }
 
     @Test
-    void shouldGoOnAtTheNextOwnerOnceTheMarketIsOpenedThere()
+    void shouldResumeRenewalsOnceMarketIsOpenedAtNextOwner()
     {
         start(BTC);
         beta.command(Command.PROMOTE, BTC, BETA);

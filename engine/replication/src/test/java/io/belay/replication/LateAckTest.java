@@ -64,7 +64,7 @@ class LateAckTest
     }
 
     @Test
-    void shouldNumberNothingBeforeTheStandbyHoldsTheEpochStart()
+    void shouldAssignNoTxidBeforeStandbyStoresEpochStart()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();
@@ -79,7 +79,7 @@ class LateAckTest
     }
 
     @Test
-    void shouldNumberNothingBeforeTheOwnJournalHoldsTheEpochStart()
+    void shouldAssignNoTxidBeforeLocalJournalStoresEpochStart()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();
@@ -107,13 +107,13 @@ class LateAckTest
     }
 
     @Test
-    void shouldNotCountAnAckOfNoSession()
+    void shouldNotCountAckWithoutSession()
     {
         assertOnlyTheTrueAckCounts((ack) -> ack.session(0));
     }
 
     @Test
-    void shouldNotGoBackWhenAnAckDoes()
+    void shouldNotRegressOnLowerAck()
     {
         final TestCluster cluster = TestCluster.live();
         final List<byte[]> earlier = lateAcks(cluster, 1);
@@ -128,7 +128,7 @@ class LateAckTest
     }
 
     @Test
-    void shouldTellNothingToBeDurableBeforeTheNextEpochIsEstablished()
+    void shouldReportNothingDurableBeforeNextEpochIsEstablished()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.run(5);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LostTailEpochsTest
 {
     @Test
-    void shouldNumberNothingWhenHalfWasTakenBackAndTheStandbyComesWithAnotherJournal()
+    void shouldAssignNoTxidWhenStandbyJournalIsReplacedDuringTailFetch()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 0; i < 10; i++)
@@ -52,7 +52,7 @@ class LostTailEpochsTest
 
     /** The own journal may have lost the start of an attempt, which the standby's disk kept until that was replaced. */
     @Test
-    void shouldMakeNoEpochNumberAgainWhenTheStandbysDiskWasReplaced()
+    void shouldNotReuseEpochAfterStandbyDiskIsReplaced()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.killAlpha();
@@ -66,7 +66,7 @@ class LostTailEpochsTest
     }
 
     @Test
-    void shouldTakeBackMoreEpochsThanOneMessageStates()
+    void shouldFetchMoreEpochsThanFitInOneMessage()
     {
         final TestCluster cluster = withEpochs(EpochChain.STATED_COUNT_MAX + 60);
         final List<String> frames = TestCluster.frames(cluster.betaJournal);
@@ -77,7 +77,7 @@ class LostTailEpochsTest
     }
 
     @Test
-    void shouldGoOnTakingBackAfterAStopHalfWay()
+    void shouldResumeTailFetchAfterRestart()
     {
         final TestCluster cluster = withEpochs(EpochChain.STATED_COUNT_MAX + 20);
         final List<String> frames = TestCluster.frames(cluster.betaJournal);
@@ -88,7 +88,7 @@ class LostTailEpochsTest
     }
 
     @Test
-    void shouldGoOnFillingAStandbyThatHasOnlyEpochsOlderThanOneMessageStates()
+    void shouldResumeCatchUpOfStandbyWhoseEpochsPrecedeAdvertisedChain()
     {
         final TestCluster cluster = withEpochs(EpochChain.STATED_COUNT_MAX + 20);
         final List<String> frames = TestCluster.frames(cluster.alphaJournal);
@@ -99,7 +99,7 @@ class LostTailEpochsTest
     }
 
     @Test
-    void shouldFindWhatIsLackingThoughTheSearchTakesLongerThanTheOwnersPatience()
+    void shouldFindMissingEntriesWhenSearchExceedsOwnerTimeout()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -117,7 +117,7 @@ class LostTailEpochsTest
     }
 
     @Test
-    void shouldSayThatTheBeginningIsGoneThoughTheSearchTakesLongerThanTheOwnersPatience()
+    void shouldReportDeletedEntriesWhenSearchExceedsOwnerTimeout()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");

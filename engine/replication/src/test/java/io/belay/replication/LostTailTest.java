@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LostTailTest
 {
     @Test
-    void shouldNumberNothingWhenTheStandbyThatIsLeftWasStillBeingCaughtUp()
+    void shouldAssignNoTxidWhenSurvivingStandbyHadNotCaughtUp()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -43,7 +43,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldLookForASnapshotAgainWhenTheStandbyHasRetiredWhatIsLacking()
+    void shouldRetrySnapshotFetchWhenStandbyDeletedMissingEntries()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -61,7 +61,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldNumberNothingWhenTheOwnersLaterEpochsWouldSupersedeAnEstablishedOne()
+    void shouldAssignNoTxidWhenOwnerEpochsWouldSupersedeEstablishedEpoch()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -78,7 +78,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldSayWhatIsMissingWhenTheStandbyHasNoLongerAllThatTheOwnerLost()
+    void shouldReportLostEntriesThatStandbyNoLongerHas()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -96,7 +96,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldTakeBackFromTheStandbyWhatItsOwnDamagedTailHeld()
+    void shouldRecoverCorruptTailFromStandby()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -113,7 +113,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldTakeBackAllWhenTheOwnersJournalWasLost()
+    void shouldRecoverWholeLogFromStandbyWhenOwnerJournalIsLost()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 1; i <= 200; i++)
@@ -135,7 +135,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldAskAgainWhenAnEntryOnTheWayBackIsLost()
+    void shouldRetryTailRequestWhenEntryIsLost()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -161,7 +161,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldTakeWhatComesBackAsASignOfLife()
+    void shouldCountFetchedEntriesAsHeartbeats()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 1; i <= 400; i++)
@@ -191,7 +191,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldStampAboveWhatItTookBackThoughItsClockIsFarBehind()
+    void shouldTimestampAboveFetchedEntriesDespiteSlowClock()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.wallAheadMs = 3_600_000;
@@ -216,7 +216,7 @@ class LostTailTest
     }
 
     @Test
-    void shouldSupersedeAnAttemptThatWasNeverEstablished()
+    void shouldSupersedeEpochThatWasNeverEstablished()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");

@@ -52,7 +52,7 @@ class OneOwnerTest
 
     /** The node that was to take it still tries to, with a right that it has no more. */
     @Test
-    void shouldStayWhereItWasTakenBackFromAHandOver()
+    void shouldKeepOwnershipReclaimedAfterInterruptedHandover()
     {
         startDegrading(2);
         alpha.client.command(Command.HANDOVER, MarketId.of(BTC), "beta", false, false);
@@ -73,7 +73,7 @@ class OneOwnerTest
 
     /** Nobody feeds it, since two others keep the market now. */
     @Test
-    void shouldNotBeClaimedByAnOldOwnerThatNobodyFeeds()
+    void shouldNotLetFormerOwnerOutsideReplicaSetReclaimMarket()
     {
         nodes = new TestNodes(3, BTC);
         start();
@@ -93,7 +93,7 @@ class OneOwnerTest
 
     /** The configured standby, which has kept the beginning, knows nothing of the one that took its place. */
     @Test
-    void shouldGoOnFromTheStandbyThatHoldsMostWhenTheOwnersDiskWasReplaced()
+    void shouldRecoverFromMostCompleteStandbyAfterOwnerDiskIsReplaced()
     {
         startDegrading(3);
         final TestNode gamma = nodes.node(TestNodes.GAMMA);
@@ -115,7 +115,7 @@ class OneOwnerTest
      * back. What it has heard of it by then are epochs of the other one.
      */
     @Test
-    void shouldOwnTheMarketOnceItsReplacedDiskHasRoom()
+    void shouldResumeOwnershipOnceReplacedDiskHasSpace()
     {
         startDegrading(2);
         final int count = 200; // More than is given back at once.
@@ -177,7 +177,7 @@ class OneOwnerTest
     }
 
     @Test
-    void shouldGoOnWithWhatIsLeftWhenAnOperatorSaysThatTheSilentNodeNeverComesBack()
+    void shouldContinueWithSurvivingDataWhenOperatorWritesOffUnresponsiveNode()
     {
         replaceDiskOfAlphaWhileGammaIsSilent();
         final String promoted = beta.command(Command.PROMOTE, BTC, "beta", true, false);
@@ -190,7 +190,7 @@ class OneOwnerTest
 
     /** The former standby holds a frame that was never committed: its place was taken by another one since. */
     @Test
-    void shouldTakeNothingFromAFormerStandbyWhenTheOwnersDiskWasReplaced()
+    void shouldNotRecoverFromFormerStandbyAfterOwnerDiskIsReplaced()
     {
         startDegrading(3);
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
@@ -211,7 +211,7 @@ class OneOwnerTest
 
     /** Alpha was away while beta owned the market with gamma. Then beta's disk is lost, and with it all that alpha would ask. */
     @Test
-    void shouldNotBeginAnewBesideAnEmptiedDiskWhatAThirdNodeHolds()
+    void shouldNotRecreateMarketOnEmptyDisksWhileThirdNodeHasIt()
     {
         nodes = new TestNodes(3);
         nodes.markets.add(new MarketDefinition(BTC, MarketId.of(BTC), TestNodes.ALPHA, TestNodes.BETA, 2, 0));

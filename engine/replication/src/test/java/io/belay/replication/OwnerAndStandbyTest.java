@@ -37,7 +37,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldSayThatTheStandbyIsNotConfiguredForTheMarketAndGoOnOnceItIs()
+    void shouldReportStandbyNotConfiguredForMarketAndResumeOnceItIs()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();
@@ -87,7 +87,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldRefuseMoreThanTheWindowWhileAcksAreOut()
+    void shouldRefuseAppendsBeyondWindowWhileAcksArePending()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.betaAcks.block(true);
@@ -105,7 +105,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldSayThatTheStandbyIsMissingThoughTheWindowIsFullToo()
+    void shouldReportMissingStandbyRatherThanFullWindow()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.killBeta();
@@ -122,7 +122,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldTellReadersOfACommitAsSoonAsOneDiskHasTheFrame()
+    void shouldSignalImminentCommitWhenOneReplicaHasFsynced()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.run(10);
@@ -173,7 +173,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldStopNumberingWhenTheStandbyIsSilentAndGoOnWhenItIsBack()
+    void shouldStopAssigningTxidsUntilUnresponsiveStandbyReturns()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -198,7 +198,7 @@ class OwnerAndStandbyTest
     // What goes right.
 
     @Test
-    void shouldAcknowledgeWhatIsDurableOnBoth()
+    void shouldAcknowledgeAppendFsyncedOnBothReplicas()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 1; i <= 40; i++)
@@ -234,7 +234,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldAcknowledgeFromTheOwnDiskAloneAtW1()
+    void shouldAcknowledgeAfterLocalFsyncAtW1()
     {
         final TestCluster cluster = new TestCluster(1);
         cluster.startAlpha();
@@ -248,7 +248,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldTakeAFrameThatComesTwiceOnce()
+    void shouldIgnoreDuplicateFrame()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -313,7 +313,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldNeverAcknowledgeTwoFramesUnderOneTxidWhenTheOwnerDiesBetweenItsSendAndItsOwnAppend()
+    void shouldNeverAcknowledgeTxidTwiceWhenOwnerDiesBetweenSendAndLocalAppend()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("lost");
@@ -357,7 +357,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldBringAStandbyThatLostItsTailUpToTheOwner()
+    void shouldCatchUpStandbyThatLostItsTail()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -395,7 +395,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldSayWhyWhenTheStandbysJournalIsACopyOfTheOwn()
+    void shouldReportStandbyJournalClonedFromOwnerJournal()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.betaJournal = new MemoryJournal(cluster.alphaJournal.journalId());
@@ -408,7 +408,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldAnswerServerInternalAndLiveOnWhenASinkThrows()
+    void shouldRespondServerInternalAndSurviveWhenSinkThrows()
     {
         final TestCluster cluster = new TestCluster(2);
         final ThrowingSink sink = new ThrowingSink(new JournalFrameSink(cluster.betaJournal));
@@ -446,7 +446,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldRefuseBeforeItNumbersWhileTheOwnJournalHasNoRoom()
+    void shouldRefuseBeforeAssigningTxidWhileLocalDiskIsFull()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -465,7 +465,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldAcknowledgeNothingWhenTheOwnSyncFails()
+    void shouldAcknowledgeNothingWhenLocalFsyncFails()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.alphaJournal.refuseSync();
@@ -477,7 +477,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldGoOnWhenAFullDiskHasRoomAgain()
+    void shouldResumeWhenDiskSpaceIsFreed()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.alphaJournal.full(true);
@@ -495,7 +495,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldKeepAMarketGoingWhenAClientDiesWithAppendsInFlight()
+    void shouldKeepMarketLiveWhenClientDiesWithAppendsInFlight()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -521,7 +521,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldLiveOnWhenTheStreamToAClientCannotBeOpened()
+    void shouldSurviveFailureToOpenClientStream()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -542,7 +542,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldPromiseNothingMoreWhenAStepHasFailed()
+    void shouldAcknowledgeNothingAfterDutyCycleThrows()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.clientStreams = (streamId) ->
@@ -562,7 +562,7 @@ class OwnerAndStandbyTest
     }
 
     @Test
-    void shouldSayOnceThatAStandbyWasNeverHeard()
+    void shouldLogOnceThatStandbyNeverResponded()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();

@@ -24,7 +24,7 @@ class PeerFuzzTest
     private static final Command[] COMMANDS = {Command.PROMOTE, Command.HANDOVER, Command.ASSIGN};
 
     @Test
-    void shouldLiveOnWhateverAnotherNodeSays()
+    void shouldSurviveArbitraryPeerMessages()
     {
         FuzzRun.of("any damage between owners", ROUNDS, random ->
         {

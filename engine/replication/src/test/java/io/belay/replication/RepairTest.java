@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RepairTest
 {
     @Test
-    void shouldSayWhyWhenTheStandbyNeedsEntriesThatRetentionHasDeleted()
+    void shouldReportThatStandbyNeedsEntriesDeletedByRetention()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 0; i < 10; i++)
@@ -48,7 +48,7 @@ class RepairTest
     }
 
     @Test
-    void shouldNoticeThatTheMatchIsMissing()
+    void shouldDetectLostMatchMessage()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.killBeta();
@@ -75,7 +75,7 @@ class RepairTest
     }
 
     @Test
-    void shouldTellAgainThatASessionIsBrokenWhenTheFirstReportWasLost()
+    void shouldReportBrokenSessionAgainWhenFirstReportIsLost()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -147,7 +147,7 @@ class RepairTest
     }
 
     @Test
-    void shouldSayWhyWhenTheStandbyStoresOnlyShorterEntries()
+    void shouldReportLowerEntryLengthLimitOfStandby()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.betaJournal = new MemoryJournal(202, 4096);
@@ -161,7 +161,7 @@ class RepairTest
     }
 
     @Test
-    void shouldBecomeLiveThoughMoreEpochsWereBegunThanOneMessageStates()
+    void shouldBecomeLiveWithMoreEpochsThanFitInOneMessage()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 0; i < EpochChain.STATED_COUNT_MAX + 20; i++)
@@ -184,7 +184,7 @@ class RepairTest
     }
 
     @Test
-    void shouldBecomeLiveWhereMonotonicTimeIsBelowZero()
+    void shouldBecomeLiveWithNegativeMonotonicTime()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.nowNs = -1_000_000_000_000L;

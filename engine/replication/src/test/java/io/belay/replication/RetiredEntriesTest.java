@@ -62,7 +62,7 @@ class RetiredEntriesTest
     }
 
     @Test
-    void shouldFillAnEmptiedStandbyOfAMarketThatWasNeverUsed()
+    void shouldResyncWipedStandbyOfUnusedMarket()
     {
         retireAll(alpha);
         empty(beta);
@@ -74,7 +74,7 @@ class RetiredEntriesTest
 
     /** To find out what is retired takes longer than to ask for it. */
     @Test
-    void shouldFillAnEmptiedStandbyWhenTheOwnersJournalHoldsMuchOfOthers()
+    void shouldResyncWipedStandbyWhenOtherMarketsDominateOwnerJournal()
     {
         retireAll(alpha);
         alpha.kill();
@@ -100,7 +100,7 @@ class RetiredEntriesTest
     }
 
     @Test
-    void shouldFillAnEmptiedOwnerOfAMarketThatWasNeverUsed()
+    void shouldResyncWipedOwnerOfUnusedMarket()
     {
         retireAll(beta);
         empty(alpha);
@@ -111,7 +111,7 @@ class RetiredEntriesTest
     }
 
     @Test
-    void shouldFillAnEmptiedStandbyWhenOnlyWhatCameBeforeTheFirstFrameIsRetired()
+    void shouldResyncWipedStandbyWhenOnlyEntriesBeforeFirstFrameAreDeleted()
     {
         retireAll(alpha);
         alpha.append(BTC, "first");
@@ -124,7 +124,7 @@ class RetiredEntriesTest
 
     /** The owner went on alone meanwhile, and all that it wrote is retired. The frames that the standby has kept live on. */
     @Test
-    void shouldBringUpAStandbyThatHasAllFrames()
+    void shouldCatchUpStandbyThatHasAllFrames()
     {
         goOnAlone();
         retireAll(alpha);
@@ -135,7 +135,7 @@ class RetiredEntriesTest
     }
 
     @Test
-    void shouldBringUpAStandbyThatHasAllThatIsRetired()
+    void shouldCatchUpStandbyThatHasAllDeletedEntries()
     {
         goOnAlone();
         alpha.journal.retireBefore(beta.history(BTC).lastPosition() + 1); // Each entry has its position for its sequence.
@@ -159,7 +159,7 @@ class RetiredEntriesTest
 
     /** Its only frame was never committed, and the market went on without it. */
     @Test
-    void shouldFillANodeWhoseFramesAreAllSuperseded()
+    void shouldResyncNodeWhoseFramesAreAllSuperseded()
     {
         nodes.cut(TestNodes.ALPHA, TestNodes.BETA, true);
         alpha.client.append(BTC, "lost");
@@ -177,7 +177,7 @@ class RetiredEntriesTest
 
     /** An application needs them, or its own snapshot. */
     @Test
-    void shouldFillNothingWhenAFrameIsMissing()
+    void shouldNotResyncWhenFrameIsMissing()
     {
         alpha.append(BTC, "first");
         retireAll(alpha);

@@ -37,7 +37,7 @@ class RetryTest
     }
 
     @Test
-    void shouldRefuseWhatIsTooOldToBeKnown()
+    void shouldRefuseRetryOlderThanDeduplicationWindow()
     {
         live();
         for (int i = 0; i <= 2 * ClientWindows.WINDOW; i++)
@@ -54,7 +54,7 @@ class RetryTest
     }
 
     @Test
-    void shouldAnswerWithTheFirstTxid()
+    void shouldReturnOriginalTxid()
     {
         live();
         cluster.append("a");
@@ -86,7 +86,7 @@ class RetryTest
 
     /** A trading process has ended, and its last append is heard after the same append of its next life. */
     @Test
-    void shouldAnswerTheLaterLifeOfAClientWhenTheAppendOfAnEarlierOneComesBehindIt()
+    void shouldRespondToLaterIncarnationWhenAppendOfEarlierOneArrivesAfterIt()
     {
         live();
         final long earlier = cluster.sessionId;
@@ -106,7 +106,7 @@ class RetryTest
     }
 
     @Test
-    void shouldAnswerBothLivesOfAClientWhenTheLaterOneSendsItsAppendAgain()
+    void shouldRespondToBothIncarnationsWhenLaterOneResendsAppend()
     {
         live();
         cluster.betaAcks.block(true);
@@ -124,7 +124,7 @@ class RetryTest
     }
 
     @Test
-    void shouldAnswerWithTheFirstTxidAfterARestartOfBoth()
+    void shouldReturnOriginalTxidAfterBothNodesRestart()
     {
         live();
         cluster.append("a");
@@ -140,7 +140,7 @@ class RetryTest
     }
 
     @Test
-    void shouldAppendWhatWasSupersededOnceMore()
+    void shouldAppendRetryOfSupersededFrameAgain()
     {
         live();
         cluster.alpha = null; // Its journal stores nothing more.

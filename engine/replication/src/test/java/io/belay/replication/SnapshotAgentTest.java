@@ -55,7 +55,7 @@ class SnapshotAgentTest
     }
 
     @Test
-    void shouldGoOnFromTheNewestWhenAnOlderOneIsStoredAfterIt()
+    void shouldRetainFromNewestSnapshotWhenOlderOneCompletesLater()
     {
         begin(1, 5); // The first client is asked for its bytes, and takes its time.
 
@@ -79,7 +79,7 @@ class SnapshotAgentTest
 
     /** An earlier version has stored it, for it knows no head that stands for itself; nothing would ever come after it. */
     @Test
-    void shouldLetGoWhatComesBehindASnapshotOfNothing(@TempDir final Path directory)
+    void shouldRetainNoEntriesForHeaderOnlySnapshot(@TempDir final Path directory)
     {
         final FileSnapshotStore store = FileSnapshotStore.open(new SnapshotConfig(directory, 1, 0), errors::add);
         final SnapshotReader head = SnapshotHead.ofEntries(journal.markets().get(MARKET), 1, 0, 101).open();
@@ -97,7 +97,7 @@ class SnapshotAgentTest
     }
 
     @Test
-    void shouldKeepWhatComesBehindTheOldestThatIsStillComing()
+    void shouldRetainEntriesAfterOldestUploadInProgress()
     {
         begin(1, 5);
         begin(2, 15);
@@ -106,7 +106,7 @@ class SnapshotAgentTest
     }
 
     @Test
-    void shouldKeepWhatComesBehindAStoredOneWhoseClientIsGoneBeforeItIsAnnounced()
+    void shouldRetainEntriesAfterStoredSnapshotWhoseClientLeftBeforeAnnouncement()
     {
         begin(1, 5);
         put(1, 5);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class StandbyLossTest
 {
     @Test
-    void shouldNoticeThatTheStandbyWasStartedAgainThoughItWasNeverSilent()
+    void shouldDetectStandbyRestartWithoutTimeout()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.killBeta();
@@ -37,7 +37,7 @@ class StandbyLossTest
     }
 
     @Test
-    void shouldNotTakeAHeartbeatThatAnswersAnEarlierRunForASignOfLife()
+    void shouldIgnoreHeartbeatAddressedToEarlierOwnerInstance()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.nowNs += TestCluster.HEARTBEAT_NS;
@@ -60,7 +60,7 @@ class StandbyLossTest
     }
 
     @Test
-    void shouldTakeAStatementForASignOfLifeWhileHeartbeatsQueueBehindIt()
+    void shouldCountReplicaStateAsHeartbeatWhileHeartbeatsAreQueued()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();
@@ -93,7 +93,7 @@ class StandbyLossTest
     }
 
     @Test
-    void shouldNotTakeAStatementOfAnEarlierSession()
+    void shouldIgnoreReplicaStateOfEarlierSession()
     {
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();
@@ -116,7 +116,7 @@ class StandbyLossTest
     }
 
     @Test
-    void shouldNeitherMatchNorSendWhenTheStandbyIsLostBeforeItWasBroughtUp()
+    void shouldNeitherMatchNorSendWhenStandbyIsLostBeforeCatchUp()
     {
         final TestCluster cluster = TestCluster.live();
         cluster.append("a");
@@ -182,7 +182,7 @@ class StandbyLossTest
 
     /** Another node may have gone on, and then a reader that comes from there would be told that its history has ended. */
     @Test
-    void shouldNotTellReadersWhatIsCommittedWhileATermBegins()
+    void shouldNotPublishCommitPositionWhileTermStarts()
     {
         final TestCluster cluster = TestCluster.live(new TestCluster(2, TestCluster.RETRY_NS));
         cluster.append("a");

@@ -44,7 +44,7 @@ class StandbyRejoinTest
     }
 
     @Test
-    void shouldCountAgainWhenItHasWhatItMissed()
+    void shouldRejoinQuorumAfterCatchUp()
     {
         loseTheStandby();
         for (; appended < 100; appended++)
@@ -63,7 +63,7 @@ class StandbyRejoinTest
 
     /** The last message before a silence, which no other one follows. */
     @Test
-    void shouldCountAgainWhenTheMatchIsLost()
+    void shouldRejoinQuorumWhenMatchIsLost()
     {
         cluster.append("a");
         cluster.run(10);
@@ -89,7 +89,7 @@ class StandbyRejoinTest
 
     /** Appends are held for the last entries, at first for 100 ms. */
     @Test
-    void shouldCountAgainOnAMachineWhereAThreadWaitsLongerForItsTurnThanAppendsAreHeldAtFirst()
+    void shouldRejoinQuorumWhenSchedulingDelayExceedsInitialAppendPause()
     {
         loseTheStandby();
         cluster.startBeta();

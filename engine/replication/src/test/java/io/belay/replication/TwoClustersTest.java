@@ -123,7 +123,7 @@ class TwoClustersTest
 
     /** Each of the two would go on alone when it hears no standby. */
     @Test
-    void shouldHaveNoTwoOwnersWhenBothMayGoOnAlone()
+    void shouldNotHaveTwoOwnersWhenBothMayRunDegraded()
     {
         final MemoryJournal foreign = liveBesideForeign(TestNodes.SECOND_NS / 2);
         startWith(beta, foreign);
@@ -152,7 +152,7 @@ class TwoClustersTest
     }
 
     @Test
-    void shouldGoOnAloneWhenANodeOfAnotherClusterComes()
+    void shouldRunDegradedWhenNodeOfAnotherClusterConnects()
     {
         liveAndPromoteBeta(true);
         final MemoryJournal foreign = beta.journal;
@@ -171,7 +171,7 @@ class TwoClustersTest
     }
 
     @Test
-    void shouldSayWhyNobodyOwnsTheMarketWhenEachNodeTakesTheOtherForTheOwner()
+    void shouldExplainMissingOwnerWhenEachNodeConsidersOtherTheOwner()
     {
         liveAndPromoteBeta(false);
         final MemoryJournal foreign = alpha.journal;
@@ -185,7 +185,7 @@ class TwoClustersTest
     }
 
     @Test
-    void shouldNotMakeAStandbyOfAnotherClustersNodeWhateverLossIsAccepted()
+    void shouldNotUseNodeOfAnotherClusterAsStandbyEvenWithAcceptedLoss()
     {
         live(0);
         assertEquals("DURABLE W=2", alpha.append(BTC, "there"));
@@ -204,7 +204,7 @@ class TwoClustersTest
     }
 
     @Test
-    void shouldNotTakeAMarketThatAnOperatorBeganAnewForAnotherClusters()
+    void shouldNotMistakeMarketRecreatedByOperatorForAnotherCluster()
     {
         live(0);
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));

@@ -17,7 +17,7 @@ class WireFuzzTest
     private static final int MESSAGES = 12;
 
     @Test
-    void shouldLoseNothingAndGoOnWhenMessagesAreDamagedRecognizably()
+    void shouldLoseNothingAndContinueOnDetectableMessageCorruption()
     {
         FuzzRun.of("recognizable damage on the wire", ROUNDS, random ->
         {
@@ -35,7 +35,7 @@ class WireFuzzTest
 
     /** Such a message may be a lie that only a signature could tell; it must still not break anything. */
     @Test
-    void shouldRefuseWithWordsWhenMessagesAreDamagedInAnyWay()
+    void shouldFailOnlyWithMessageOnArbitraryMessageCorruption()
     {
         FuzzRun.of("any damage on the wire", ROUNDS, random ->
         {

@@ -266,7 +266,7 @@ class FrameApplierTest
     }
 
     @Test
-    void shouldForgetTheLeastRecentlyUsedAnonymousGatewayForGood()
+    void shouldEvictLeastRecentlyUsedAnonymousGatewayPermanently()
     {
         final long active = replica.open("", 2);
         final long seenTxid = replica.state.txid;
@@ -316,7 +316,7 @@ class FrameApplierTest
     }
 
     @Test
-    void shouldSurviveDamagedFramesAndStillWriteASnapshotThatItCanRead()
+    void shouldSurviveCorruptFramesAndStillWriteReadableSnapshot()
     {
         final Random random = new Random(56);
         final List<byte[]> samples =

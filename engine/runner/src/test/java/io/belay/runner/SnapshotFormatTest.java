@@ -77,7 +77,7 @@ class SnapshotFormatTest
     }
 
     @Test
-    void shouldLoadOrRefuseADamagedSnapshotButNeverFailOtherwise()
+    void shouldLoadOrRejectCorruptSnapshotWithoutOtherFailures()
     {
         final Random random = new Random(56);
         final byte[] intact = sample();

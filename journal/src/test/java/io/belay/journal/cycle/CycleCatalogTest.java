@@ -32,7 +32,7 @@ class CycleCatalogTest
     }
 
     @Test
-    void shouldNotTakeADeadEntryOfAnEarlierCycleForTheLiveOne()
+    void shouldNotMistakeSupersededEntryOfEarlierCycleForLiveEntry()
     {
         add(1, 100, market(1, 100, 100));
         add(101, 101, market(0, 49, 1)); // Positions 50 to 100 are taken back.
@@ -46,7 +46,7 @@ class CycleCatalogTest
     }
 
     @Test
-    void shouldLookBehindCyclesThatEndBeforeThePosition()
+    void shouldSearchPastCyclesThatEndBeforePosition()
     {
         add(1, 10, new CycleSummary.Market(OTHER, 1, 10, 1, 10, 1, 1, 0, 1, 10, 0, 0, 0));
         catalog.add(new Cycle(Path.of("open"), 2, 11, null));
@@ -57,7 +57,7 @@ class CycleCatalogTest
     }
 
     @Test
-    void shouldTellTheFirstPositionFromTheFirstFrameWhenControlEntriesWereRetired()
+    void shouldDistinguishFirstPositionFromFirstFrameAfterRetentionDeletesControlEntries()
     {
         add(101, 110, new CycleSummary.Market(MARKET, 4, 9, 1, 5, 1, 1, 0, 1, 6, 0, 0, 0));
         add(111, 120, new CycleSummary.Market(OTHER, 1, 10, 1, 9, 1, 1, 0, 1, 10, 0, 0, 0));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CycleNameTest
 {
     @Test
-    void shouldNameFilesInOrderThoughTheClockIsSetBeyondAllSecondsOfAnInt()
+    void shouldNameFilesInOrderWhenEpochSecondsOverflowInt()
     {
         int cycle = CycleName.next(0, Instant.parse("2026-01-01T00:00:00Z").toEpochMilli());
         for (final String time : new String[]{"2037-01-01T00:00:00Z", "2038-01-19T03:14:09Z", "2200-01-01T00:00:00Z",

@@ -17,7 +17,7 @@ class CycleTailTest
     private Path directory;
 
     @Test
-    void shouldFindNothingBehindTheEndOrInZeros() throws IOException
+    void shouldFindNothingPastEndOrInZeros() throws IOException
     {
         final Path file = Files.write(directory.resolve("zeros"), new byte[2 * CHUNK + 100]);
         assertEquals(0, CycleTail.bytesAfter(file, 0));
@@ -26,7 +26,7 @@ class CycleTailTest
     }
 
     @Test
-    void shouldFindTheLastByteThatIsNotZeroWhereverItLies() throws IOException
+    void shouldFindLastNonZeroByteAtAnyOffset() throws IOException
     {
         final int length = 2 * CHUNK + 100;
         for (final int last : new int[]{0, 1, 99, 100, 101, CHUNK, CHUNK + 99, CHUNK + 100, 2 * CHUNK, length - 1})

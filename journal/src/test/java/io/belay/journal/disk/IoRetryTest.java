@@ -16,7 +16,7 @@ class IoRetryTest
 
     /** A file is read in pieces, and a bad place in it is met again and again. */
     @Test
-    void shouldStandUntilNothingIsLeftToDo()
+    void shouldKeepErrorUntilNoWorkRemains()
     {
         for (int i = 0; i < 3; i++)
         {

@@ -40,7 +40,7 @@ class WriteThroughFileTest
     }
 
     @Test
-    void shouldRefuseAFileThatIsNotThere()
+    void shouldRefuseMissingFile()
     {
         final NoSuchFileException ex =
             assertThrows(NoSuchFileException.class, () -> WriteThroughFile.open(directory.resolve("none"), true).close());
@@ -49,7 +49,7 @@ class WriteThroughFileTest
     }
 
     @Test
-    void shouldWriteWhereItIsTold() throws IOException
+    void shouldWriteAtGivenOffset() throws IOException
     {
         final Path path = file(4);
         try (WriteThroughFile file = WriteThroughFile.open(path, true))
@@ -68,7 +68,7 @@ class WriteThroughFileTest
     }
 
     @Test
-    void shouldNotTakeAnInterruptForADiskThatRefuses() throws IOException
+    void shouldNotTreatInterruptAsDiskFailure() throws IOException
     {
         final Path path = file(2);
         try (WriteThroughFile file = WriteThroughFile.open(path, true))
@@ -85,7 +85,7 @@ class WriteThroughFileTest
     }
 
     @Test
-    void shouldBeSeenByWhoHasMappedTheFile() throws IOException
+    void shouldMakeWritesVisibleThroughMemoryMapping() throws IOException
     {
         final Path path = file(2);
         try (FileChannel channel = FileChannel.open(path);

@@ -96,7 +96,7 @@ class SyncProbeTest
 
     @ParameterizedTest
     @EnumSource(WriteMode.class)
-    void shouldLeaveNothingWhenTheDiskRefuses(final WriteMode mode)
+    void shouldLeaveNoFilesAfterDiskError(final WriteMode mode)
     {
         refusedSync = 3;
 
@@ -105,7 +105,7 @@ class SyncProbeTest
     }
 
     @Test
-    void shouldWriteTheLastBlockAgainUntilItIsFullAndRankTheTimes() throws IOException
+    void shouldRewriteLastBlockUntilFullAndSortLatencies() throws IOException
     {
         final SyncTimes times = probe.run(directory, WriteMode.DIRECT, 200 * 201 / 2 * MS);
 
@@ -114,7 +114,7 @@ class SyncProbeTest
     }
 
     @Test
-    void shouldForceEachEntryOfAMappedFile() throws IOException
+    void shouldFsyncEachEntryOfMappedFile() throws IOException
     {
         probe.run(directory, WriteMode.QUEUE, 6 * MS);
 

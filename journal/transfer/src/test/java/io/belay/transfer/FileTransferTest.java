@@ -166,7 +166,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldComeThroughLoss() throws IOException
+    void shouldCompleteDespiteMessageLoss() throws IOException
     {
         way = (pieces) -> pieces.stream().filter((piece) -> random.nextInt(5) > 0).toList();
         pull.from("alpha");
@@ -175,7 +175,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldComeInAnyOrder() throws IOException
+    void shouldCompleteDespiteReordering() throws IOException
     {
         way = (pieces) ->
         {
@@ -189,7 +189,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldGoOnAfterARestartOfTheReceiver() throws IOException
+    void shouldResumeAfterReceiverRestart() throws IOException
     {
         receiveHalf();
         final long received = pull.receivedLength();
@@ -203,7 +203,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldKeepWhatHasComeWhenTheSenderEndsAndGoOnWithAnother() throws IOException
+    void shouldResumeFromAnotherSenderWhenFirstOneStops() throws IOException
     {
         receiveHalf();
         way = (pieces) -> List.of();
@@ -218,7 +218,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldBeginAgainWhenAPieceWasDamaged() throws IOException
+    void shouldRestartAfterCorruptChunk() throws IOException
     {
         way = (pieces) ->
         {
@@ -234,7 +234,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldShowAndKeepNothingThatIsNeverWhatItsNameSays()
+    void shouldNeitherExposeNorKeepFileThatNeverMatchesDigest()
     {
         way = (pieces) ->
         {
@@ -343,7 +343,7 @@ class FileTransferTest
     }
 
     @Test
-    void shouldComeFromASenderThatIsRestarted() throws IOException
+    void shouldCompleteAfterSenderRestart() throws IOException
     {
         startServer();
         receiveHalf();

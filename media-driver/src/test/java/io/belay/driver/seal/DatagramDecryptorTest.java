@@ -74,7 +74,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldRefuseAStrangerFromOneSecondBeyondFiveMinutes()
+    void shouldRejectNewSenderWithClockSkewAboveFiveMinutes()
     {
         for (final int sign : new int[]{1, -1})
         {
@@ -86,7 +86,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldRememberNoStrangerAndTryFewWhileAKnownSenderIsHeard()
+    void shouldRateLimitUnauthenticatedSendersWithoutTrackingThemOrBlockingKnownSender()
     {
         assertNull(open(socket, next(datagramEncryptor)));
         final DatagramEncryptor newcomer = newSealer();
@@ -126,7 +126,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldSpendNoTryOnAnotherSecret()
+    void shouldNotCountUnknownSecretAgainstAttemptLimit()
     {
         ofSenders = new Keyring(List.of(NEW), true, false);
         for (int i = 0; i < 2 * DatagramDecryptor.FAILED_ATTEMPTS_MAX; i++)
@@ -139,7 +139,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldLetNoForgedCountMoveTheWindow()
+    void shouldNotAdvanceReplayWindowOnForgedCounter()
     {
         assertNull(open(socket, next(datagramEncryptor)));
         final byte[] second = next(datagramEncryptor);
@@ -151,7 +151,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldTakeADatagramAtEachSocketButNothingOldAtAny()
+    void shouldAcceptDatagramOncePerSocketAndOnlyWithinReplayWindow()
     {
         final DatagramDecryptor.Socket quiet = datagramDecryptor.newSocket();
         final byte[] toBoth = next(datagramEncryptor);
@@ -171,7 +171,7 @@ class DatagramDecryptorTest
 
     /** As when a node is started again, and its driver stays. */
     @Test
-    void shouldTakeNothingAtANewSocketThatTheDriverHasHadBefore()
+    void shouldRejectReplayOnNewSocket()
     {
         final byte[] taken = next(datagramEncryptor);
         assertNull(open(socket, taken));
@@ -184,7 +184,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldKeepASenderWhoseClockIsOffOverAChangeOfSecretAndForgetTheOldOne()
+    void shouldKeepSenderWithClockSkewAcrossSecretRotationAndDropOldSecret()
     {
         final byte[] first = next(datagramEncryptor);
         assertNull(open(socket, first));
@@ -204,7 +204,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldForgetWhoWasSilentLongest()
+    void shouldEvictLeastRecentlyActiveSender()
     {
         final DatagramEncryptor silent = newSealer();
         assertNull(open(socket, next(datagramEncryptor)));
@@ -229,7 +229,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldSealNoTwoDatagramsAlike()
+    void shouldNeverProduceIdenticalCiphertexts()
     {
         final Set<String> texts = new HashSet<>();
         for (final DatagramEncryptor each : List.of(datagramEncryptor, datagramEncryptor, newSealer()))
@@ -240,7 +240,7 @@ class DatagramDecryptorTest
 
     /** As from a machine that was resumed from an image. */
     @Test
-    void shouldMakeAnotherNonceOfTheSameCountInAnotherSecond()
+    void shouldDeriveDifferentNonceForSameCounterInDifferentSecond()
     {
         final CipherBuffers space = new CipherBuffers();
         final byte[] before = space.nonce().clone();
@@ -250,7 +250,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldTakeExactlyWhatIsNewAndRecentInAnyOrder()
+    void shouldAcceptExactlyUnseenDatagramsWithinWindowInAnyOrder()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
@@ -270,7 +270,7 @@ class DatagramDecryptorTest
     }
 
     @Test
-    void shouldRefuseAllNoiseWithoutAnError()
+    void shouldRejectRandomBytesWithoutThrowing()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);

@@ -15,7 +15,7 @@ class KnownAnswersTest
     private static final HexFormat HEX = HexFormat.of();
 
     @Test
-    void shouldAnswerCasesOneAndTwoOfRfc4231()
+    void shouldMatchRfc4231TestCases1And2()
     {
         assertEquals("b0344c61d8db38535ca8afceaf0bf12b881dc200c9833da726e9376c2e32cff7",
             HEX.formatHex(Hkdf.hmac(HEX.parseHex("0b".repeat(20)), "Hi There".getBytes(US_ASCII))));
@@ -24,7 +24,7 @@ class KnownAnswersTest
     }
 
     @Test
-    void shouldAnswerCaseOneOfRfc5869()
+    void shouldMatchRfc5869TestCase1()
     {
         final byte[] key = Hkdf.derive(
             HEX.parseHex("000102030405060708090a0b0c"), HEX.parseHex("0b".repeat(22)), HEX.parseHex("f0f1f2f3f4f5f6f7f8f9"), 42);
@@ -33,7 +33,7 @@ class KnownAnswersTest
     }
 
     @Test
-    void shouldAnswerCases13And14And16OfGcm()
+    void shouldMatchGcmTestCases13And14And16()
     {
         assertEquals("530f8afbc74536b9a963b4f1c4cb738b", tag("00".repeat(32), "00".repeat(12), "", ""));
         assertEquals("d0d1c8a799996bf0265b98b5d48ab919", tag("00".repeat(32), "00".repeat(12), "", "00".repeat(16)));
@@ -54,7 +54,7 @@ class KnownAnswersTest
 
     /** Drivers of later versions must open it, too. */
     @Test
-    void shouldOpenADatagramOfTheFirstVersion()
+    void shouldDecryptVersion1Datagram()
     {
         final Secret secret = new Secret("0123456789abcdef0123456789abcdef".getBytes(US_ASCII), "prod");
         final Keyring keyring = new Keyring(List.of(secret), true, false);

@@ -50,7 +50,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldRefuseWhenNobodyReceives()
+    void shouldRefuseToSendWithoutSubscriber()
     {
         final OutboundStream out = streams.outbound(IPC, 1);
 
@@ -71,7 +71,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldRefuseWhatIsTooLong()
+    void shouldRejectOversizedMessage()
     {
         final OutboundStream out = streams.outbound(IPC, 1);
 
@@ -124,7 +124,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldPushBackUntilTheReaderMoves()
+    void shouldApplyBackPressureUntilReaderAdvances()
     {
         final OutboundStream out = streams.outbound(IPC, 1);
         final InboundStream in = connected(out, IPC, 1);
@@ -143,7 +143,7 @@ class AeronStreamsTest
 
     /** A driver clears the log of a client that it has given up, whatever that client is doing with it. */
     @Test
-    void shouldHandOverWhatStaysAsItWasWhenTheLogIsCleared()
+    void shouldKeepDeliveredMessageIntactWhenLogBufferIsCleared()
     {
         final OutboundStream out = streams.outbound(IPC, 1);
         final InboundStream in = connected(out, IPC, 1);
@@ -212,7 +212,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldStopAtAllSourcesWhenTheHandlerThrows()
+    void shouldStopPollingAllSourcesWhenHandlerThrows()
     {
         final OutboundStream one = streams.outbound(IPC, 1);
         final OutboundStream two = streams.outbound(IPC, 1);
@@ -274,7 +274,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldTellOfASourceBeforeItsFirstMessageAndOfItsEndAfterTheLast()
+    void shouldReportSourceBeforeFirstMessageAndItsLossAfterLast()
     {
         final String channel = IPC + "|session-id=77";
         final InboundStream in = streams.inbound(IPC, 1, recorder);
@@ -302,7 +302,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldTellAgainWhenTheListenerThrew()
+    void shouldNotifyListenerAgainAfterItThrows()
     {
         final OutboundStream out = streams.outbound(IPC, 1);
         final boolean[] hasThrown = {false};
@@ -333,7 +333,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldKeepTheSpyFedWhenTheStandbyVanishes()
+    void shouldKeepDeliveringToSpyWhenStandbyDisconnects()
     {
         final int port = UdpPorts.free();
         final Recorder standbyRecorder = new Recorder();
@@ -385,7 +385,7 @@ class AeronStreamsTest
     }
 
     @Test
-    void shouldReportNoLossWhenTheOwnerCloses()
+    void shouldNotReportDriverLossOnOrderlyClose()
     {
         streams.close();
 

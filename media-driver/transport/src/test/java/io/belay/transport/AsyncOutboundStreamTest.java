@@ -55,7 +55,7 @@ class AsyncOutboundStreamTest
     }
 
     @Test
-    void shouldHaveNobodyToReceiveUntilTheDriverHasOpenedIt()
+    void shouldBeDisconnectedUntilDriverOpensPublication()
     {
         final InboundStream in = streams.inbound(Channels.ipc(), 1, SourceListener.NONE);
         final OutboundStream out = streams.ofThread(null).outboundSoon(Channels.ipc(), 1, refusals::add);
@@ -73,7 +73,7 @@ class AsyncOutboundStreamTest
 
     /** Else one client whose stream cannot be opened would end the agent that answers all. */
     @Test
-    void shouldTellOnceAndNeverThrowWhenTheDriverRefusesIt()
+    void shouldReportErrorOnceWithoutThrowingWhenDriverRejectsPublication()
     {
         final OutboundStream out =
             streams.ofThread(null).outboundSoon("aeron:ipc?term-length=12345", 1, refusals::add);
@@ -103,7 +103,7 @@ class AsyncOutboundStreamTest
 
     /** The client's own thread may not be run for long, while agents meet the streams that are closed by now. */
     @Test
-    void shouldTellTheLossWhenWhoOpensAStreamIsTheFirstToSeeIt()
+    void shouldReportDriverLossDetectedWhileOpeningStream()
     {
         driver.close();
         assertThrows(DriverTimeoutException.class, () ->

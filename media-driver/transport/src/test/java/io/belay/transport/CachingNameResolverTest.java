@@ -61,7 +61,7 @@ class CachingNameResolverTest
     }
 
     @Test
-    void shouldGoByWhatASilentNameServiceHasSaidLast()
+    void shouldUseCachedAddressWhileNameServiceIsUnresponsive()
     {
         assertNull(find("unknown"));
         assertEquals("10.0.0.7", find("c1.example"));
@@ -77,7 +77,7 @@ class CachingNameResolverTest
     }
 
     @Test
-    void shouldOpenAStreamOnceTheDriverKnowsTheHost()
+    void shouldOpenStreamOnceDriverResolvesHost()
     {
         final Iterator<ErrorCode> refusals = List.of(ErrorCode.UNKNOWN_HOST, ErrorCode.UNKNOWN_HOST).iterator();
         assertEquals("stream", CachingNameResolver.openWithRetries(() -> opened(refusals)));

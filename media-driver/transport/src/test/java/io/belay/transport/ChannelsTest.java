@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ChannelsTest
 {
     @Test
-    void shouldRefuseLengthsThatNoDriverTakes()
+    void shouldRejectLengthsThatDriverDoesNotSupport()
     {
         assertThrows(IllegalArgumentException.class, () -> Channels.ipc(1000));
         assertThrows(IllegalArgumentException.class, () -> Channels.ipc(64 * 1024, 1401));
@@ -19,7 +19,7 @@ class ChannelsTest
     }
 
     @Test
-    void shouldNameEverythingThatAWalStreamNeeds()
+    void shouldIncludeAllParametersInWalChannel()
     {
         final ChannelUri uri = ChannelUri.parse(Channels.wal("10.0.0.2:7001", -5, 8192, 1 << 20));
 
@@ -32,7 +32,7 @@ class ChannelsTest
     }
 
     @Test
-    void shouldSpyOnExactlyThatStream()
+    void shouldBuildSpyChannelForSameStream()
     {
         final String wal = Channels.wal("10.0.0.2:7001", 5, 8192, 1 << 20);
         final ChannelUri spy = ChannelUri.parse(Channels.spy(wal));

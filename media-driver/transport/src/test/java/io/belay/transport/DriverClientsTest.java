@@ -41,7 +41,7 @@ class DriverClientsTest
     }
 
     @Test
-    void shouldSeeNoHeartbeatOfAClientThatIsNotThere()
+    void shouldReturnNoHeartbeatForUnknownClient()
     {
         try (DriverFixture fixture = new DriverFixture(folder))
         {
@@ -50,7 +50,7 @@ class DriverClientsTest
     }
 
     @Test
-    void shouldSeeTheHeartbeatOfALivingClientMove()
+    void shouldObserveAdvancingHeartbeatOfLiveClient()
     {
         try (DriverFixture fixture = new DriverFixture(folder))
         {
@@ -62,7 +62,7 @@ class DriverClientsTest
     }
 
     @Test
-    void shouldEndWhatADeadClientHadOpenLongBeforeTheDriverWould()
+    void shouldReleaseResourcesOfDeadClientBeforeDriverTimeout()
     {
         try (DriverFixture fixture = new DriverFixture(folder); Aeron dead = dead(fixture))
         {

@@ -42,7 +42,7 @@ class DriverHeartbeatClockTest
     private Path folder;
 
     @Test
-    void shouldSayThatThereIsNoDriver() throws IOException
+    void shouldTimeOutWithoutDriver() throws IOException
     {
         final String file = Files.createFile(folder.resolve("file")).toString();
         for (final Aeron.Context context : List.of(context(), context().aeronDirectoryName(file)))
@@ -53,7 +53,7 @@ class DriverHeartbeatClockTest
 
     /** The next driver deletes what a killed one left, and writes its own file, while clients look for it. */
     @Test
-    void shouldLookWhileTheFileComesAndGoes() throws Exception
+    void shouldTolerateConcurrentCreationAndDeletionOfCncFile() throws Exception
     {
         final Path cnc = Files.createDirectory(folder.resolve("driver")).resolve(CncFileDescriptor.CNC_FILE);
         final AtomicBoolean isOver = new AtomicBoolean();
@@ -85,7 +85,7 @@ class DriverHeartbeatClockTest
 
     /** A killed driver leaves its last heartbeat behind. */
     @Test
-    void shouldTakeADriverForDeadOnlyWhenItsOldHeartbeatStandsStill() throws IOException
+    void shouldDeclareDriverDeadOnlyWhenStaleHeartbeatStopsAdvancing() throws IOException
     {
         final EpochClock late = () -> System.currentTimeMillis() + HOUR_MS;
         final Path dead = Files.createDirectory(folder.resolve("dead"));
@@ -100,7 +100,7 @@ class DriverHeartbeatClockTest
     }
 
     @Test
-    void shouldConnectAndLiveOnWhenTheDriversClockIsNotOurs()
+    void shouldConnectAndStayConnectedDespiteDriverClockSkew()
     {
         for (final long differenceMs : new long[]{HOUR_MS, -HOUR_MS})
         {
@@ -120,7 +120,7 @@ class DriverHeartbeatClockTest
     }
 
     @Test
-    void shouldLiveOnWhenTheDriversClockIsSetBack()
+    void shouldStayConnectedWhenDriverClockIsSetBack()
     {
         try (MediaDriver driver = launch(); AeronStreams streams = connect())
         {
@@ -153,7 +153,7 @@ class DriverHeartbeatClockTest
 
     /** A driver has its file a moment before it has its lock. */
     @Test
-    void shouldTakeNoStartingDriverForDead() throws IOException
+    void shouldNotDeclareStartingDriverDead() throws IOException
     {
         try (MediaDriver driver = launch(); AeronStreams streams = connect())
         {
@@ -171,7 +171,7 @@ class DriverHeartbeatClockTest
     }
 
     @Test
-    void shouldNotCountWhatThisProcessSleptThrough()
+    void shouldExcludeOwnProcessPauseFromTimeout()
     {
         final AtomicLong nowNs = new AtomicLong();
         try (MediaDriver driver = launch())

@@ -19,7 +19,7 @@ class DriverLossDetectorTest
     private final DriverLossDetector watch = new DriverLossDetector(errors::add, losses::add);
 
     @Test
-    void shouldReportWhatIsNoLoss()
+    void shouldForwardErrorsOtherThanDriverLoss()
     {
         final Throwable error = new AeronException("something else");
         final Throwable silent = new AeronException();
@@ -31,7 +31,7 @@ class DriverLossDetectorTest
     }
 
     @Test
-    void shouldTellTheLossOnceWhenTheClientMissesItsOwnHeartbeat()
+    void shouldReportLossOnceWhenClientMissesItsOwnHeartbeat()
     {
         final Throwable loss = new AeronException("unexpected close of heartbeat timestamp counter: 46");
         watch.onError(loss);
@@ -45,7 +45,7 @@ class DriverLossDetectorTest
 
     /** As when memory is full and a page cannot be given: the thread ends, and with it the client, but for its streams. */
     @Test
-    void shouldTakeTheDeathOfTheClientsThreadForALoss()
+    void shouldTreatDeathOfClientConductorAsDriverLoss()
     {
         final Throwable death = new InternalError("a fault occurred in a recent unsafe memory access operation");
         watch.onError(death);
@@ -56,7 +56,7 @@ class DriverLossDetectorTest
 
     /** A client that is closed for the loss of its driver unmaps what other threads may be reading. */
     @Test
-    void shouldGiveThreadsTimeToNoticeALossAndNoneToAnOrderlyEnd()
+    void shouldGrantGracePeriodAfterLossButNotOnOrderlyClose()
     {
         final long startNs = System.nanoTime();
         watch.onClosed();
@@ -77,7 +77,7 @@ class DriverLossDetectorTest
     }
 
     @Test
-    void shouldWaitAfterALossForWhoeverIsInTheMiddleOfSomething()
+    void shouldWaitForBusyListenerAfterLoss()
     {
         final List<Boolean> atWork = new ArrayList<>(List.of(true, true, false));
         new DriverLossDetector(errors::add, new DriverListener()
@@ -101,7 +101,7 @@ class DriverLossDetectorTest
 
     /** Whoever opens a stream looks after the driver, too, and may be the one that ends the client for its silence. */
     @Test
-    void shouldTellTheLossAndNothingElseWhenAnotherThreadHasEndedTheClient()
+    void shouldReportOnlyDriverLossWhenAnotherThreadClosedClient()
     {
         watch.onError(new AgentTerminationException());
         watch.onOpenFailed(new DriverTimeoutException("MediaDriver keepalive: age=2137ms > timeout=2000ms"), true);

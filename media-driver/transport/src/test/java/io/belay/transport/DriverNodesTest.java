@@ -31,7 +31,7 @@ class DriverNodesTest
     private Path folder;
 
     @Test
-    void shouldSayThatTheDriverIsLostWhenItGoesWhileANodeIsLookedFor()
+    void shouldReportDriverLossDuringNodeLookup()
     {
         try (DriverFixture fixture = new DriverFixture(folder))
         {

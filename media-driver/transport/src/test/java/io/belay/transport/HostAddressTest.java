@@ -15,7 +15,7 @@ class HostAddressTest
 {
     @ParameterizedTest
     @ValueSource(strings = {"", "here", "here:", ":1", "here:0", "here:65536", "a b:1", "::1:1", "here:1|mtu=64", "a=here:1"})
-    void shouldRefuseWhatIsNotHostAndPort(final String text)
+    void shouldRejectMalformedHostAndPort(final String text)
     {
         assertFalse(HostAddress.isEndpoint(text));
         assertFalse(HostAddress.isNumeric(text));
@@ -23,7 +23,7 @@ class HostAddressTest
     }
 
     @Test
-    void shouldTellAddressesFromNames()
+    void shouldDistinguishIpAddressesFromHostNames()
     {
         assertTrue(HostAddress.isNumeric("10.0.0.7:20125"));
         assertTrue(HostAddress.isNumeric("[fe80::1%eth0]:20125"));
@@ -34,7 +34,7 @@ class HostAddressTest
     }
 
     @Test
-    void shouldKnowAnAddressAtOnceAndWhereThisMachineIsSeenFromThere() throws IOException
+    void shouldResolveIpAddressImmediatelyAndFindLocalAddressForIt() throws IOException
     {
         assertEquals("127.0.0.1:20125", new HostAddress("127.0.0.1:20125").endpoint());
         assertEquals("127.0.0.1", HostAddress.localAddressFor("127.0.0.1:20125"));

@@ -22,7 +22,7 @@ class MemoryStreamsTest
     private final Recorder recorder = new Recorder();
 
     @Test
-    void shouldRefuseWhenNobodyReceives()
+    void shouldRefuseToSendWithoutSubscriber()
     {
         final OutboundStream out = streams.outbound(CHANNEL, 1);
 
@@ -46,7 +46,7 @@ class MemoryStreamsTest
     }
 
     @Test
-    void shouldRefuseWhatIsTooLong()
+    void shouldRejectOversizedMessage()
     {
         final OutboundStream out = streams.outbound(CHANNEL, 1);
         streams.inbound(CHANNEL, 1, recorder);
@@ -78,7 +78,7 @@ class MemoryStreamsTest
     }
 
     @Test
-    void shouldPushBackUntilTheSlowestReaderMoves()
+    void shouldApplyBackPressureUntilSlowestReaderAdvances()
     {
         final OutboundStream out = streams.outbound(CHANNEL, 1);
         final InboundStream slow = streams.inbound(CHANNEL, 1, recorder);
@@ -99,7 +99,7 @@ class MemoryStreamsTest
     }
 
     @Test
-    void shouldHandOverAgainWhenTheHandlerDeclines()
+    void shouldRedeliverWhenHandlerDeclines()
     {
         final OutboundStream out = streams.outbound(CHANNEL, 1);
         final InboundStream in = streams.inbound(CHANNEL, 1, recorder);
@@ -112,7 +112,7 @@ class MemoryStreamsTest
     }
 
     @Test
-    void shouldHandOverAgainWhenTheHandlerThrows()
+    void shouldRedeliverWhenHandlerThrows()
     {
         final OutboundStream out = streams.outbound(CHANNEL, 1);
         final InboundStream in = streams.inbound(CHANNEL, 1, recorder);
@@ -130,7 +130,7 @@ class MemoryStreamsTest
     }
 
     @Test
-    void shouldHearOnlyTheSourceThatTheChannelNames()
+    void shouldReceiveOnlyFromSourceNamedInChannel()
     {
         final OutboundStream one = streams.outbound("aeron:udp?endpoint=host:1|session-id=1", 1);
         final OutboundStream two = streams.outbound("aeron:udp?endpoint=host:1|session-id=2|mtu=1408", 1);
@@ -178,7 +178,7 @@ class MemoryStreamsTest
     }
 
     @Test
-    void shouldComeBackAtWhatIsSentNextWhenACutIsHealed()
+    void shouldResumeAtNextMessageAfterPartitionHeals()
     {
         final OutboundStream out = streams.outbound(CHANNEL, 1);
         final InboundStream in = streams.inbound(CHANNEL, 1, recorder);

@@ -31,7 +31,7 @@ class NodeCounterTest
     }
 
     @Test
-    void shouldReadNothingWhenTheKeyIsNoNodes()
+    void shouldReturnNullForKeyWithInvalidNameLength()
     {
         for (final int length : new int[]{0, -1, 101, Integer.MAX_VALUE, Integer.MIN_VALUE})
         {
@@ -41,7 +41,7 @@ class NodeCounterTest
     }
 
     @Test
-    void shouldReadWhatWasWrittenAtTheAgreedPlaces()
+    void shouldReadFieldsAtFixedOffsets()
     {
         final String longest = "é".repeat(50);
         NodeCounter.write(key, -7, 123456, longest);
@@ -81,7 +81,7 @@ class NodeCounterTest
     }
 
     @Test
-    void shouldTellANodeFromItsLaterLife()
+    void shouldDistinguishNodeFromItsRestartedInstance()
     {
         final NodeCounter node = new NodeCounter(1, 2, "alpha", 3);
 

@@ -62,7 +62,7 @@ class SessionTableTest
     }
 
     @Test
-    void shouldOpenNoStreamToWhatIsNotANumericAddress()
+    void shouldNotOpenStreamToNonNumericAddress()
     {
         for (final String endpoint : List.of("localhost:1", "", "127.0.0.1", "127.0.0.1:0", "127.0.0.1:1|mtu=64"))
         {
@@ -112,7 +112,7 @@ class SessionTableTest
     }
 
     @Test
-    void shouldCloseASessionWhenItsClientHasBeenSilentForTheTimeout()
+    void shouldCloseSessionOnClientTimeout()
     {
         final long startNs = -TIMEOUT_NS / 2; // Monotonic time may be negative.
         table.open(7, A, false, startNs, this::open);
@@ -142,7 +142,7 @@ class SessionTableTest
     }
 
     @Test
-    void shouldTellSessionsAtOneEndpointApartByIdAndCloseThemAll()
+    void shouldDistinguishSessionsAtOneEndpointByIdAndCloseThemAll()
     {
         table.open(7, A, false, 0, this::open);
         table.open(-8, A, false, 0, this::open);

@@ -16,7 +16,7 @@ class SteadyEpochClockTest
     private final SteadyEpochClock clock = new SteadyEpochClock(() -> wallMs, () -> monotonicNs);
 
     @Test
-    void shouldGoOnEvenlyWhenTheWallClockIsSetAhead()
+    void shouldAdvanceSteadilyWhenWallClockJumpsForward()
     {
         final long startMs = clock.time();
         wallMs += HOUR_MS;
@@ -38,7 +38,7 @@ class SteadyEpochClockTest
     }
 
     @Test
-    void shouldMeetTheWallClockAgainAndStayWithIt()
+    void shouldConvergeToWallClock()
     {
         wallMs += 30_000;
         for (int i = 0; i < 601; i++)
@@ -53,7 +53,7 @@ class SteadyEpochClockTest
     }
 
     @Test
-    void shouldTellTheWallClocksTimeWhenNothingJumps()
+    void shouldFollowWallClockWithoutJumps()
     {
         for (int i = 0; i < 1_000; i++)
         {

@@ -22,7 +22,7 @@ class UdpPortsTest
     private static final Path GIVEN_AWAY = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
 
     @Test
-    void shouldNotLieAmongThoseThatTheKernelGivesToOthers() throws IOException
+    void shouldAvoidEphemeralPortRange() throws IOException
     {
         assumeTrue(Files.exists(GIVEN_AWAY), "this is no Linux");
         final int first = Integer.parseInt(Files.readString(GIVEN_AWAY).strip().split("\\s+", 2)[0]);
@@ -40,7 +40,7 @@ class UdpPortsTest
 
     /** The kernel tells two holders apart as it does two processes. By chance alone, some of so many would meet. */
     @Test
-    void shouldGiveNoPortThatAnotherProcessMayUseLater()
+    void shouldNotAllocatePortThatAnotherProcessMayUseLater()
     {
         final List<UdpPorts> processes = Stream.generate(UdpPorts::new).limit(20).toList();
         final Map<Integer, UdpPorts> takers = new HashMap<>();
@@ -56,7 +56,7 @@ class UdpPortsTest
     }
 
     @Test
-    void shouldPassOverAPortThatIsInUse() throws IOException
+    void shouldSkipPortInUse() throws IOException
     {
         final int used = UdpPorts.free();
         try (DatagramSocket socket = new DatagramSocket(used, InetAddress.getLoopbackAddress()))

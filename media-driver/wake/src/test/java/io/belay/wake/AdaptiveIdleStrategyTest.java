@@ -51,7 +51,7 @@ class AdaptiveIdleStrategyTest
     }
 
     @Test
-    void shouldBeginAnewAfterWork()
+    void shouldResetBackoffAfterWork()
     {
         idle(105);
         parks.clear();
@@ -64,7 +64,7 @@ class AdaptiveIdleStrategyTest
     }
 
     @Test
-    void shouldSoonParkAgainWhenNothingFollowsAMessageAfterASilence()
+    void shouldParkSoonAfterIsolatedMessage()
     {
         idle(130);
         parks.clear();
@@ -77,7 +77,7 @@ class AdaptiveIdleStrategyTest
     }
 
     @Test
-    void shouldYieldForNoLongerThanTrafficHasLastedAfterASilence()
+    void shouldYieldNoLongerThanCurrentBurstHasLasted()
     {
         idle(130);
         idle.idle(1);
@@ -112,7 +112,7 @@ class AdaptiveIdleStrategyTest
     }
 
     @Test
-    void shouldTellNothingOfTimeSpentAtWork()
+    void shouldNotCountWorkTimeAsIdleTime()
     {
         idle(1);
         idle.idle(1);

@@ -36,7 +36,7 @@ class EarlyAckWaitTest
     }
 
     @Test
-    void shouldNotWaitWhereNobodyAsks() throws Exception
+    void shouldNotDelayFsyncWhenEarlyAcksAreNotRequested() throws Exception
     {
         run(3);
 
@@ -45,7 +45,7 @@ class EarlyAckWaitTest
     }
 
     @Test
-    void shouldSyncThoughTheStandbySaysNothing() throws Exception
+    void shouldFsyncEvenIfStandbySendsNoEarlyAck() throws Exception
     {
         wordsToSay = 1;
 
@@ -56,7 +56,7 @@ class EarlyAckWaitTest
     }
 
     @Test
-    void shouldHardlyEverWaitForAStandbyThatNeverSaysIt() throws Exception
+    void shouldRarelyWaitForStandbyThatNeverSendsEarlyAcks() throws Exception
     {
         while (cycles < 1000)
         {
@@ -68,7 +68,7 @@ class EarlyAckWaitTest
     }
 
     @Test
-    void shouldSyncAsSoonAsTheStandbyHasSpokenOfAsManyMarkets() throws Exception
+    void shouldFsyncAsSoonAsStandbyHasSentEarlyAckForEachMarket() throws Exception
     {
         wordsToSay = 2;
         run(1);

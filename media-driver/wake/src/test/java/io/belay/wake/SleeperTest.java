@@ -116,7 +116,7 @@ class SleeperTest
     }
 
     @Test
-    void shouldWakeAThreadForWhatItsLodgerReadsAndLetTheLodgerRingByItself() throws Exception
+    void shouldWakeHostThreadForHostedAgentAndLetThatAgentSignalIndependently() throws Exception
     {
         final AtomicLong written = new AtomicLong();
         final Sleeper.Route route = Sleeper.Route.toNetwork(1, 10);
@@ -148,7 +148,7 @@ class SleeperTest
 
     /** What nobody announces is found by a look every few milliseconds. */
     @Test
-    void shouldFindWhatNobodyRingsFor()
+    void shouldFindWorkWithoutWakeUpSignal()
     {
         final AtomicLong written = new AtomicLong();
         try (Sleeper sleeper = Sleeper.ofAgent(directory))
@@ -165,7 +165,7 @@ class SleeperTest
 
     /** Its message came about when the sleep ended, and the thread saw it a moment before the bell. */
     @Test
-    void shouldGoOnSleepingThoughWorkCameAFewTimesWhenASleepWasOver()
+    void shouldKeepBlockingAfterWorkOccasionallyArrivesWithoutSignal()
     {
         try (Sleeper sleeper = Sleeper.create(directory, false, 5))
         {
@@ -199,7 +199,7 @@ class SleeperTest
 
     /** As clients of an earlier version. */
     @Test
-    void shouldSleepForLongOnlyWhenAllWritersRing()
+    void shouldSleepLongOnlyWhenAllWritersSignal()
     {
         final Sleeper.Route route = Sleeper.Route.toThreads(1, 10);
         try (Sleeper writer = agent(); Sleeper reader = Sleeper.ofAgent(directory))
@@ -217,7 +217,7 @@ class SleeperTest
 
     /** A stream that its driver is about to open, for example. */
     @Test
-    void shouldSleepBrieflyWhileItExpectsWhatNobodyRingsFor()
+    void shouldSleepBrieflyWhileExpectingUnsignalledWork()
     {
         try (Sleeper sleeper = Sleeper.ofAgent(directory))
         {
@@ -252,7 +252,7 @@ class SleeperTest
     }
 
     @Test
-    void shouldFreeTheLineOfAReaderThatWasKilledAsleep() throws IOException
+    void shouldFreeSlotOfReaderKilledWhileAsleep() throws IOException
     {
         try (Sleeper writer = agent())
         {
@@ -268,7 +268,7 @@ class SleeperTest
     }
 
     @Test
-    void shouldReplaceThoseThatWereKilledAwake() throws IOException
+    void shouldReuseSlotsOfReadersKilledWhileAwake() throws IOException
     {
         final WakeTable table = WakeTable.open(directory);
         try (Sleeper living = agent())
@@ -289,7 +289,7 @@ class SleeperTest
 
     /** What callers sent meanwhile has gathered, and what they send from then on wakes it. */
     @Test
-    void shouldHearCallersAgainWhenTheyNeedNotWaitAnyMore() throws InterruptedException
+    void shouldWakeForCallersAgainOnceDeferralIsDisabled() throws InterruptedException
     {
         final AtomicLong written = new AtomicLong();
         final Sleeper.Route route = Sleeper.Route.toThreads(1, 10);
@@ -314,7 +314,7 @@ class SleeperTest
     }
 
     @Test
-    void shouldCountThoseWhoAreWokenForAStreamThoughOthersHaveTheSameRoute()
+    void shouldCountReadersOfStreamDespiteRouteCollision()
     {
         final Sleeper.Route route = Sleeper.Route.toThreads(3, 10);
         final Sleeper.Route second = Sleeper.Route.toThreads(4, 10);
@@ -347,7 +347,7 @@ class SleeperTest
     }
 
     @Test
-    void shouldNotWaitForAReaderThatHearsNoBell() throws IOException
+    void shouldNotBlockOnReaderThatDoesNotDrainSignals() throws IOException
     {
         final WakeTable table = WakeTable.open(directory);
         final int line = table.allocateSlot(77);
@@ -368,7 +368,7 @@ class SleeperTest
     }
 
     @Test
-    void shouldServeMoreThreadsThanTheTableHasLines()
+    void shouldServeMoreThreadsThanTableHasSlots()
     {
         final List<Sleeper> sleepers = new ArrayList<>();
         for (int i = 0; i <= WakeTable.SLOTS; i++)

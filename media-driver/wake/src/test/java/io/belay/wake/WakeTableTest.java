@@ -33,7 +33,7 @@ class WakeTableTest
     }
 
     @Test
-    void shouldRefuseALineWhenAllAreTaken()
+    void shouldRefuseAllocationWhenAllSlotsAreTaken()
     {
         final WakeTable table = open();
         for (int line = 0; line < WakeTable.SLOTS; line++)
@@ -50,7 +50,7 @@ class WakeTableTest
 
     /** A driver and a node of two users have a group in common, and each its own umask. */
     @Test
-    void shouldLetTheGroupUseWhatLiesInTheDriversDirectory() throws IOException
+    void shouldGrantGroupAccessToFilesInDriverDirectory() throws IOException
     {
         final WakeTable table = open();
         try (WakeSignal wakeSignal = new WakeSignal(table.socketPath(7)); Stream<Path> files = Files.list(directory))
@@ -65,7 +65,7 @@ class WakeTableTest
     }
 
     @Test
-    void shouldForgetWhatTheLastHolderOfALineHasRead()
+    void shouldClearSubscriptionsOfReusedSlot()
     {
         final WakeTable table = open();
         final int first = table.allocateSlot(1);
@@ -85,7 +85,7 @@ class WakeTableTest
     }
 
     @Test
-    void shouldBeOneForAllWhoOpenItAtOnce() throws IOException
+    void shouldShareOneTableWhenOpenedConcurrently() throws IOException
     {
         final List<WakeTable> tables = Stream.generate(() -> 0).limit(8).parallel().map((each) -> open()).toList();
         assertEquals(8, LongStream.rangeClosed(1, 8).mapToInt((id) -> tables.get((int)id - 1).allocateSlot(id)).distinct()

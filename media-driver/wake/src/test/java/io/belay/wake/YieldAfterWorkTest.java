@@ -23,7 +23,7 @@ class YieldAfterWorkTest
     }
 
     @Test
-    void shouldWaitLessAndLessOftenWhereNothingComesInTime()
+    void shouldYieldLessOftenWhenNoWorkArrivesInTime()
     {
         final List<Integer> waitedAfter = new ArrayList<>();
         for (int i = 0; i < 32; i++)
@@ -39,7 +39,7 @@ class YieldAfterWorkTest
     }
 
     @Test
-    void shouldWaitEachTimeAgainOnceThatHasPaid()
+    void shouldResumeYieldingAfterSuccessfulWait()
     {
         yieldsAfterWork();
         assertEquals(0, yieldsAfterWork());
@@ -56,7 +56,7 @@ class YieldAfterWorkTest
     }
 
     @Test
-    void shouldNotGoOnYieldingWhereEachYieldCostsATimeSlice()
+    void shouldStopYieldingWhenEachYieldCostsATimeSlice()
     {
         yieldNs = 3_000_000;
         for (int i = 0; i < 1000; i++)

@@ -29,7 +29,7 @@ class YieldThrottleTest
     }
 
     @Test
-    void shouldLoseATenthOfItsTimeBesideAThreadThatNeverRests()
+    void shouldLimitTimeLostToBusyThreadToTenPercent()
     {
         final long lostNs = work(100_000, 3 * YieldThrottle.LATE_NS);
 
@@ -37,7 +37,7 @@ class YieldThrottleTest
     }
 
     @Test
-    void shouldGiveWayEachTimeToThoseWhoAreSoonDone()
+    void shouldAlwaysYieldWhenYieldsReturnQuickly()
     {
         work(1_000, YieldThrottle.LATE_NS - 1);
 

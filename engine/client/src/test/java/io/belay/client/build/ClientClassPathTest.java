@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 class ClientClassPathTest
 {
     @Test
-    void shouldBringNeitherChronicleNorTheJournal()
+    void shouldDependOnNeitherChronicleNorJournal()
     {
         final List<String> found = new ArrayList<>();
         for (final String name : List.of(
@@ -36,7 +36,7 @@ class ClientClassPathTest
     }
 
     @Test
-    void shouldBringWhatItNeeds()
+    void shouldIncludeRequiredDependencies()
     {
         assertNotNull(ClassLoader.getSystemResource("io/aeron/Aeron.class"));
         assertNotNull(ClassLoader.getSystemResource("io/belay/wire/Entry.class"));

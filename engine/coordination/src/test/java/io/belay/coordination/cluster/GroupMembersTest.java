@@ -23,14 +23,14 @@ class GroupMembersTest
         "a@h:1,b@i:1,c@j:1,d@k:1,e@l:1,f@m:1,g@n:1 | names 7 members; a coordinator cluster needs 1, 3 or 5",
         "c1@h:9100,c1@i:9100,c3@j:9100 | names c1 twice",
         "c1@h:9100,c2@h:9104,c3@j:9100 | has c1@h:9100 and c2@h:9104 on overlapping ports: each uses 5"})
-    void shouldSayWhyTheyAreNoGroup(final String text, final String why)
+    void shouldExplainInvalidMemberList(final String text, final String why)
     {
         final String message = assertThrows(IllegalArgumentException.class, () -> GroupMembers.parse(text)).getMessage();
         assertTrue(message.contains(why), message);
     }
 
     @Test
-    void shouldNumberThemTheSameInAnyOrder()
+    void shouldAssignSameMemberIdsInAnyOrder()
     {
         final GroupMembers members = GroupMembers.parse("c2@h:9110, c1@[::1]:9100,c3@h:9120,");
         assertEquals(GroupMembers.parse("c3@h:9120,c2@h:9110,c1@[::1]:9100"), members);

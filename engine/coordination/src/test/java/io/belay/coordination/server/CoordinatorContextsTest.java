@@ -21,7 +21,7 @@ class CoordinatorContextsTest
 
     /** Below this an archive refuses the next term, and its member ends when another machine dies. */
     @Test
-    void shouldNeedNoMoreOfADiskThanItTakes()
+    void shouldSetLowStorageThresholdToTwoSegments()
     {
         final GroupMembers members = Group.onFreePorts(1);
         final GroupMembers.Member self = members.all().get(0);
@@ -37,7 +37,7 @@ class CoordinatorContextsTest
     /** When all members lack a log that their lists name, nobody leads who could tell them. */
     @Test
     @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldTellWhenAeronClusterEndsWhileItStarts() throws Exception
+    void shouldReportAeronClusterTerminationDuringStartup() throws Exception
     {
         final CountDownLatch hasEnded = new CountDownLatch(1);
         try (Store store = new Store(directory))

@@ -43,7 +43,7 @@ class CoordinatorLogTest
 
     /** Its driver gives up who says nothing, and a command after the rest would wait for the next client. */
     @Test
-    void shouldKeepItsClientAliveWhileItRests()
+    void shouldKeepAeronClientAliveWhileIdle()
     {
         group = new Group(1, directory).startAll();
         try (MediaDriver driver = Group.newDriver(LIVENESS_NS);
@@ -60,7 +60,7 @@ class CoordinatorLogTest
     }
 
     @Test
-    void shouldOpenASessionThroughAFirewallOnlyAtThePortThatIsLetIn()
+    void shouldOpenSessionThroughFirewallOnlyOnAllowedPort()
     {
         group = new Group(1, directory).startAll();
         final int port = UdpPorts.free();
@@ -86,7 +86,7 @@ class CoordinatorLogTest
      * sockets; it shows that a coordinator needs none of them.
      */
     @Test
-    void shouldJoinThroughAFirewallThatLetsInKnownPortsOnly()
+    void shouldJoinThroughFirewallThatAllowsOnlyKnownPorts()
     {
         group = new Group(3, directory);
         startBehindFirewall("c1");

@@ -29,7 +29,7 @@ class CoordinatorQuorumMonitorTest
     }
 
     @Test
-    void shouldKnowWhoIsAwayWhileTheOthersDecide()
+    void shouldDetectUnreachableMemberWhileQuorumRemains()
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();

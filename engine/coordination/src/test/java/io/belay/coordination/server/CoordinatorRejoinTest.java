@@ -37,7 +37,7 @@ class CoordinatorRejoinTest
 
     /** It deletes its log before it takes the others', and may be killed in between. */
     @Test
-    void shouldStartThoughItsListNamesALogThatIsGone()
+    void shouldStartWhenRecordingLogNamesMissingRecording()
     {
         group = new Group(3, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);
@@ -64,7 +64,7 @@ class CoordinatorRejoinTest
     /** So does one whose disk is nearly full. */
     @Test
     @Timeout(value = 40, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldNotWaitForASnapshotWhenItsArchiveHasEnded()
+    void shouldNotWaitForSnapshotAfterArchiveStops()
     {
         try (Store store = new Store(directory))
         {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class CoordinatorServiceTest
 {
     @Test
-    void shouldGiveUpASnapshotThatNobodyStoresAnyMore()
+    void shouldAbortSnapshotThatIsNoLongerRecorded()
     {
         final CoordinatorService service = new CoordinatorService(0, 3, () -> {});
         service.onStart(cluster(0), null);

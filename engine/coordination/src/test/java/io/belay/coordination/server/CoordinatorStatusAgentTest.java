@@ -22,7 +22,7 @@ class CoordinatorStatusAgentTest
 
     /** It shares its thread with what waits for the archive. */
     @Test
-    void shouldAnswerThoughItWasHeldUpForLongerThanADriverWaits() throws Exception
+    void shouldRespondAfterPauseLongerThanDriverTimeout() throws Exception
     {
         final GroupMembers members = Group.onFreePorts(1);
         final GroupMembers.Member self = members.all().get(0);
@@ -50,7 +50,7 @@ class CoordinatorStatusAgentTest
 
     /** Both are on one machine, and a command listens where the one before has asked the other group. */
     @Test
-    void shouldNotBeTakenForAMemberOfAnotherGroup() throws Exception
+    void shouldNotBeMistakenForMemberOfAnotherCluster() throws Exception
     {
         final GroupMembers members = Group.onFreePorts(1);
         final GroupMembers.Member self = members.all().get(0);

@@ -93,7 +93,7 @@ class CoordinatorTest
 
     /** A node may start a media driver of its own at the same time, with settings that do not fit a member's. */
     @Test
-    void shouldNotTakeTheSettingsOfADriverBesideIt() throws Exception
+    void shouldIgnoreSettingsOfColocatedDriver() throws Exception
     {
         group = new Group(1, directory);
         final FutureTask<Group> start = new FutureTask<>(() -> group.startAll());
@@ -109,7 +109,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldSayHowMuchMemoryItLacks()
+    void shouldReportMemoryShortfall()
     {
         final GroupMembers.Member member = Group.onFreePorts(1).all().get(0);
         final String message = assertThrows(
@@ -132,7 +132,7 @@ class CoordinatorTest
 
     /** A store to a page that a full memory file system cannot give is an error, too. */
     @Test
-    void shouldEndWhenOneOfItsThreadsHasDied() throws Exception
+    void shouldStopWhenOneThreadDies() throws Exception
     {
         final GroupMembers members = Group.onFreePorts(3);
         final CountDownLatch hasEnded = new CountDownLatch(1);
@@ -163,7 +163,7 @@ class CoordinatorTest
 
     /** The same while it starts. */
     @Test
-    void shouldEndWhenItCannotStartForAnError() throws Exception
+    void shouldStopOnStartupError() throws Exception
     {
         final CountDownLatch hasEnded = new CountDownLatch(1);
         final List<String> errors = new CopyOnWriteArrayList<>();
@@ -187,7 +187,7 @@ class CoordinatorTest
 
     /** Aeron says that it ends before it says why. */
     @Test
-    void shouldSayWhyItEndsThoughItIsClosedAtOnce() throws Exception
+    void shouldReportFailureCauseEvenIfClosedImmediately() throws Exception
     {
         final CountDownLatch isClosed = new CountDownLatch(1);
         final List<String> errors = new CopyOnWriteArrayList<>();
@@ -215,7 +215,7 @@ class CoordinatorTest
 
     /** It may be ending the former life: who is interrupted there does not wait for the threads that use its memory. */
     @Test
-    void shouldWaitForItsNextLifeAndNotInterruptIt() throws Exception
+    void shouldWaitForRestartInProgressWithoutInterruptingIt() throws Exception
     {
         final Thread closer = Thread.currentThread();
         final CountDownLatch hasBegun = new CountDownLatch(1);
@@ -237,7 +237,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldKnowAfterARestartWhomItHasLetGoAlone()
+    void shouldRememberDegradedModePermissionAfterRestart()
     {
         group = new Group(1, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);
@@ -329,7 +329,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldGiveARightOnceThoughItsLeaderIsGone()
+    void shouldGrantPermissionOnlyOnceAcrossLeaderLoss()
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();
@@ -354,7 +354,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldSayWhatItKnowsThoughNobodyLeads() throws IOException
+    void shouldReportLocalStateWithoutLeader() throws IOException
     {
         group = new Group(3, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class DistinctErrorHandlerTest
 {
     @Test
-    void shouldTellErrorsApartByTheirKindAndNotByNumbersInTheirTexts()
+    void shouldDistinguishErrorsByKindIgnoringNumbersInMessages()
     {
         final List<String> said = new ArrayList<>();
         final DistinctErrorHandler errors = new DistinctErrorHandler((error) -> said.add(error.getMessage()));

@@ -65,7 +65,7 @@ class LongLogTest
      * it when it dies: therefore a right counts once most members have carried it out.
      */
     @Test
-    void shouldNotLetANodeUseWhatTheGroupStillLoses()
+    void shouldNotLetNodeUsePermissionThatCoordinatorsCanStillLose()
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();
@@ -116,7 +116,7 @@ class LongLogTest
 
     /** Else Aeron Cluster does so, after the leader has counted it. */
     @Test
-    void shouldCutWhatALaterLeaderNeverHad()
+    void shouldTruncateEntriesUnknownToLaterLeader()
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();

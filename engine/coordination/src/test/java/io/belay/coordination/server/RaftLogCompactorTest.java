@@ -49,7 +49,7 @@ class RaftLogCompactorTest
 
     /** The service had written its half when the module could not write the other one. */
     @Test
-    void shouldLeaveItsArchiveInPeaceUntilASnapshotIsWhole()
+    void shouldNotQueryArchiveUntilSnapshotIsComplete()
     {
         store.snapshot(1_000);
         store.snapshot(2_000);

@@ -42,7 +42,7 @@ class RefillTest
     }
 
     @Test
-    void shouldTakePartAgainThoughTheOthersHaveDeletedWhatItLacks()
+    void shouldRejoinAfterOthersPurgedMissingLogEntries()
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();

@@ -17,7 +17,7 @@ class RejoinWatchdogTest
     private final Agent agent = watch.attach(() -> takesPart, () -> hasLeader);
 
     @Test
-    void shouldSayNothingWhileNobodyLeads() throws Exception
+    void shouldNotTriggerWithoutLeader() throws Exception
     {
         pass(10 * PATIENCE_NS);
         hasLeader = true;
@@ -26,7 +26,7 @@ class RejoinWatchdogTest
     }
 
     @Test
-    void shouldWaitLongerWithEachTryUntilItHasWorked() throws Exception
+    void shouldBackOffUntilRejoinSucceeds() throws Exception
     {
         hasLeader = true;
         agent.doWork();

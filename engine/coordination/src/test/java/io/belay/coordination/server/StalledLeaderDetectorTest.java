@@ -27,7 +27,7 @@ class StalledLeaderDetectorTest
     }
 
     @Test
-    void shouldStayWhileItsDiskFinishesOrIsSlow()
+    void shouldKeepRunningWhileDiskMakesProgress()
     {
         pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, true);
         pass(StalledLeaderDetector.STALL_TIMEOUT_NS / 2, false);
@@ -38,7 +38,7 @@ class StalledLeaderDetectorTest
 
     /** The archive's thread was not run either. */
     @Test
-    void shouldStayWhenTheWholeProcessStoodStill()
+    void shouldKeepRunningAfterProcessPause()
     {
         pass(StalledLeaderDetector.STALL_TIMEOUT_NS, true);
         nowNs += 100 * StalledLeaderDetector.STALL_TIMEOUT_NS;
@@ -48,7 +48,7 @@ class StalledLeaderDetectorTest
     }
 
     @Test
-    void shouldStayWhereAnotherMemberLeads()
+    void shouldKeepRunningAsFollower()
     {
         isLeader = false;
         pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, false);
@@ -60,7 +60,7 @@ class StalledLeaderDetectorTest
     }
 
     @Test
-    void shouldEndOnce()
+    void shouldTerminateOnlyOnce()
     {
         pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, false);
 

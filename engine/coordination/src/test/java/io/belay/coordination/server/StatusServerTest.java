@@ -103,7 +103,7 @@ class StatusServerTest
     }
 
     @Test
-    void shouldTellTheSecretsWithEachStatusIfTheyAreKnown()
+    void shouldSendAcceptedSecretsWithEachStatusIfKnown()
     {
         request.send();
         run();
@@ -117,7 +117,7 @@ class StatusServerTest
     }
 
     @Test
-    void shouldOweTheAnswerUntilTheSourceHasOne()
+    void shouldDeferResponseUntilStatusIsAvailable()
     {
         status = null;
         request.send();

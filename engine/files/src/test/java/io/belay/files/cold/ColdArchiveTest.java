@@ -35,7 +35,7 @@ class ColdArchiveTest extends ColdRig
     }
 
     @Test
-    void shouldHaveNothingOfAnUnknownMarketNorBehindItsEnd() throws IOException
+    void shouldReturnNothingForUnknownMarketOrPastEnd() throws IOException
     {
         assertEquals(List.of(), read(ReadPosition.BEGINNING));
         write(node);
@@ -44,7 +44,7 @@ class ColdArchiveTest extends ColdRig
     }
 
     @Test
-    void shouldEndAtAGapAndBeginBehindTheLastOne() throws IOException
+    void shouldStopAtGapAndStartAfterLastGap() throws IOException
     {
         node.put(store, 1, 16);
         node.put(store, 33, 40);
@@ -55,7 +55,7 @@ class ColdArchiveTest extends ColdRig
     }
 
     @Test
-    void shouldBeginWithWhatWasReadLastOrWithTheSegmentOfATxid() throws IOException
+    void shouldStartAtLastReadEntryOrAtSegmentContainingTxid() throws IOException
     {
         write(node);
 
@@ -67,7 +67,7 @@ class ColdArchiveTest extends ColdRig
     }
 
     @Test
-    void shouldGiveTheLiveHistoryAlone() throws IOException
+    void shouldReturnOnlyLiveHistory() throws IOException
     {
         final MarketHistoryFixture live = node.upTo(20).force().to(30);
         write(node);

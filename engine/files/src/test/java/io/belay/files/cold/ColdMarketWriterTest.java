@@ -49,7 +49,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldRefuseAHoleAndPassOverWhatItHasHad() throws IOException
+    void shouldRejectGapAndSkipDuplicates() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(7);
         final ColdMarketWriter writer = feed(feed(resume(node), node.entries(1, 5)), node.entries(4, 5));
@@ -70,7 +70,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldCutAtMultiplesAtOnceAndWriteTheRestWithinItsInterval() throws IOException
+    void shouldCloseSegmentAtBoundaryAndUploadPartialSegmentWithinInterval() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(20).handOver(2).to(35);
         final ColdMarketWriter writer = feed(resume(node), node);
@@ -88,7 +88,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldCutByBytesAndCountAnewAtEachMultiple() throws IOException
+    void shouldSplitBySizeAndResetByteCountAtEachBoundary() throws IOException
     {
         config = new ColdConfig(16, 2_000, REST_NS, 2, 0);
         final MarketHistoryFixture node = MarketHistoryFixture.of(5).frame(new byte[2_000]).to(14).frame(new byte[2_000]).to(18)
@@ -115,7 +115,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldMergeRestsThatAreNoLongerAndDeleteThemForTheirSegment() throws IOException
+    void shouldMergePartialSegmentsAndDeleteThemOnceSegmentIsComplete() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         final ColdMarketWriter writer = flush(resume(node), node);
@@ -132,7 +132,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldLeaveAllToTheOwnerAndStepInAfterTwiceTheInterval() throws IOException
+    void shouldDeferToOwnerAndTakeOverAfterTwiceTheInterval() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         final ColdMarketWriter owner = feed(resume(node), node);
@@ -153,7 +153,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldHoldNoMoreThanSixteenSegmentsBesideAStandby() throws IOException
+    void shouldBufferAtMostSixteenSegmentsAtStandby() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(17 * 16);
         pass(1, null, feed(resume(node), node));
@@ -162,7 +162,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldTakeItsOwnObjectForSuccessWhenTheAnswerWasLostAndTheListingIsLate() throws IOException
+    void shouldRecognizeOwnUploadAfterLostResponseAndStaleListing() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(16);
         final ColdMarketWriter writer = resume(node);
@@ -178,7 +178,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldDeleteARestThatALateListingHasHiddenAtTheNextStart() throws IOException
+    void shouldDeletePartialSegmentMissedByStaleListingAtNextStart() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         final ColdMarketWriter writer = resume(node);
@@ -194,7 +194,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldForgetWhatAResumeThatFailedHadRead() throws IOException
+    void shouldDiscardStateOfFailedResume() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         final ColdMarketWriter other = flush(flush(resume(node), node), node.to(6));
@@ -213,7 +213,7 @@ class ColdMarketWriterTest extends ColdRig
     /** Before each call of the store and behind each change: the process is killed there, or the store heals. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldLoseNothingAndComeToTheSameWhereverItFails(final boolean isKilled) throws IOException
+    void shouldConvergeWithoutLossAfterFailureAtAnyStep(final boolean isKilled) throws IOException
     {
         int step = 0;
         for (boolean hasFailed = true; hasFailed; step++)
@@ -248,7 +248,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldFillAHoleWhileTheNodeHasItsEntries() throws IOException
+    void shouldFillGapWhileNodeHasItsEntries() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(52);
         write(node);
@@ -259,7 +259,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldGoOnBehindWhatANodeHasThatLagsBehindTheStore() throws IOException
+    void shouldResumeWhenNodeLagsBehindObjectStore() throws IOException
     {
         final MarketHistoryFixture owner = MarketHistoryFixture.of(40);
         write(owner);
@@ -273,7 +273,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldPassAGivenUpHistoryByAndLeaveItThere() throws IOException
+    void shouldSkipDiscardedHistoryWithoutDeletingIt() throws IOException
     {
         final MarketHistoryFixture lost = MarketHistoryFixture.of(20).handOver(1).to(40);
         write(lost);
@@ -289,7 +289,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldKeepTheNewestSnapshotsWithAllBehindThem() throws IOException
+    void shouldKeepNewestSnapshotsAndAllLaterEntries() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(20).snapshot();
         final ColdMarketWriter writer = feed(resume(node), node);
@@ -308,7 +308,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldDeleteNothingWhenAllSnapshotsAreToStay() throws IOException
+    void shouldDeleteNothingWhenAllSnapshotsAreRetained() throws IOException
     {
         config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
         final MarketHistoryFixture node = MarketHistoryFixture.of(20);
@@ -320,7 +320,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldLeaveTheStoreAloneWhileTheFileOfASnapshotIsNotHere() throws IOException
+    void shouldNotTouchObjectStoreWhileSnapshotFileIsMissing() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         write(node.snapshot());
@@ -347,7 +347,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldNotCountIdleTimeAsPendingWhenTheFirstEntryIsNoFrame() throws IOException
+    void shouldNotCountIdleTimeAsPendingWhenFirstEntryIsControlEntry() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         write(node);
@@ -379,7 +379,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldLetNoNodeOfALostSiteDeleteWhatTheRebuiltOneStandsOn() throws IOException
+    void shouldNotLetLostSiteDeleteObjectsThatRebuiltSiteNeeds() throws IOException
     {
         final MarketHistoryFixture lost = MarketHistoryFixture.of(20);
         final MarketHistoryFixture live = lost.upTo(20).force().to(24);
@@ -391,7 +391,7 @@ class ColdMarketWriterTest extends ColdRig
     }
 
     @Test
-    void shouldWriteAgainWhatAGivenUpHistoryHasDeleted() throws IOException
+    void shouldReuploadObjectsDeletedByWriterOfDiscardedHistory() throws IOException
     {
         final MarketHistoryFixture lost = MarketHistoryFixture.of(20);
         final MarketHistoryFixture live = lost.upTo(20);

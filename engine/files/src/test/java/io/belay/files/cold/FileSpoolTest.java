@@ -21,7 +21,7 @@ class FileSpoolTest
     private Path directory;
 
     @Test
-    void shouldTakeNothingThatItCannotWriteAndGoOnLater() throws IOException
+    void shouldRejectEntryOnWriteFailureAndResumeLater() throws IOException
     {
         final Path file = directory.resolve("missing").resolve("spool");
         final FileSpool spool = new FileSpool(file);
@@ -34,7 +34,7 @@ class FileSpoolTest
     }
 
     @Test
-    void shouldGiveBackFromAnyEntryOnWhetherItIsInTheFileOrNot() throws IOException
+    void shouldReplayFromAnyEntryWhetherBufferedOrOnDisk() throws IOException
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random dice = new Random(seed);

@@ -47,7 +47,7 @@ class MarketCheckTest extends ColdRig
     }
 
     @Test
-    void shouldCallAMarketBrokenThatLacksItsBeginningUntilASnapshotCoversIt() throws IOException
+    void shouldReportMissingBeginningAsBrokenUntilSnapshotCoversIt() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(40);
         final ColdMarketWriter late = writer(node);
@@ -145,7 +145,7 @@ class MarketCheckTest extends ColdRig
     }
 
     @Test
-    void shouldTellAQuietWriterThatItIsOutrankedAndBothOnceItWritesAgain() throws IOException
+    void shouldReportHigherHistoryToIdleWriterAndConflictToBothOnceItWrites() throws IOException
     {
         final MarketHistoryFixture production = MarketHistoryFixture.of(20);
         final ColdMarketWriter writer = flush(resume(production), production);
@@ -159,7 +159,7 @@ class MarketCheckTest extends ColdRig
     }
 
     @Test
-    void shouldNotCallAHandOverThatAStandbyHasNotSeenAConflict() throws IOException
+    void shouldNotReportConflictForHandoverThatStandbyHasNotSeen() throws IOException
     {
         final MarketHistoryFixture standby = MarketHistoryFixture.of(20);
         final ColdMarketWriter writer = flush(resume(standby), standby);

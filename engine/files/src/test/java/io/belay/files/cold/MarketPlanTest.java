@@ -51,7 +51,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldRefuseAGoalBeforeTheFirstEntryOrBehindTheLastTxid() throws IOException
+    void shouldRejectTargetBeforeFirstEntryOrAfterLastTxid() throws IOException
     {
         write(node);
 
@@ -64,7 +64,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldNameAGapAndCrossItOnlyWhenTold() throws IOException
+    void shouldReportGapAndSkipItOnlyOnRequest() throws IOException
     {
         node.put(store, 1, 16);
         node.put(store, 33, 48);
@@ -85,7 +85,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldRefuseASegmentOfAnotherClusterThatOnlyFitsByItsName() throws IOException
+    void shouldRejectSegmentOfAnotherClusterWithMatchingName() throws IOException
     {
         node.put(store, 1, 16);
         MarketHistoryFixture.of(5).mark().to(20).put(store, 17, 20);
@@ -109,7 +109,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldTakeEachEntryOnceOfObjectsThatOverlap() throws IOException
+    void shouldDeduplicateEntriesOfOverlappingObjects() throws IOException
     {
         node.put(store, 1, 10);
         node.put(store, 4, 25);
@@ -120,7 +120,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldTakeOfAGivenUpObjectWhatBothHistoriesShare() throws IOException
+    void shouldUseSharedPrefixFromObjectOfDiscardedHistory() throws IOException
     {
         final MarketHistoryFixture live = node.upTo(18).force().to(30);
         node.put(store, 1, 32);
@@ -131,7 +131,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldNotCloseAGapWithGivenUpEntries() throws IOException
+    void shouldNotFillGapWithDiscardedEntries() throws IOException
     {
         node.put(store, 1, 32);
         node.upTo(18).force().to(40).put(store, 30, 40);
@@ -140,7 +140,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldBeginWithTheOldestSnapshotAndCopyThoseUpToTheGoal(@TempDir final Path directory) throws IOException
+    void shouldStartFromOldestSnapshotAndCopySnapshotsUpToTarget(@TempDir final Path directory) throws IOException
     {
         write(node.store(40));
         write(node.store(50));
@@ -182,7 +182,7 @@ class MarketPlanTest extends ColdRig
     }
 
     @Test
-    void shouldPassByTheSnapshotOfAGivenUpHistory(@TempDir final Path directory) throws IOException
+    void shouldSkipSnapshotOfDiscardedHistory(@TempDir final Path directory) throws IOException
     {
         write(node.store(30));
         write(node.upTo(25).force().to(40));

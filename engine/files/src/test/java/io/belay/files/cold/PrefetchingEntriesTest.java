@@ -45,7 +45,7 @@ class PrefetchingEntriesTest
     }
 
     @Test
-    void shouldHandOverAllThatCameBeforeAFailureAndThenThat() throws IOException
+    void shouldDeliverPrefetchedEntriesBeforeFailure() throws IOException
     {
         final Source source = new Source();
         try (PrefetchingEntries entries = new PrefetchingEntries(source))

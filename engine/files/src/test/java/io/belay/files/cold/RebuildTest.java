@@ -53,7 +53,7 @@ class RebuildTest extends ColdRig
     }
 
     @Test
-    void shouldFollowARestThatIsMergedAfterPlanning() throws IOException
+    void shouldFollowPartialSegmentMergedAfterPlanning() throws IOException
     {
         node.put(store, 1, 32);
         final ObjectName rest = node.put(store, 33, 40);
@@ -77,7 +77,7 @@ class RebuildTest extends ColdRig
     }
 
     @Test
-    void shouldPredictTheEndOfEveryGoal() throws IOException
+    void shouldPredictEndForEveryRecoveryTarget() throws IOException
     {
         node.put(store, 1, 10);
         node.put(store, 4, 25);

@@ -29,7 +29,7 @@ class TwoWritersTest extends ColdRig
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void shouldAlwaysBringBackAllThatWasStored(final long seed) throws IOException
+    void shouldAlwaysRestoreAllStoredEntries(final long seed) throws IOException
     {
         final Random dice = new Random(seed);
         config = new ColdConfig(16, 1_000, REST_NS, 1 + dice.nextInt(2), 0);

@@ -106,7 +106,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldRefuseWhatIsNotHereAndOffsetsOutsideAFile()
+    void shouldRejectMissingFileAndOutOfRangeOffset()
     {
         assertEquals(List.of("NOT_HERE 0"), ask("absent", 0));
         assertEquals(List.of("BAD_OFFSET 0"), ask("a", -1));
@@ -116,7 +116,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldTellBothSidesOfAFileThatCannotBeRead()
+    void shouldReportUnreadableFileLocallyAndToRequester()
     {
         assertEquals(List.of("FAILED 0"), ask("rotten", 0));
         assertEquals(List.of("'rotten' was requested by a peer but cannot be read: java.io.IOException: Input/output error"),
@@ -125,7 +125,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldOpenNoStreamToWhatIsNoAddress()
+    void shouldNotOpenStreamToInvalidAddress()
     {
         for (final String endpoint : List.of("localhost:1", "", "127.0.0.1", "127.0.0.1:0", "127.0.0.1:1|mtu=64"))
         {
@@ -137,7 +137,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldServeSixtyFourAskersAndMoreOnceThoseAreSilent()
+    void shouldLimitRequestersTo64UntilTheyTimeOut()
     {
         IntStream.rangeClosed(1, 65).forEach((port) -> send(request("127.0.0.1:" + port, "a", 0)));
         assertEquals(64, askers.size());
@@ -153,7 +153,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldOutliveWhateverIsAskedAndLeaveNothingOpen()
+    void shouldSurviveArbitraryRequestsWithoutLeaks()
     {
         final Random random = Noise.random("requests");
         for (session = 0; session < 10_000; session++)
@@ -170,7 +170,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldSendAWindowAndCloseTheFileWhenAllHasCome()
+    void shouldSendWindowAndCloseFileWhenFullyAcknowledged()
     {
         assertEquals(List.of("OK 50", "OK 60", "OK 70"), ask("a", 50));
 
@@ -183,7 +183,7 @@ class FileServerTest
     }
 
     @Test
-    void shouldAnswerOnceTheStreamToTheAskerIsThere()
+    void shouldRespondOnceReplyStreamConnects()
     {
         final Wire late = new Wire();
         late.isConnected = false;

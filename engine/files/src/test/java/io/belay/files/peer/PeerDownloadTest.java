@@ -86,7 +86,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldShowNothingWhoseDigestIsAnother()
+    void shouldNotExposeFileWithWrongDigest()
     {
         want(20_000, 0);
         alpha.files.put(NAME, Noise.spoilt(bytes));
@@ -97,7 +97,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldCompareWhatWasHereBeforeToo()
+    void shouldIncludeResumedBytesInDigest()
     {
         want(20, 0);
         file.part.writeBytes(new byte[10]);
@@ -108,7 +108,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldTakeNoByteOfAFileOfAnotherLength()
+    void shouldRejectFileWithWrongLength()
     {
         want(100, 0);
         alpha.files.put(NAME, new byte[5]);
@@ -119,7 +119,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldTakeNoChunkThatEndsBehindTheFile()
+    void shouldRejectChunkPastEndOfFile()
     {
         want(20, 10);
         reply(PullCode.OK, 10, new byte[11]);
@@ -130,7 +130,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldTellAPeerThatLacksAFileFromOneThatCannotReadIt()
+    void shouldDistinguishMissingFromUnreadableFileAtPeer()
     {
         want(100, 0);
         alpha.files.clear();
@@ -144,7 +144,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldGiveUpAPeerThatDoesNotListen()
+    void shouldAbandonPeerThatIsNotListening()
     {
         alpha.listens(false);
         want(100, 0);
@@ -154,7 +154,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldKeepWhatHasComeWhenAPeerFallsSilent()
+    void shouldKeepPartialDownloadOnPeerTimeout()
     {
         alpha.answersLeft = 2;
         want(50_000, 0);
@@ -166,7 +166,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldEndAtOnceWhenItsOwnDiskRefuses()
+    void shouldFailImmediatelyOnLocalDiskError()
     {
         want(100, 0);
         file.isBroken = true;
@@ -192,7 +192,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldPassOverAnswersToAnotherAskerSessionOrOffset()
+    void shouldIgnoreResponsesForAnotherRequesterSessionOrOffset()
     {
         want(20, 10);
         final long session = question().session();
@@ -206,7 +206,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldShowOnlyTheFileWhateverIsAnswered()
+    void shouldExposeOnlyCorrectContentForArbitraryResponses()
     {
         final Random random = Noise.random("answers");
         final Set<PeerDownload.Result> endings = new HashSet<>();
@@ -225,7 +225,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldSayWhatIsWantedAndWhereTheAnswerGoes()
+    void shouldIncludeFileAndReplyEndpointInRequest()
     {
         want(20, 10);
         final PullRequest request = question();
@@ -235,7 +235,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldFetchFilesFromNoByteToSeveralWindows()
+    void shouldFetchFilesFromEmptyToSeveralWindowsLong()
     {
         for (final int length : new int[]{0, 1, Wire.MESSAGE_LENGTH_MAX, (2 << 20) + 1})
         {
@@ -260,7 +260,7 @@ class PeerDownloadTest
     }
 
     @Test
-    void shouldAskAgainAtOnceForAChunkThatWasLost()
+    void shouldRequestLostChunkAgainImmediately()
     {
         want(50_000, 0);
         step();

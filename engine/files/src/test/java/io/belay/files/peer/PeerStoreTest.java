@@ -50,7 +50,7 @@ class PeerStoreTest
     }
 
     @Test
-    void shouldGetNothingFromOutsideThePeersFolder() throws IOException
+    void shouldNotReadOutsideDirectoryOfPeer() throws IOException
     {
         final Path secret = Files.writeString(directory.resolve("secret"), "mine");
         Files.createSymbolicLink(directory.resolve("cold/link"), secret);
@@ -71,7 +71,7 @@ class PeerStoreTest
     }
 
     @Test
-    void shouldOnlyBeReadAndNotWhenClosed()
+    void shouldRejectWritesAndUseAfterClose()
     {
         assertThrows(IOException.class, () -> store.write("a/3", Content.of(new byte[1])));
         assertThrows(IOException.class, () -> store.delete("a/2"));
@@ -81,7 +81,7 @@ class PeerStoreTest
     }
 
     @Test
-    void shouldSayThatAPeerHasNoColdTierOrAnotherVersion()
+    void shouldReportPeerWithoutColdTierOrWithAnotherVersion()
     {
         alpha.source = (wanted) -> ServedContent.of("a/1 many\n".getBytes(UTF_8));
         assertTrue(assertThrows(IOException.class, store::init).getMessage().contains("the same version"));
@@ -94,7 +94,7 @@ class PeerStoreTest
     }
 
     @Test
-    void shouldFailRatherThanEndEarlyWhenAnObjectIsCut() throws IOException
+    void shouldFailOnTruncatedObject() throws IOException
     {
         final InputStream in = store.open("a/1", 0, SegmentStore.TO_THE_END);
         Files.write(directory.resolve("cold/a/1"), new byte[1]);

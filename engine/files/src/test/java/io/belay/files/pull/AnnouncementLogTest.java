@@ -76,7 +76,7 @@ class AnnouncementLogTest
     }
 
     @Test
-    void shouldSeeNoAnnouncementInOtherEntries()
+    void shouldIgnoreEntriesThatAreNotAnnouncements()
     {
         assertNull(Announcement.of(whole(market)));
         assertNull(Announcement.of(whole(market.frame(""))));
@@ -107,7 +107,7 @@ class AnnouncementLogTest
     }
 
     @Test
-    void shouldTakeNoNameOutOfTheFolderWhateverAFrameHolds()
+    void shouldNeverAcceptNameThatEscapesDirectory()
     {
         final Random random = Noise.random("announcements");
         final byte[] bytes = bytesOf(PullRig.file("a/.b/..c", new byte[1], "alpha"));
@@ -126,7 +126,7 @@ class AnnouncementLogTest
     }
 
     @Test
-    void shouldReadNothingBehindTheFirstDamage() throws IOException
+    void shouldStopReadingAtFirstCorruption() throws IOException
     {
         final Random random = Noise.random("log");
         final byte[] log = append("a", "b", "c");
@@ -142,7 +142,7 @@ class AnnouncementLogTest
     }
 
     @Test
-    void shouldGoOnBehindTheLastWholeFrameWhereverItWasTorn() throws IOException
+    void shouldResumeAfterLastCompleteFrameOfTornLog() throws IOException
     {
         final int firstLength = append("a").length;
         final byte[] log = append("b");
@@ -163,7 +163,7 @@ class AnnouncementLogTest
     }
 
     @Test
-    void shouldBeginAnewWhenItIsCleared() throws IOException
+    void shouldStartEmptyAfterClear() throws IOException
     {
         append("a", "b");
         try (AnnouncementLog log = open())
@@ -179,7 +179,7 @@ class AnnouncementLogTest
     }
 
     @Test
-    void shouldShowOtherProcessesWhatIsAnnouncedWithTheTimeOfItsFrame() throws IOException
+    void shouldExposeAnnouncementsAndTimestampsToOtherProcesses() throws IOException
     {
         assertEquals(0, AnnouncementLog.manifestIn(directory).all().size());
         try (AnnouncementLog log = open())

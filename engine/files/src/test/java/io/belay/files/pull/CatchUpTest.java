@@ -38,7 +38,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldPullAndClaimNothingBeforeItsFirstWalk()
+    void shouldNeitherDownloadNorReportCaughtUpBeforeFirstScan()
     {
         announce(0, 10);
 
@@ -47,7 +47,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldNotBeCompleteWhileAFileHasFailedAndHealByItself()
+    void shouldStayIncompleteUntilFailedFileIsRetriedSuccessfully()
     {
         announce(0, 10);
         rig.announce("late", BYTES);
@@ -67,7 +67,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldWalkSoonAfterAFailureAndTwiceAsLateEachTime()
+    void shouldRescanAfterFailureWithExponentialBackoff()
     {
         rig.announce("lost", BYTES);
         rig.following();
@@ -98,7 +98,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldDropWhatFindsTheQueueFullAndPullItWithAWalk()
+    void shouldDropAnnouncementOnFullQueueAndDownloadItAfterScan()
     {
         rig.following();
         announce(0, QUEUE_LENGTH + 50);
@@ -127,7 +127,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldLeaveRoomForNewAnnouncementsWhileItWalks()
+    void shouldReserveQueueSpaceForNewAnnouncementsDuringScan()
     {
         announce(0, 2_000);
         rig.alpha.answersLeft = 0;
@@ -141,7 +141,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldPullOnceWhatAWalkFindsQueuedOrUnderWay()
+    void shouldNotDownloadQueuedOrActiveFileAgainOnScan()
     {
         rig.following();
         announce(0, 6);
@@ -153,7 +153,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldFindAfterFiveMinutesWhatWasDeletedHereAndPullNothingElse()
+    void shouldDownloadOnlyLocallyDeletedFilesAfterFiveMinutes()
     {
         announce(0, 10);
         rig.following();

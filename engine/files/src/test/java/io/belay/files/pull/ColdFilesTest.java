@@ -194,7 +194,7 @@ class ColdFilesTest
     }
 
     @Test
-    void shouldLeaveAFileToItsOriginForAnInterval() throws IOException
+    void shouldDeferUploadToOriginForOneInterval() throws IOException
     {
         add("a", BYTES, "alpha");
         workAfter(0);
@@ -205,7 +205,7 @@ class ColdFilesTest
     }
 
     @Test
-    void shouldStopSayingThatAFileIsNotHereOnceItsUploadBegins() throws IOException
+    void shouldClearMissingFileStatusWhenUploadStarts() throws IOException
     {
         backup.onFiles(List.of(FILE), true);
         workAfter(0);
@@ -271,7 +271,7 @@ class ColdFilesTest
     }
 
     @Test
-    void shouldSayWhyTheColdTierDoesNotDeliver()
+    void shouldReportWhyColdTierDownloadFails()
     {
         final String lead = "'a' could not be downloaded: peer alpha does not have the file; cold tier: ";
         assertEquals(List.of(lead + "a store in memory does not have the file"), pullOnNewMachine(false).errorLog);

@@ -137,7 +137,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldServeNothingFromOutsideItsFolderNorOfItsOwn() throws IOException
+    void shouldNotServeInternalFilesOrFilesOutsideDirectory() throws IOException
     {
         final Path secret = put(outside.resolve("secret"), BYTES);
         put(there.resolve(".belay/announcements"), BYTES);
@@ -197,7 +197,7 @@ class DirectoryFileStoreTest
 
     /** Half a character can be spelled in no locale; under LANG=C no umlaut can. */
     @Test
-    void shouldOutliveANameThatCannotBeSpelledHere() throws IOException
+    void shouldSurviveNameUnsupportedByLocalEncoding() throws IOException
     {
         announce(PullRig.file("a\uD800", new byte[0], "alpha"));
         assertFailed("LANG=C.UTF-8");
@@ -207,7 +207,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldSayWhyItsDiskRefusesAndGoOnOnceThatIsMended() throws IOException
+    void shouldReportDiskErrorAndResumeOnceFixed() throws IOException
     {
         put(here.resolve(".belay"), new byte[0]);
         pull();
@@ -225,7 +225,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldKeepTheVersionBeforeWhileTheOriginIsDamaged() throws IOException
+    void shouldKeepPreviousVersionWhileOriginIsCorrupt() throws IOException
     {
         put(here.resolve(NAME), new byte[7]);
         put(there.resolve(NAME), Noise.spoilt(BYTES));
@@ -237,7 +237,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldPullAgainWhatSomebodyHasWrittenInto() throws IOException
+    void shouldDownloadLocallyModifiedFileAgain() throws IOException
     {
         pull();
         put(here.resolve(NAME), Noise.spoilt(BYTES));
@@ -248,7 +248,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldPullAgainWhatHasRottedOnceThatIsVerified() throws IOException
+    void shouldDownloadCorruptFileAgainAfterVerification() throws IOException
     {
         assertNull(fileStore.verify(FILE));
         pull();
@@ -264,7 +264,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldBeginAnewWhenAPartWasDamaged() throws IOException
+    void shouldRestartDownloadWhenPartialFileIsCorrupt() throws IOException
     {
         pullAPart();
         put(parts().get(0), Noise.spoilt(Files.readAllBytes(parts().get(0))));
@@ -275,7 +275,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldShowNoPartAndGoOnWithItAfterARestart() throws IOException
+    void shouldHidePartialFileAndResumeItAfterRestart() throws IOException
     {
         final long length = pullAPart();
         assertTrue(length > 0);
@@ -287,7 +287,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldReadNothingAfterARestartThoughTheFileWasRemovedOnce() throws IOException
+    void shouldNotRereadFileAfterRestartDespiteEarlierRemoval() throws IOException
     {
         put(there.resolve(NAME), BYTES);
         announce(later(FILE, 2));
@@ -309,7 +309,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldAskNobodyForAnEmptyFileOrOneThatWasCopiedHere() throws IOException
+    void shouldNotDownloadEmptyOrManuallyCopiedFile() throws IOException
     {
         put(here.resolve(NAME), BYTES);
         announce(FILE);
@@ -322,7 +322,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldServeWhatIsStagedAndShowItOnlyOnceItIsAnnounced() throws IOException
+    void shouldServeStagedFileAndExposeItOnlyOnceAnnounced() throws IOException
     {
         final Announcement staged = fileStore.stage(put(outside.resolve("source"), BYTES), NAME, "self");
         assertEquals(FILE.requestedContent(), staged.requestedContent());
@@ -402,7 +402,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldRemoveAFileWithTheFoldersThatAreEmptyThen() throws IOException
+    void shouldRemoveFileAndEmptyParentDirectories() throws IOException
     {
         announce(PullRig.file("rates/old/2020/usd.csv", new byte[0], "alpha"));
         pull();
@@ -414,7 +414,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldSweepOnlyPartsThatAreOldAndOfNoUse() throws IOException
+    void shouldDeleteOnlyOldUnusedPartialFiles() throws IOException
     {
         pullAPart();
         final Path part = parts().get(0);

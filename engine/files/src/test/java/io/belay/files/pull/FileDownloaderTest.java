@@ -43,7 +43,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoAnnouncementOrLeavesTheFolder()
+    void shouldRejectInvalidAnnouncementAndPathTraversal()
     {
         downloader.onAnnouncement(null);
         rig.announce("../a", BYTES, rig.alpha);
@@ -98,7 +98,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldTellOfADiskThatRefusesThoughTheLastPeerLacksTheFile()
+    void shouldReportDiskErrorEvenIfLastPeerLacksFile()
     {
         fileStore.target(rig.announce("a", BYTES, rig.alpha)).isBroken = true;
         rig.settle();
@@ -110,7 +110,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldAskNoOtherPeerInTheAttemptThatBroughtAnotherDigest()
+    void shouldNotTryOtherPeersInAttemptWithDigestMismatch()
     {
         rig.announce("a", BYTES, rig.beta);
         rig.alpha.files.put("a", Noise.spoilt(BYTES));
@@ -123,7 +123,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldShowNothingWhenTheOnlyCopyIsDamaged()
+    void shouldExposeNothingWhenOnlyCopyIsCorrupt()
     {
         rig.announce("a", BYTES);
         rig.alpha.files.put("a", Noise.spoilt(BYTES));
@@ -157,7 +157,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldGoOnAtTheNextPeerWhereOneFellSilent()
+    void shouldResumeAtNextPeerAfterTimeout()
     {
         rig.alpha.answersLeft = 2;
         rig.announce("a", BYTES, rig.alpha, rig.beta);
@@ -169,7 +169,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldLookPeersUpForEachAttemptAndGoOnWithThePart()
+    void shouldResolvePeersOnEachAttemptAndResumePartialFile()
     {
         rig.peers.retainAll(List.of(rig.alpha.peer));
         rig.alpha.answersLeft = 1;
@@ -196,7 +196,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldAskNobodyForWhatWasAddedHereOrIsHere()
+    void shouldNotDownloadLocallyAddedOrPresentFile()
     {
         final Announcement own = PullRig.file("own", BYTES, "self");
         lyingHere(own, BYTES);
@@ -211,7 +211,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldPullWhatIsHereButCannotBeRead()
+    void shouldDownloadFileThatIsPresentButUnreadable()
     {
         lyingHere(rig.announce("a", BYTES, rig.alpha), BYTES).isBroken = true;
         rig.settle();
@@ -220,7 +220,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldPullOnceWhatIsAnnouncedFiftyTimes()
+    void shouldDownloadOnceForRepeatedAnnouncements()
     {
         IntStream.range(0, 50).forEach((i) -> rig.announce("a", BYTES, rig.alpha));
         rig.settle();
@@ -230,7 +230,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldEndWithTheLastVersionOfAFileThatWasQueuedOrUnderWay()
+    void shouldDownloadLatestVersionOfFileUpdatedWhileQueuedOrActive()
     {
         rig.announce("a", Noise.bytes(500_000), rig.alpha);
         rig.until(() -> rig.alpha.sentBytes > 0);
@@ -243,7 +243,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldPullFourAtOnceAndNoneThatIsRemovedMeanwhile()
+    void shouldDownloadFourFilesConcurrentlyAndSkipRemovedOnes()
     {
         final List<String> names = List.of("a", "b", "c", "d", "e", "f");
         names.forEach((name) -> rig.announce(name, BYTES, rig.alpha));
@@ -258,7 +258,7 @@ class FileDownloaderTest
     }
 
     @Test
-    void shouldAskNoFurtherPeerAndKeepThePartOnceItIsClosed()
+    void shouldStopTryingPeersAndKeepPartialFileOnClose()
     {
         rig.alpha.answersLeft = 1;
         rig.announce("a", BYTES, rig.alpha, rig.beta);

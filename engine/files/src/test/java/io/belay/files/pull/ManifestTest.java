@@ -24,7 +24,7 @@ class ManifestTest
     }
 
     @Test
-    void shouldRefuseNamesThatLeaveTheFolderOrFitNoDisk()
+    void shouldRejectPathTraversalAndUnportableNames()
     {
         for (final String name : List.of("", "/a", "..", "../a", "a/../b", "a/..", ".", "./a", "a//b", "a/", "a\0b", "a\nb",
             "..\\a", "a\uFFFD", ".belay", ".BELAY/parts/a", "é".repeat(128), "a/".repeat(512) + "a"))
@@ -36,7 +36,7 @@ class ManifestTest
     }
 
     @Test
-    void shouldRefuseANameThatDiffersByCaseAloneOrIsTheFolderOfAnother()
+    void shouldRejectCaseCollisionAndFileDirectoryCollision()
     {
         add("rates/eur.csv");
         add("rates.txt"); // It sorts between the folder and what lies in it.
@@ -66,7 +66,7 @@ class ManifestTest
     }
 
     @Test
-    void shouldTakeNamesThatOnlyLookOdd()
+    void shouldAcceptUnusualButValidNames()
     {
         final List<String> names =
             List.of("...", "..a", ".belayed", "a b", "b/.belay", "c/d/e/f/g.csv", "x".repeat(255), "zürich");

@@ -150,7 +150,7 @@ class CredentialChainTest
     }
 
     @Test
-    void shouldKeepTheReasonOfSts() throws IOException
+    void shouldPreserveStsErrorMessage() throws IOException
     {
         useWebIdentity();
         aws.failNext("sts", 400, "InvalidIdentityToken");

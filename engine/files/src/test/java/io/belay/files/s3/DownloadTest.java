@@ -30,7 +30,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
-    void shouldAskOnceForWhatIsNotThere()
+    void shouldNotRetryMissingObject()
     {
         assertThrows(NoSuchFileException.class, this::read);
         assertEquals(1, proxy.heads("").size());
@@ -64,7 +64,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
-    void shouldRefuseBytesOfAnotherOrAnUnknownPlace()
+    void shouldRejectWrongOrUnknownContentRange()
     {
         proxy.plan("",
             answer(206, "Content-Range: bytes 5-9/10\r\n", "56789"), answer(206, "", "0"), (call) -> call.send(OK + "\r\n01"));
@@ -75,7 +75,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
-    void shouldEndWhenInterruptedInABody() throws Exception
+    void shouldStopWhenInterruptedWhileReadingBody() throws Exception
     {
         written(1000);
         proxy.plan("GET", cut(10, SILENCE));
@@ -86,7 +86,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
-    void shouldGoOnWhereAnAnswerWasCutOrHasStalled() throws IOException
+    void shouldResumeTruncatedOrStalledResponse() throws IOException
     {
         final byte[] bytes = written(1_000_000);
         store = store(1, SHORT_STALL_MS);
@@ -124,7 +124,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
-    void shouldWaitForASlowAnswerThatMakesProgress() throws IOException
+    void shouldWaitForSlowResponseThatMakesProgress() throws IOException
     {
         store = store(1, SHORT_STALL_MS);
         proxy.plan("", (call) ->

@@ -46,7 +46,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldSayWhenItIsTheKeys() throws IOException
+    void shouldDiagnoseInvalidCredentials() throws IOException
     {
         useSecret("wrong");
 
@@ -59,7 +59,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldSayWhenItIsTheClock()
+    void shouldDiagnoseClockSkew()
     {
         proxy.plan("", error(403, "RequestTimeTooSkewed"));
 
@@ -67,7 +67,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldSayWhichRightIsMissing()
+    void shouldReportMissingPermission()
     {
         proxy.plan("", error(403, "AccessDenied"), error(403, "AccessDenied"), error(403, "AccessDenied"));
 
@@ -77,7 +77,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldPassOnTheReasonOfA403AndBlameNoOtherPermission()
+    void shouldReportReasonForHttp403WithoutBlamingOtherPermission()
     {
         final String reason = "User: arn:aws:sts::0:assumed-role/" + "r".repeat(200) + " may not perform kms:GenerateDataKey";
         proxy.plan("",
@@ -93,7 +93,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldSpreadThePausesOverHalfOfTheirLimit()
+    void shouldJitterBackoffOverHalfItsLimit()
     {
         final LongSummaryStatistics pauses = LongStream.range(0, 1000).map((i) -> Retries.pauseMs(400, 2)).summaryStatistics();
 
@@ -117,7 +117,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldShowNoKeyThatTheServerRepeats()
+    void shouldRedactKeysEchoedByServer()
     {
         proxy.plan("", answer(400, "", "<Error><Code>Odd</Code><Message>" + S3Proxy.ID + " is odd</Message></Error>"));
 
@@ -125,7 +125,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldRefuseAServerThatIsNoS3OrSendsADtd()
+    void shouldRejectNonS3ResponseAndDtd()
     {
         final FaultyProxy.Fault page = answer(200, "", "<html>Welcome");
         final FaultyProxy.Fault dtd = answer(200, "", "<!DOCTYPE a [<!ENTITY b \"c\">]><ListBucketResult>&b;</ListBucketResult>");
@@ -136,7 +136,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldGiveUpAfterThreeRepetitionsWithPausesThatDouble()
+    void shouldFailAfterThreeRetriesWithExponentialBackoff()
     {
         store = store(40, Limits.DEFAULT.stallMs());
         proxy.plan("", error(500, "InternalError"), answer(502, "", "<html>"), error(503, "SlowDown"), error(503, "SlowDown"));
@@ -148,7 +148,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldSayWhereNobodyAnswers()
+    void shouldReportUnreachableEndpoint()
     {
         proxy.plan("", HANG_UP, HANG_UP, HANG_UP, HANG_UP);
 
@@ -156,7 +156,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldEndWhenInterruptedWhileItAwaitsAnAnswerOrPauses() throws Exception
+    void shouldStopWhenInterruptedDuringRequestOrBackoff() throws Exception
     {
         proxy.plan("", SILENCE, error(500, "InternalError"));
         assertInterrupted("", 1, store::init);
@@ -175,7 +175,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldGoOnBehindAnEmptyPage() throws IOException
+    void shouldContinueListingAfterEmptyPage() throws IOException
     {
         proxy.plan("",
             answer(200, "", "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>t=</NextContinuationToken>" +
@@ -187,7 +187,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldTakeNewKeysFromTheFileWhenTheOldOnesAreRefused() throws IOException
+    void shouldReloadCredentialsFileWhenKeysAreRejected() throws IOException
     {
         useSecret("old");
         keysFile(S3Proxy.SECRET);
@@ -200,7 +200,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
-    void shouldListWhenAnAnswerIsCutStallsOrDoesNotCome() throws IOException
+    void shouldRetryListingOnTruncatedStalledOrMissingResponse() throws IOException
     {
         written(10);
         store = store(1, SHORT_STALL_MS);

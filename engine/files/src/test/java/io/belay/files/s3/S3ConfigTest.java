@@ -81,7 +81,7 @@ class S3ConfigTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoUrlEndpointOrRegion()
+    void shouldRejectInvalidUrlEndpointOrRegion()
     {
         for (final String url : List.of("", "cold", "https://cold", "s3://", "s3://Cold", "s3://a..b", "s3://a:HUSH@cold"))
         {
@@ -124,7 +124,7 @@ class S3ConfigTest
     }
 
     @Test
-    void shouldRefuseAFileOfKeysRatherThanTakeThoseOfTheEnvironment()
+    void shouldRejectInvalidCredentialsFileWithoutFallingBackToEnvironment()
     {
         assertRefused("does not exist", () -> keys(directory.resolve("none")));
         assertRefused("not a regular file", () -> keys(directory));
@@ -163,7 +163,7 @@ class S3ConfigTest
     }
 
     @Test
-    void shouldTakeFromTheEnvironmentWhatIsNotSet()
+    void shouldReadUnsetValuesFromEnvironment()
     {
         assertEquals("us-east-1", config(URL, "", "").clients().region());
 

@@ -51,7 +51,7 @@ class S3StoreTest extends StoreContract
     }
 
     @Test
-    void shouldMakeNoBucketAndNotTakeAMissingOneForAMissingObject()
+    void shouldNotCreateMissingBucketOrMistakeItForMissingObject()
     {
         store = new S3Store(config("s3://missing"));
 
@@ -65,7 +65,7 @@ class S3StoreTest extends StoreContract
     }
 
     @Test
-    void shouldListPageByPageAndPassOverWhatIsNotItsOwn() throws IOException
+    void shouldPaginateListingAndSkipUnrelatedObjects() throws IOException
     {
         final S3Config config = config(server.newBucket() + "/p");
         try (S3Client stranger = server.client())
@@ -83,7 +83,7 @@ class S3StoreTest extends StoreContract
     }
 
     @Test
-    void shouldListWhenAnObjectWasWritten() throws IOException
+    void shouldListModificationTimes() throws IOException
     {
         final long beforeMs = System.currentTimeMillis();
         write("a", "0123");
@@ -93,7 +93,7 @@ class S3StoreTest extends StoreContract
     }
 
     @Test
-    void shouldReadNoBytesOnlyOfWhatIsThere() throws IOException
+    void shouldAllowEmptyReadOnlyOfExistingObject() throws IOException
     {
         assertThrows(NoSuchFileException.class, () -> read("a", 0, 0));
 

@@ -67,7 +67,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldNotRepeatWhenTheContentFailsOrHasAnotherLength() throws IOException
+    void shouldNotRetryWhenContentFailsOrHasWrongLength() throws IOException
     {
         assertFails("ends before", () -> store.write("a", content(10, (opens) -> zeros(9))));
         assertFails("is longer than", () -> store.write("a", content(10, (opens) -> zeros(11))));
@@ -76,7 +76,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldBeRefusedWhenTheContentChangesBehindItsHash() throws IOException
+    void shouldFailWhenContentChangesAfterHashing() throws IOException
     {
         assertRefused("400",
             () -> store.write("a", content(1, (opens) -> new ByteArrayInputStream(new byte[]{opens.byteValue()}))));
@@ -145,7 +145,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldAnswerFalseAndLeaveAWholeObjectWhenTheAnswerWasLost() throws IOException
+    void shouldReturnFalseAndLeaveCompleteObjectWhenResponseIsLost() throws IOException
     {
         for (final int length : List.of(1000, 1_000_000, LARGE))
         {
@@ -169,7 +169,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldKeepWhatAnotherHasWrittenWhileThePartsWereSent() throws IOException
+    void shouldKeepObjectWrittenByAnotherClientDuringMultipartUpload() throws IOException
     {
         final byte[] first = written(10);
         assertFalse(store.write("a", Content.of(bytes(LARGE))));
@@ -190,7 +190,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldRepeatOnlyThePartOrTheCompletionThatFailed() throws IOException
+    void shouldRetryOnlyFailedPartOrCompletion() throws IOException
     {
         proxy.plan(PART, PASS, error(503, "SlowDown"));
         proxy.plan(COMPLETE,
@@ -202,7 +202,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldSendAllPartsAnewAfterAConflictAtTheCompletion() throws IOException
+    void shouldResendAllPartsAfterConflictAtCompletion() throws IOException
     {
         proxy.plan(COMPLETE, error(409, "ConditionalRequestConflict"));
 
@@ -211,7 +211,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
-    void shouldGiveUpAnUploadThatStallsButNotOneThatIsSlow() throws IOException
+    void shouldAbortStalledUploadButNotSlowOne() throws IOException
     {
         store = store(new Limits(1, SHORT_STALL_MS, Long.MAX_VALUE, 1000), Map.of());
         proxy.plan("GET", error(404, "NoSuchKey"));

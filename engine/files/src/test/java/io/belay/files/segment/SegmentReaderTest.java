@@ -56,7 +56,7 @@ class SegmentReaderTest
     }
 
     @Test
-    void shouldRefuseASegmentThatIsCutAnywhereOrLonger() throws IOException
+    void shouldRejectTruncatedOrExtendedSegment() throws IOException
     {
         final ObjectName name = marketHistoryFixture.put(store, 1, 20);
         final byte[] whole = bytesOf(name);
@@ -85,7 +85,7 @@ class SegmentReaderTest
     }
 
     @Test
-    void shouldRefuseGoodEntriesBehindTheHeadOfOtherOnes() throws IOException
+    void shouldRejectValidEntriesWithMismatchedHeader() throws IOException
     {
         final SegmentHead head = marketHistoryFixture.upTo(19).frame(new byte[]{1}).pack(1, 20).head();
         final ObjectName name = marketHistoryFixture.upTo(19).frame(new byte[]{2}).put(store, 1, 20);
@@ -95,7 +95,7 @@ class SegmentReaderTest
     }
 
     @Test
-    void shouldRefuseAnEntryThatWasWrongBeforeItWasPacked() throws IOException
+    void shouldRejectEntryCorruptedBeforeCompression() throws IOException
     {
         final List<DirectBuffer> good = marketHistoryFixture.entries(3, 6);
         final DirectBuffer flipped = MarketHistoryFixture.copyOf(good.get(1), 0, good.get(1).capacity());
@@ -112,7 +112,7 @@ class SegmentReaderTest
 
     /** A few bits of a deflated block mean nothing. */
     @Test
-    void shouldHandOverNothingButWhatWasWrittenHoweverItIsAltered() throws IOException
+    void shouldDeliverOnlyOriginalEntriesAfterAnyCorruption() throws IOException
     {
         final ObjectName name = marketHistoryFixture.put(store, 1, 20);
         final byte[] whole = bytesOf(name);
@@ -143,7 +143,7 @@ class SegmentReaderTest
     }
 
     @Test
-    void shouldGiveBackBlocksOfTheLongestFramesThatCannotBeCompressed() throws IOException
+    void shouldRoundTripIncompressibleMaximumLengthFrames() throws IOException
     {
         for (final int length : new int[]{0, 200_000, 100_000, 250_000, 1 << 20, 1 << 20})
         {
@@ -160,7 +160,7 @@ class SegmentReaderTest
     }
 
     @Test
-    void shouldSayInItsHeadWhatStandsBeforeIt() throws IOException
+    void shouldRecordPrecedingEntryInHeader() throws IOException
     {
         final long before = SegmentHead.of(store, marketHistoryFixture.put(store, 1, 20)).lastEpoch();
         final SegmentHead head = SegmentHead.of(store, marketHistoryFixture.handOver(2).to(25).put(store, 21, 25));
@@ -170,7 +170,7 @@ class SegmentReaderTest
     }
 
     @Test
-    void shouldKnowItsNamesFromThoseOfOthers()
+    void shouldDistinguishSegmentNamesFromOtherNames()
     {
         final String text = "ffffffffffffff85/000000000000000005-000000000000000009-0000000000010001.rest";
 

@@ -29,7 +29,7 @@ class DirectoryObjectStoreTest extends StoreContract
     }
 
     @Test
-    void shouldMakeNoFolderWhereADiskIsNotMounted()
+    void shouldNotCreateDirectoryWhenDiskIsNotMounted()
     {
         store = new DirectoryObjectStore(directory.resolve("unmounted"));
 
@@ -38,7 +38,7 @@ class DirectoryObjectStoreTest extends StoreContract
     }
 
     @Test
-    void shouldFollowNoLinkOutOfItsFolder() throws IOException
+    void shouldNotFollowSymlinkOutOfDirectory() throws IOException
     {
         Files.writeString(directory.resolve("private"), "mine");
         Files.createSymbolicLink(directory.resolve("cold/a"), directory);

@@ -27,7 +27,7 @@ class RateLimiterTest
     }
 
     @Test
-    void shouldHoldTwoThreadsTogetherToItsRate() throws IOException
+    void shouldLimitCombinedRateOfTwoThreads() throws IOException
     {
         final long startNs = System.nanoTime();
         final RateLimiter rateLimiter = new RateLimiter(RATE);

@@ -104,7 +104,7 @@ class RetryingStoreTest
     }
 
     @Test
-    void shouldNotRepeatWhatCannotSucceed()
+    void shouldNotRetryPermanentFailure()
     {
         assertThrows(NoSuchFileException.class, () -> store.open("other", 0, 1));
         assertThrows(AccessRefusedException.class, () -> store.delete("object"));
@@ -112,7 +112,7 @@ class RetryingStoreTest
     }
 
     @Test
-    void shouldGiveUpAtItsTimeoutAndSayMeanwhileWhyItWaits()
+    void shouldReportCauseWhileRetryingAndFailOnTimeout()
     {
         availableFromNs = Long.MAX_VALUE;
 

@@ -58,7 +58,7 @@ public abstract class StoreContract
     }
 
     @Test
-    protected void shouldRefuseWhatIsNotThereOrIsNoName()
+    protected void shouldRejectMissingObjectAndInvalidName()
     {
         assertThrows(NoSuchFileException.class, () -> read("a/1.seg", 0, 10));
         for (final String name : List.of("../a", "/a", "a/../b", "a//b", "a/", "", "a\0b", ".a"))
@@ -80,7 +80,7 @@ public abstract class StoreContract
     }
 
     @Test
-    protected void shouldShowNothingOfAWriteThatFailed() throws IOException
+    protected void shouldNotExposeFailedWrite() throws IOException
     {
         assertThrows(IOException.class, () -> store.write("a/1.seg", new Content()
         {
@@ -104,7 +104,7 @@ public abstract class StoreContract
     }
 
     @Test
-    protected void shouldWriteOnceAndDeleteTwice() throws IOException
+    protected void shouldNeverOverwriteAndDeleteIdempotently() throws IOException
     {
         assertTrue(write("a/1.seg", "first"));
         assertFalse(write("a/1.seg", "second"));
@@ -129,7 +129,7 @@ public abstract class StoreContract
     }
 
     @Test
-    protected void shouldListSortedBelowAPrefixAndBehindAName() throws IOException
+    protected void shouldListInOrderByPrefixStartingAfterName() throws IOException
     {
         for (final String name : List.of("b/2.seg", "a/3.seg", "a/1.seg", "a/2.rest", "ab/1.seg"))
         {

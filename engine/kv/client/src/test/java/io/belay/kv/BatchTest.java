@@ -56,7 +56,7 @@ class BatchTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoKey()
+    void shouldRejectInvalidKey()
     {
         assertThrows(IllegalArgumentException.class, () -> batch.put("", "v"));
         assertThrows(IllegalArgumentException.class, () -> batch.expect(new byte[501], 0));
@@ -68,7 +68,7 @@ class BatchTest
 
     /** The store would pass the command over, and never answer. */
     @Test
-    void shouldRefuseALifeThatTheStoreDoesNotTake()
+    void shouldRejectInvalidTtl()
     {
         for (final Duration ttl : List.of(Duration.ZERO, Duration.ofNanos(999_999), Duration.ofMillis(-1), LONGEST.plusMillis(1),
             Duration.ofSeconds(Long.MAX_VALUE), Duration.ofSeconds(Long.MIN_VALUE)))
@@ -82,7 +82,7 @@ class BatchTest
     }
 
     @Test
-    void shouldRefuseMoreThanACommandHolds()
+    void shouldRejectBatchExceedingCommandLimits()
     {
         IntStream.range(0, Batch.COUNT_MAX).forEach((i) -> batch.delete(KEY));
 
@@ -91,7 +91,7 @@ class BatchTest
     }
 
     @Test
-    void shouldEncodeAllInItsOrderAndNothingOnceCleared()
+    void shouldEncodeOperationsInOrderAndNoneAfterClear()
     {
         batch.expect(KEY, 77).put("é", "").put(KEY, KEY, Duration.ofSeconds(2)).expire(KEY, null).delete(KEY)
             .deletePrefix(KEY, "km".getBytes(UTF_8));

@@ -469,7 +469,7 @@ class CommandOrderTest implements LogAppender
     }
 
     @Test
-    void shouldOrderTheFirstCommandAfterAnUpgradeBehindThoseBeforeIt()
+    void shouldOrderFirstCommandAfterUpgradeAfterEarlierOnes()
     {
         commands.update(false, clock);
         send(put);

@@ -83,7 +83,7 @@ class KeyHeatTest
     }
 
     @Test
-    void shouldNotListAKeyThatDominatesOnlyAQuietMinute()
+    void shouldNotListKeyThatDominatesOnlyAnIdleMinute()
     {
         final KeyHeat heat = heat(2, Map.of(FIRST,
             new ShardHeat(List.of(replica(whole(point("quiet", 5)), whole(point("busy", 100_000)))), false, null)));

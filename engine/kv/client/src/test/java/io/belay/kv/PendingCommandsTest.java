@@ -125,7 +125,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldRefuseWhatIsTooLongOrNoCommand()
+    void shouldRejectOversizedOrInvalidCommand()
     {
         assertThrows(IllegalArgumentException.class, () -> add(new Batch().put("a", "v".repeat(200)), START, 0));
         assertThrows(IllegalArgumentException.class, () -> pendingCommands.addResend(new byte[0]));
@@ -137,7 +137,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldTellWhatWasNeverAppendedFromWhatIsUnknown()
+    void shouldDistinguishNeverAppendedFromUnknownOutcome()
     {
         add(put, START, 0);
         isOpen = false;
@@ -158,7 +158,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldCountTheTimeoutFromWhenItsCallerWaits()
+    void shouldStartTimeoutWhenCallerStartsWaiting()
     {
         pendingCommands.doWork(0);
         pendingCommands.add(put, START);
@@ -188,7 +188,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldTakeOnlyTheFirstAnswerThatIsMeantForTheCommand()
+    void shouldAcceptOnlyFirstMatchingResponse()
     {
         add(put, START, 0);
         answer(1 + PendingCommands.WINDOW, START, KvCode.DONE, "");
@@ -213,7 +213,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldAppendTheSameBytesAgainInTheirOrderWhenAppendsFail()
+    void shouldRetryFailedAppendsWithSameBytesInOrder()
     {
         IntStream.range(0, 3).forEach((i) -> add(put, START, 0));
         isOpen = false;
@@ -229,7 +229,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldLetLightCommandsShareAFrameAsFarAsItsLengthAllows()
+    void shouldBatchSmallCommandsUpToFrameLength()
     {
         lengthMax = 250;
         IntStream.range(0, 4).forEach((i) -> pendingCommands.add(put, START));
@@ -253,7 +253,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldAppendAgainThoseOfABundleThatHaveNoAnswer()
+    void shouldResendUnansweredCommandsOfBatch()
     {
         lengthMax = 1 << 20;
         IntStream.range(0, 4).forEach((i) -> pendingCommands.add(put, START));
@@ -270,7 +270,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldAppendAgainWhatTheCopyHasAppliedWithoutAnAnswer()
+    void shouldResendCommandThatReplicaAppliedWithoutResponding()
     {
         add(put, START, 0);
         pendingCommands.onApplied(20);
@@ -285,7 +285,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldGiveANewStartOnlyToACommandThatHasReadNoRangeAndCannotBeApplied()
+    void shouldRenewStartTimestampOnlyForUnappliableCommandWithoutRangeReads()
     {
         add(put, START, 0);
         add(put, START, 0);

@@ -39,7 +39,7 @@ class RangeTest
     }
 
     @Test
-    void shouldRefuseWhatCannotBe()
+    void shouldRejectInvalidArguments()
     {
         assertThrows(IllegalArgumentException.class, () -> Range.of("k".repeat(502), ""));
         assertThrows(IllegalArgumentException.class, () -> Range.of("", "k".repeat(502)));
@@ -47,7 +47,7 @@ class RangeTest
     }
 
     @Test
-    void shouldHoldEachKeyWithAPrefixOnceButNoneThatIsExcluded()
+    void shouldCoverEachPrefixedKeyOnceExceptExcludedKeys()
     {
         final List<byte[]> keys = keys(4);
         final List<byte[]> exclusions = keys(3);
@@ -70,7 +70,7 @@ class RangeTest
     }
 
     @Test
-    void shouldShowOfAMapWhatItContainsAlsoWhenItsEndsAreTheWrongWayRound()
+    void shouldSelectContainedKeysFromMapEvenWithInvertedBounds()
     {
         final NavigableMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
         keys(3).forEach((key) -> map.put(key, key));
@@ -83,7 +83,7 @@ class RangeTest
     }
 
     @Test
-    void shouldNeverChange()
+    void shouldBeImmutable()
     {
         final byte[] prefix = { 'a' };
         final Range range = Range.prefix(prefix);

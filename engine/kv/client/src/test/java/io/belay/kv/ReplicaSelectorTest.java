@@ -167,7 +167,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldSayWhyNoneServes()
+    void shouldExplainWhyNoReplicaIsAvailable()
     {
         alpha.isStopped = true;
         beta.isStopped = true;
@@ -183,7 +183,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldPassOverWhatCannotBeRead()
+    void shouldSkipMalformedMessages()
     {
         alpha.isStopped = true;
         beta.isStopped = true;
@@ -196,7 +196,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldUseNoOtherCopyThanThePinnedOne()
+    void shouldUseOnlyPinnedReplica()
     {
         replicaSelector = new ReplicaSelector("store 'stock'", "beta", List.of(), this, 7);
         alpha.isOwner = true;
@@ -207,7 +207,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldLetTheCopyBesideTheOwnerAnswerAndAskNoMore()
+    void shouldSelectReplicaAtOwnerAndStopProbing()
     {
         beta.isOwner = true;
         alpha.clock = 90;
@@ -222,7 +222,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldGoOnLookingForTheOwnerAndTellBothWhoAnswers()
+    void shouldKeepSearchingForOwnerAndNotifyBothReplicasOfSelection()
     {
         assertEquals("alpha", probed());
         beta.isOwner = true;
@@ -244,7 +244,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldLeaveACopyThatFallsSilentAndForgetNothingThatItHasShown()
+    void shouldLeaveUnresponsiveReplicaAndRetainObservedState()
     {
         alpha.isOwner = true;
         beta.clock = 90;
@@ -263,7 +263,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     }
 
     @Test
-    void shouldLearnOfOtherMachinesAndPreferItsOwnAmongEquals()
+    void shouldDiscoverRemoteReplicasAndPreferLocalOneAmongEquals()
     {
         final FakeReplica gamma = new FakeReplica("gamma", ADDRESS);
         nodes = NodeAddresses.text(

@@ -142,7 +142,7 @@ class ShardDiagnosisTest
     }
 
     @Test
-    void shouldNotTakeAMarketThatWasOnlyCreatedForAHolder()
+    void shouldNotTreatNewlyCreatedMarketAsRangeHolder()
     {
         shards.put("spare", new ShardInventory.Shard(RangeTable.ORIGINAL, UnroutableRanges.NONE, List.of(), false));
         assertFindings("ORPHANED_IMPORT spare");

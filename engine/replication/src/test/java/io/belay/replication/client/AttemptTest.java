@@ -25,7 +25,7 @@ class AttemptTest
     }
 
     @Test
-    void shouldTellWhoseAppendIsSentAgain()
+    void shouldIdentifyWhichProcessCreatedRetriedAppend()
     {
         assertEquals(Attempt.FIRST, of(BooleanType.F, ClientSession.ANY_ORDER, SEND_TIME_NS));
         assertEquals(Attempt.FIRST, of(BooleanType.F, 0, SEND_TIME_NS));

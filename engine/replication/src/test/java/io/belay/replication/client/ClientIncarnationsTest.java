@@ -41,7 +41,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldRefuseAnEarlierLifeOnceALaterOneHasAppended()
+    void shouldFenceEarlierIncarnationOnceLaterOneAppends()
     {
         append("a");
         final long session = cluster.sessionId;
@@ -62,7 +62,7 @@ class ClientIncarnationsTest
 
     /** Paused before its first append, it must not take the place of the process that took its own. */
     @Test
-    void shouldRefuseAnEarlierLifeThatHasNotAppendedYet()
+    void shouldFenceEarlierIncarnationThatHasNotAppendedYet()
     {
         final long session = cluster.sessionId;
         final long earlier = cluster.incarnation;
@@ -76,7 +76,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldRefuseAnEarlierLifeAfterARestartOfTheOwner()
+    void shouldFenceEarlierIncarnationAfterOwnerRestart()
     {
         final long earlier = cluster.incarnation;
         cluster.beginLife();
@@ -98,7 +98,7 @@ class ClientIncarnationsTest
 
     /** The owner that gave the earlier number has died, and no entry tells of it. */
     @Test
-    void shouldGiveAHigherNumberAfterARestartOfTheOwner()
+    void shouldAssignHigherIncarnationAfterOwnerRestart()
     {
         final long earlier = cluster.incarnation;
         cluster.killAlpha();
@@ -110,7 +110,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldWriteOneEntryForALifeHoweverOftenItConnects()
+    void shouldWriteOneEntryPerIncarnationAcrossReconnects()
     {
         cluster.openMarket();
         cluster.run(10);
@@ -128,7 +128,7 @@ class ClientIncarnationsTest
 
     /** The process has given it up as UNKNOWN, and must not find it behind what it has appended since. */
     @Test
-    void shouldNotTakeWhatAnEarlierSessionOfTheSameProcessBringsLate()
+    void shouldRefuseLateAppendFromEarlierSessionOfSameProcess()
     {
         final long earlier = cluster.sessionId;
         cluster.sessionId = 0;
@@ -146,7 +146,7 @@ class ClientIncarnationsTest
 
     /** Who only looks costs no entry, and needs no second disk. */
     @Test
-    void shouldOpenAMarketWhoseStandbyIsAway()
+    void shouldOpenMarketWhileStandbyIsDown()
     {
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
@@ -160,7 +160,7 @@ class ClientIncarnationsTest
 
     /** A number that it gave before would be lower than the one in the history that it is about to take back. */
     @Test
-    void shouldNotTakeALaterLifeForAnEarlierOneWhenTheOwnerHasLostItsDisk()
+    void shouldNotFenceLaterIncarnationAfterOwnerLosesDisk()
     {
         append("a");
         final long earlier = cluster.incarnation;
@@ -184,7 +184,7 @@ class ClientIncarnationsTest
 
     /** Equal bytes under a sequence that an earlier process has used: answered as sent again, the new event would be lost. */
     @Test
-    void shouldNotTakeANewAppendForAnOldOne()
+    void shouldNotMistakeNewAppendForRetry()
     {
         append("a");
         append("b");
@@ -208,7 +208,7 @@ class ClientIncarnationsTest
      * bytes. Answered for that one, it would be lost.
      */
     @Test
-    void shouldNotAnswerAnAppendInDoubtForThatOfAnEarlierProcess()
+    void shouldNotMatchInDoubtAppendWithThatOfEarlierProcess()
     {
         append("first");
         final long earlier = cluster.incarnation;
@@ -231,7 +231,7 @@ class ClientIncarnationsTest
 
     /** So it can find out what became of that: it says so by minding no order. */
     @Test
-    void shouldAnswerAProcessForTheAppendOfAnEarlierOneThatItSendsAgain()
+    void shouldDeduplicateExplicitRetryOfAppendByEarlierProcess()
     {
         append("a");
         cluster.beginLife();
@@ -243,7 +243,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldAnswerAProcessForItsOwnAppendAfterRestartsOfItsOwner()
+    void shouldDeduplicateOwnAppendAfterOwnerRestarts()
     {
         append("first");
         cluster.beginLife();
@@ -269,7 +269,7 @@ class ClientIncarnationsTest
 
     /** Another owner gave it one, and this one a higher one with its first append, before it heard of either. */
     @Test
-    void shouldNotTakeAProcessForItsOwnSuccessorWhenItWasGivenTwoNumbers()
+    void shouldNotFenceProcessThatWasAssignedTwoIncarnations()
     {
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
@@ -291,7 +291,7 @@ class ClientIncarnationsTest
 
     /** A dead process opened the market before it was live, and its append comes when its successor has appended. */
     @Test
-    void shouldNotLetADeadProcessTakeThePlaceOfItsSuccessorByAnAppendThatComesLate()
+    void shouldNotLetLateAppendOfDeadProcessFenceItsSuccessor()
     {
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
@@ -316,7 +316,7 @@ class ClientIncarnationsTest
 
     /** What it has sent before it hears its number must not replace it. */
     @Test
-    void shouldHaveOneNumberHoweverOftenItAsks()
+    void shouldAssignSameIncarnationOnRepeatedRequests()
     {
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
@@ -336,7 +336,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldRefuseANumberThatNoOwnerCanHaveGiven()
+    void shouldRefuseIncarnationThatNoOwnerCanHaveAssigned()
     {
         cluster.incarnation = Long.MAX_VALUE;
         append("a");
@@ -345,7 +345,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldTakeNewClientsWhenMoreHaveAppendedThanAreRemembered()
+    void shouldAcceptNewClientsWhenDeduplicationTableIsFull()
     {
         append("first");
         cluster.isNewClient = true;
@@ -370,7 +370,7 @@ class ClientIncarnationsTest
     }
 
     @Test
-    void shouldNotTakeAClientForANewOneThatWasForgotten()
+    void shouldNotTreatEvictedClientAsNew()
     {
         cluster.closeSession();
         cluster.isNewClient = true;

@@ -35,14 +35,14 @@ class ClientSessionsTest
     }
 
     @Test
-    void shouldRememberNoMarketThatTheNodeDoesNotHave()
+    void shouldNotTrackUnknownMarkets()
     {
         assertTrue(refused(RefusalCode.UNKNOWN_MARKET).isInOrder(MARKET, 0));
     }
 
     /** The driver is lost, and an agent that has noticed nothing yet is closed. */
     @Test
-    void shouldTakeNoLeaveByAStreamThatIsGone()
+    void shouldNotSendSessionClosedOnClosedStream()
     {
         final ClientSession session = refused(RefusalCode.NO_QUORUM);
         session.stream.close();
@@ -52,7 +52,7 @@ class ClientSessionsTest
     }
 
     @Test
-    void shouldCountWhatTheClientMustKnowBeforeItGoesOn()
+    void shouldCountRefusalsThatClientMustSeeBeforeContinuing()
     {
         final ClientSession session = refused(RefusalCode.NO_QUORUM);
 

@@ -22,7 +22,7 @@ class EarlyAckSenderTest
     }
 
     @Test
-    void shouldAskNothingForAClientThatDoesNotWantTheWord()
+    void shouldNotRequestEarlyAcksUnlessClientWantsThem()
     {
         opened(1, false);
 
@@ -30,7 +30,7 @@ class EarlyAckSenderTest
     }
 
     @Test
-    void shouldAskUntilTheLastClientThatWantsTheWordHasGone()
+    void shouldRequestEarlyAcksUntilLastInterestedClientLeaves()
     {
         final ClientSession first = opened(1, true);
         opened(2, true).close();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PendingAppendsTest
 {
     @Test
-    void shouldRefuseAHole()
+    void shouldRejectGap()
     {
         final PendingAppends pending = new PendingAppends(16);
         pending.add(5, 0, 0, 0, 0);
@@ -35,7 +35,7 @@ class PendingAppendsTest
     }
 
     @Test
-    void shouldStayFullWhenControlEntriesCameOnTop()
+    void shouldStayFullWhenControlEntriesExceedLimit()
     {
         final PendingAppends pending = new PendingAppends(16);
         for (int i = 1; i <= 17; i++)

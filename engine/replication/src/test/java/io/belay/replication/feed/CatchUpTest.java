@@ -24,7 +24,7 @@ class CatchUpTest
     private final TestEntries entries = new TestEntries(cluster.market.marketId());
 
     @Test
-    void shouldSayWhyWhenRetentionHasDeletedAllOfAMarketThatIsIdleWhileOthersAreNot()
+    void shouldReportThatRetentionDeletedAllEntriesOfIdleMarket()
     {
         store(cluster.alphaJournal, entries.start(FIRST_EPOCH, 1, 1));
         store(cluster.alphaJournal, entries.established(FIRST_EPOCH, 2, 0));
@@ -41,7 +41,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldSendNoDeadEntry()
+    void shouldNotSendSupersededEntries()
     {
         store(cluster.alphaJournal, entries.start(FIRST_EPOCH, 1, 1));
         store(cluster.alphaJournal, entries.established(FIRST_EPOCH, 2, 0));
@@ -58,7 +58,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldStateTheTxidBeforeAnEpochsFirstWhenItsStartIsTheCommonPoint()
+    void shouldSendPrecedingTxidWhenCommonPointIsEpochStart()
     {
         store(cluster.alphaJournal, entries.start(FIRST_EPOCH, 1, 1));
         store(cluster.betaJournal, entries.start(FIRST_EPOCH, 1, 1));
@@ -74,7 +74,7 @@ class CatchUpTest
 
     /** The nodes were given shorter terms since; other markets go on. */
     @Test
-    void shouldSayWhatToSetWhenAnEntryIsTooLongToBeSentAgain()
+    void shouldReportSettingToRaiseWhenEntryIsTooLongForCatchUp()
     {
         appendLong();
         cluster.killBeta();
@@ -84,7 +84,7 @@ class CatchUpTest
     }
 
     @Test
-    void shouldSayWhatToSetWhenAnEntryIsTooLongToBeTakenBack()
+    void shouldReportSettingToRaiseWhenEntryIsTooLongForTailFetch()
     {
         appendLong();
         cluster.killAlpha();

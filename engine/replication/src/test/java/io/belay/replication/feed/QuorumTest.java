@@ -18,7 +18,7 @@ class QuorumTest
     }
 
     @Test
-    void shouldNotCountTheOwnJournalBeforeItIsMatched()
+    void shouldNotCountLocalJournalBeforeMatch()
     {
         final ReplicaSlot own = new ReplicaSlot(1, 0);
         own.opening(9, 1, 0);
@@ -48,14 +48,14 @@ class QuorumTest
     }
 
     @Test
-    void shouldCommitWhatBothHave()
+    void shouldCommitPositionAcknowledgedByBothReplicas()
     {
         assertEquals(5, Quorum.committedPosition(2, matched(1, 101, 5), matched(2, 202, 7)));
         assertEquals(5, Quorum.committedPosition(2, matched(1, 101, 7), matched(2, 202, 5)));
     }
 
     @Test
-    void shouldCountFromNothingAfterAReconnection()
+    void shouldResetAcknowledgedPositionOnReconnect()
     {
         final ReplicaSlot standby = matched(2, 202, 7);
         standby.close(0);
@@ -67,7 +67,7 @@ class QuorumTest
     }
 
     @Test
-    void shouldForgetWhatWasAcknowledgedAtTheEndOfASessionAndAtTheBeginningOfTheNext()
+    void shouldClearAcksAtSessionEndAndStart()
     {
         final ReplicaSlot closed = matched(2, 202, 7);
         closed.close(0);

@@ -11,7 +11,7 @@ class ReplicaSlotChecksTest
     private final ReplicaSlot slot = new ReplicaSlot(2, 0);
 
     @Test
-    void shouldRefuseAStatementThatWasNotAskedFor()
+    void shouldRejectUnsolicitedReplicaState()
     {
         assertRefused("node 2 in session 0: CLOSED cannot become STATED", () -> slot.onStatus(202, 7));
 
@@ -22,7 +22,7 @@ class ReplicaSlotChecksTest
     }
 
     @Test
-    void shouldRefuseAMatchBeforeTheStatementOfTheSession()
+    void shouldRejectMatchBeforeReplicaState()
     {
         slot.opening(9, 1, 0);
         slot.onStatus(202, 7);

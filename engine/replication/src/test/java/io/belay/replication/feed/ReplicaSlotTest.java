@@ -21,7 +21,7 @@ class ReplicaSlotTest
     }
 
     @Test
-    void shouldTryAgainSoonAndThenLessAndLessOften()
+    void shouldRetryWithBackoff()
     {
         for (final long waitNs : new long[]{62, 124, 248, 496, 992, MAX_NS, MAX_NS})
         {

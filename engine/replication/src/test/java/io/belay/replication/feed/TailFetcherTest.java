@@ -44,7 +44,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldTakeNoEntryBehindOneThatIsMissing()
+    void shouldRejectEntryAfterGap()
     {
         hand(tail.get(START));
         hand(tail.get(FIRST_FRAME)); // Its epoch and its txid follow, its position does not.
@@ -55,7 +55,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldTakeNoEntryTwice()
+    void shouldRejectDuplicateEntry()
     {
         hand(tail.get(START));
         hand(tail.get(START));
@@ -68,7 +68,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldTakeNoEntryThatDoesNotContinueItsHistory()
+    void shouldRejectEntryThatDoesNotContinueHistory()
     {
         hand(tail.get(START));
         hand(tail.get(ESTABLISHED));
@@ -82,7 +82,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldTakeNoEntryWhoseChecksumIsWrong()
+    void shouldRejectEntryWithWrongChecksum()
     {
         final byte[] damaged = tail.get(START).clone();
         damaged[Entry.HEADER_LENGTH + Entry.PREFIX_LENGTH] ^= 1;
@@ -94,7 +94,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldTakeNoEpochThatTheStandbyDidNotState()
+    void shouldRejectEpochThatStandbyDidNotReport()
     {
         hand(entries.start(Epoch.next(Epoch.NONE, TestCluster.BETA), 1, 1));
         assertEquals(0, cluster.view.position());
@@ -104,7 +104,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldTakeNothingBehindWhatTheStandbyStated()
+    void shouldRejectEntriesBeyondReportedPosition()
     {
         tail.forEach(cluster.lastBetaAcks()::inject);
         hand(entries.frame(firstEpoch, 5, 3));
@@ -116,7 +116,7 @@ class TailFetcherTest
     }
 
     @Test
-    void shouldAskForWhatFollowsWhenNothingHasComeForAWhile()
+    void shouldRequestRemainingEntriesAfterTimeout()
     {
         hand(tail.get(START));
         final long takenNs = cluster.nowNs;

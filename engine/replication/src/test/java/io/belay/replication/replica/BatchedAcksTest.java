@@ -33,14 +33,14 @@ class BatchedAcksTest
     }
 
     @Test
-    void shouldSendEachAloneToAnOwnerThatDoesNotSayThatItReadsMore()
+    void shouldSendAcksSinglyUnlessOwnerSupportsBatches()
     {
         assertTrue(ackAll(OWNER, 3));
         assertEquals(List.of(1, 1, 1), heard());
     }
 
     @Test
-    void shouldSendEachAloneToAnEarlierVersionThatWasStartedInPlaceOfTheOwner()
+    void shouldSendAcksSinglyAfterOwnerIsDowngraded()
     {
         acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         assertTrue(ackAll(NEXT_OWNER, 2));
@@ -48,7 +48,7 @@ class BatchedAcksTest
     }
 
     @Test
-    void shouldSendThoseOfOneSyncTogetherAndNoMoreThanAMessageTakes()
+    void shouldBatchAcksOfOneFsyncUpToMessageLimit()
     {
         acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         assertTrue(ackAll(OWNER, 150));
@@ -56,7 +56,7 @@ class BatchedAcksTest
     }
 
     @Test
-    void shouldOweThemStillWhenThereIsNoRoom()
+    void shouldKeepAcksPendingUnderBackPressure()
     {
         acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         stream.block(true);
@@ -72,7 +72,7 @@ class BatchedAcksTest
     }
 
     @Test
-    void shouldAcknowledgeTheMarketsOfAnOwnerTogetherOnceThatWasHeard()
+    void shouldBatchAcksOnceOwnerHeartbeatArrives()
     {
         final TestNodes nodes = TestNodes.live(2, "BTC-USD", "ETH-USD", "XRP-USD");
         nodes.pass(TestNodes.SECOND_NS / 2);

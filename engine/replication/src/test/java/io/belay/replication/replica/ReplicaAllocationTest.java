@@ -13,7 +13,7 @@ class ReplicaAllocationTest
     private static final int CYCLES = 20_000;
 
     @Test
-    void shouldLeaveNoGarbageInADutyCycle()
+    void shouldNotAllocateInDutyCycle()
     {
         final TestReplica replica = new TestReplica();
         replica.openLiveWithFrames(2);

@@ -55,7 +55,7 @@ class ReplicaBaseTest
     }
 
     @Test
-    void shouldNotGoBackToASnapshotThatIsBehindTheJournal()
+    void shouldNotInstallSnapshotOlderThanJournal()
     {
         replica.openLiveWithFrames(12);
         replica.core.onBase(head(FIRST_EPOCH, 1));
@@ -65,7 +65,7 @@ class ReplicaBaseTest
     }
 
     @Test
-    void shouldNotGoOnBehindASnapshotOfAnotherHistory()
+    void shouldNotInstallSnapshotOfDivergedLog()
     {
         replica.openLiveWithFrames(2);
         replica.core.onBase(head(SECOND_EPOCH, 1));
@@ -75,7 +75,7 @@ class ReplicaBaseTest
     }
 
     @Test
-    void shouldGoOnBehindTheSnapshotOnceTheJournalHasRoomForIt()
+    void shouldInstallSnapshotOnceJournalHasSpace()
     {
         replica.openLiveWithFrames(2);
         replica.journal.full(true);
@@ -90,7 +90,7 @@ class ReplicaBaseTest
     }
 
     @Test
-    void shouldGoOnBehindTheSnapshotWithWhatTheOwnerSendsNext()
+    void shouldContinueReplicationAfterSnapshot()
     {
         replica.openLiveWithFrames(2);
         replica.core.onBase(head(FIRST_EPOCH, 1));

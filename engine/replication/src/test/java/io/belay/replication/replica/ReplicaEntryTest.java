@@ -26,7 +26,7 @@ class ReplicaEntryTest
     private final TestReplica replica = new TestReplica();
 
     @Test
-    void shouldTakeNoEntryOfAnotherSource()
+    void shouldRejectEntryFromAnotherSource()
     {
         replica.openLiveWithFrames(0);
         final UnsafeBuffer frame = replica.entries.frame(FIRST_EPOCH, 3, 1);
@@ -38,7 +38,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldTakeNothingThatDoesNotFollow()
+    void shouldRejectEntryThatDoesNotContinueLog()
     {
         for (final UnsafeBuffer wrong : List.of(
             replica.entries.frame(SECOND_EPOCH, 4, 2),
@@ -76,7 +76,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldTakeNoEntryWhoseChecksumIsWrong()
+    void shouldRejectEntryWithWrongChecksum()
     {
         replica.openLiveWithFrames(0);
         final UnsafeBuffer frame = replica.entries.frame(FIRST_EPOCH, 3, 1);
@@ -88,7 +88,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldBelieveNoCommitBeforeTheMatch()
+    void shouldIgnoreCommittedTxidBeforeMatch()
     {
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);
@@ -100,7 +100,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldBelieveNoCommitOfAnotherSessionOrSource()
+    void shouldIgnoreCommittedTxidOfAnotherSessionOrSource()
     {
         replica.openLiveWithFrames(2);
         replica.core.onHeartbeatMarket(SOURCE, TestCluster.ALPHA, MARKET, OTHER_SESSION, 0, 2);
@@ -110,7 +110,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldBelieveNoCommitBehindWhatItHolds()
+    void shouldNotCommitBeyondLastStoredEntry()
     {
         replica.openLiveWithFrames(2);
         replica.core.onHeartbeatMarket(SOURCE, TestCluster.ALPHA, MARKET, SESSION, 0, 9);
@@ -119,7 +119,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldForgetWhatAnEarlierSessionSaidWhenItsTailIsReplaced()
+    void shouldDiscardCommitInformationOfEarlierSessionWhenTailIsReplaced()
     {
         replica.openLiveWithFrames(1);
         replica.core.onHeartbeatMarket(SOURCE, TestCluster.ALPHA, MARKET, SESSION, 0, 9);
@@ -132,7 +132,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldNotSendAnAckOfTheSessionBeforeInTheNext()
+    void shouldNotSendAckOfPreviousSessionInNext()
     {
         replica.openLiveWithFrames(0);
         replica.recordedOutput.acks.clear();
@@ -147,7 +147,7 @@ class ReplicaEntryTest
     }
 
     @Test
-    void shouldAcknowledgeNothingBeforeTheForce()
+    void shouldNotAcknowledgeBeforeFsync()
     {
         replica.openLiveWithFrames(0);
         replica.recordedOutput.acks.clear();

@@ -27,7 +27,7 @@ class ReplicaFenceTest
     private final TestReplica replica = new TestReplica();
 
     @Test
-    void shouldFollowNoLowerEpoch()
+    void shouldRejectLowerEpoch()
     {
         replica.open(SOURCE, SESSION, SECOND_EPOCH, OWNER_INSTANCE);
         replica.open(OTHER_SOURCE, OTHER_SESSION, FIRST_EPOCH, OTHER_OWNER_INSTANCE);
@@ -37,7 +37,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldFollowNoOtherNodeThanTheMakerOfTheNewestEstablishedEpoch()
+    void shouldFollowOnlyOwnerOfNewestEstablishedEpoch()
     {
         replica.openLiveWithFrames(1);
         final EpochChain chain = new EpochChain();
@@ -51,7 +51,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldFollowAnotherNodeWhoseEpochWasEstablishedBehindTheOwn()
+    void shouldFollowAnotherNodeWithLaterEstablishedEpoch()
     {
         replica.openLiveWithFrames(1);
         final long epoch = Epoch.next(FIRST_EPOCH, 3);
@@ -67,7 +67,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldFollowNoOtherIncarnationThatMadeTheSameEpoch()
+    void shouldRejectAnotherOwnerInstanceWithSameEpoch()
     {
         replica.open(SOURCE, SESSION, FIRST_EPOCH, OWNER_INSTANCE);
         replica.open(OTHER_SOURCE, OTHER_SESSION, FIRST_EPOCH, OTHER_OWNER_INSTANCE);
@@ -106,7 +106,7 @@ class ReplicaFenceTest
 
     /** Its first epoch is not among those that one message states. */
     @Test
-    void shouldFollowNoOwnerOfAnotherClusterWhateverItsEpoch()
+    void shouldRejectOwnerOfAnotherClusterAtAnyEpoch()
     {
         replica.openLiveWithFrames(1);
         final EpochChain chain = new EpochChain();
@@ -122,7 +122,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldSupersedeNoEstablishedEpochOfAnOwnerThatSaysItHasMerelyLess()
+    void shouldNotSupersedeEstablishedEpochForOwnerWithShorterLog()
     {
         replica.openMatched(FIRST_EPOCH);
         replica.take(replica.entries.start(FIRST_EPOCH, 1, 1));
@@ -136,7 +136,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldSupersedeNothingThatItsOwnerHasSaidToBeCommitted()
+    void shouldNotSupersedeEntriesThatOwnerReportedCommitted()
     {
         replica.openLiveWithFrames(2);
         replica.core.onHeartbeatMarket(SOURCE, TestCluster.ALPHA, MARKET, SESSION, 0, 2);
@@ -148,7 +148,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldSupersedeNothingThatItsOwnFramesSayToBeCommitted()
+    void shouldNotSupersedeEntriesThatStoredFramesMarkCommitted()
     {
         replica.openLiveWithFrames(2);
         replica.take(replica.entries.frame(FIRST_EPOCH, 5, 3, 2));
@@ -161,7 +161,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldEndWhatLiesBehindTheCommonPoint()
+    void shouldSupersedeEntriesAfterCommonPoint()
     {
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);
@@ -173,7 +173,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldTakeNoMatchOfAnotherSource()
+    void shouldIgnoreMatchFromAnotherSource()
     {
         replica.open(SOURCE, SESSION, FIRST_EPOCH, OWNER_INSTANCE);
         replica.core.onMatch(OTHER_SOURCE, SESSION, MARKET, 0, 0);
@@ -182,7 +182,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldTakeNoMatchOfAnotherSession()
+    void shouldIgnoreMatchOfAnotherSession()
     {
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);
@@ -193,7 +193,7 @@ class ReplicaFenceTest
     }
 
     @Test
-    void shouldTakeNoSecondMatch()
+    void shouldIgnoreSecondMatch()
     {
         replica.openLiveWithFrames(2);
         replica.core.onMatch(SOURCE, SESSION, MARKET, 2, 0);
@@ -228,7 +228,7 @@ class ReplicaFenceTest
 
     /** An owner has opened a session again before the sync of what the last one brought: what it heard is not kept. */
     @Test
-    void shouldRefuseWhenTheSyncFailsOfWhatANewSessionWasToldToBeThere()
+    void shouldRefuseWhenFsyncFailsForEntriesReportedToNewSession()
     {
         replica.openLiveWithFrames(1);
         replica.take(replica.entries.frame(FIRST_EPOCH, 4, 2));

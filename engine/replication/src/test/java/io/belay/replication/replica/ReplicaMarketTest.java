@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaMarketTest
 {
     @Test
-    void shouldNotMakeAnEpochAgainThatIsOnlyLeftAsADeadEntry()
+    void shouldNotReuseEpochThatExistsOnlyAsSupersededEntry()
     {
         final MarketHistory history = new MarketHistory(1);
         history.restore(3, 1, 1 << 16 | 1, 9 << 16 | 1, 1, 1, 0);

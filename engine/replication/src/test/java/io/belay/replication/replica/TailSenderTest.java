@@ -27,7 +27,7 @@ class TailSenderTest
     private final TestReplica replica = new TestReplica();
 
     @Test
-    void shouldSendNothingWhenItsJournalIsNotOneThatTheNewestEpochCounts()
+    void shouldSendNothingWhenJournalIsNotInNewestReplicaSet()
     {
         replica.start(new MemoryJournal(303));
         replica.openLiveWithFrames(1);
@@ -70,7 +70,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldNotAnswerARequestBehindTheMatch()
+    void shouldIgnoreRequestAfterMatch()
     {
         replica.start(new MemoryJournal(303));
         replica.openLiveWithFrames(1);
@@ -81,7 +81,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldSendNoMoreWhenTheMatchHasCome()
+    void shouldStopSendingAfterMatch()
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
@@ -93,7 +93,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldSendNoMoreWhenAnotherSessionWasOpened()
+    void shouldStopSendingWhenAnotherSessionOpens()
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
@@ -105,7 +105,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldGoOnWhereThereWasNoRoom()
+    void shouldResumeAfterBackPressure()
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
@@ -116,7 +116,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldGoOnWhenItIsAskedAgainForWhatItHasNotComeTo()
+    void shouldContinueOnRepeatedRequestForUnsentEntries()
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
@@ -127,7 +127,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldBeginAgainWhenItIsAskedForWhatItHasSent()
+    void shouldRewindOnRequestForAlreadySentEntries()
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
@@ -138,7 +138,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldSendNoDeadEntry()
+    void shouldNotSendSupersededEntries()
     {
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);
@@ -153,7 +153,7 @@ class TailSenderTest
     }
 
     @Test
-    void shouldSayThatEntriesAreRetiredAndTakeItForNoDefectOfItsOwn()
+    void shouldReportDeletedEntriesWithoutInternalError()
     {
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);
@@ -168,7 +168,7 @@ class TailSenderTest
 
     /** Its answer may be lost with a stream that ends: then the owner would ask for ever. */
     @Test
-    void shouldSayAgainThatNothingComesWhenItIsAskedAgain()
+    void shouldRepeatRefusalOnRepeatedRequest()
     {
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);

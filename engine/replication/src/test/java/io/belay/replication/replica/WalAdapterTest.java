@@ -58,7 +58,7 @@ class WalAdapterTest
     }
 
     @Test
-    void shouldAnswerBadFrameWhenAMessageOfASessionIsDamaged()
+    void shouldRespondBadFrameToCorruptSessionMessage()
     {
         replica.openLiveWithFrames(1);
         assertBadFrame(marketOpen());

@@ -110,7 +110,7 @@ class DivergedSnapshotCheckerTest
     }
 
     @Test
-    void shouldSetAsideWhatAnotherNodeHadAloneBeforeTheMarketWentOnWithoutIt()
+    void shouldQuarantineSnapshotOfUnreplicatedEntriesLostInFailover()
     {
         takeFrames(own, 5);
         take(own, entries.start(SECOND, 8, 6));
@@ -121,7 +121,7 @@ class DivergedSnapshotCheckerTest
     }
 
     @Test
-    void shouldSetAsideWhatTheOwnJournalHasSuperseded()
+    void shouldQuarantineSnapshotOfLocallySupersededEntries()
     {
         takeFrames(own, 12);
         know();
@@ -135,7 +135,7 @@ class DivergedSnapshotCheckerTest
     }
 
     @Test
-    void shouldSetAsideWhatContradictsAFrameThatIsCommittedHere()
+    void shouldQuarantineSnapshotThatConflictsWithCommittedFrame()
     {
         takeFrames(own, 5);
         take(own, entries.start(SECOND, 8, 6));
@@ -147,7 +147,7 @@ class DivergedSnapshotCheckerTest
     }
 
     @Test
-    void shouldKeepWhatGoesFurtherThanTheOwnJournal()
+    void shouldKeepSnapshotAheadOfLocalJournal()
     {
         know();
         assertInUse();
@@ -158,7 +158,7 @@ class DivergedSnapshotCheckerTest
     }
 
     @Test
-    void shouldKeepWhatOnlyAnAttemptThatCameToNothingContradicts()
+    void shouldKeepSnapshotThatConflictsOnlyWithUnestablishedEpoch()
     {
         takeFrames(own, 5);
         take(own, entries.frame(FIRST, 8, 6, 5));
@@ -169,7 +169,7 @@ class DivergedSnapshotCheckerTest
     }
 
     @Test
-    void shouldKeepWhatLaterEpochsGoOnFrom()
+    void shouldKeepSnapshotThatLaterEpochsExtend()
     {
         takeFrames(own, 10);
         take(own, entries.start(SECOND, 13, 11));

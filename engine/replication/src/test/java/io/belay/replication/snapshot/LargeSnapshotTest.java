@@ -34,7 +34,7 @@ class LargeSnapshotTest
         TestSnapshots.MARKET_ID, 500, 502, TestSnapshots.EPOCH, 1, 1_000, LENGTH - 1_000, NAME, NAME);
 
     @Test
-    void shouldTakeNoMoreMemoryThanAFewChunksHoweverLongItIs()
+    void shouldUseOnlyAFewChunksOfMemoryForLargeSnapshot()
     {
         final ArrayDeque<SnapshotRequest> requests = new ArrayDeque<>();
         final SnapshotReceiver[] receivers = new SnapshotReceiver[1];

@@ -38,7 +38,7 @@ class OwnedSnapshotMarketsTest
     }
 
     @Test
-    void shouldFindTheFrameThatIsAskedForWhenAnotherClientHasGivenUpBeforeItsOwnWasFound()
+    void shouldFindRequestedFrameAfterAnotherClientAbandonsItsLookup()
     {
         assertNull(markets.head(MARKET, 9_000));
         errands.remove().completeWith(journal.markets().getOrCreate(MARKET).copy());
@@ -54,7 +54,7 @@ class OwnedSnapshotMarketsTest
     }
 
     @Test
-    void shouldSayThatAFrameIsHeldNoMoreThoughNoneFollowsIt()
+    void shouldReportDeletedFrameEvenIfNoneFollows()
     {
         journal.retireBefore(journal.durableSequence() + 1);
         assertNull(markets.head(MARKET, 10_000));
@@ -67,7 +67,7 @@ class OwnedSnapshotMarketsTest
 
     /** It is the client's to know, and the node goes on. */
     @Test
-    void shouldSayThatAFrameCannotBeLookedUpInADamagedFile()
+    void shouldReportLookupFailureInCorruptFile()
     {
         final JournalReader damaged = (JournalReader)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {JournalReader.class}, (proxy, method, arguments) ->

@@ -133,7 +133,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldRefuseWhatTheMarketRefuses()
+    void shouldForwardRefusalFromMarket()
     {
         final Map<SnapshotCode, String> words = new EnumMap<>(Map.of(
             SnapshotCode.NOT_COMMITTED, "txid 500 is not committed: wait",
@@ -157,7 +157,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldRefuseAnOlderOneAndTakeTheSameAgain()
+    void shouldRefuseOlderSnapshotAndAcceptDuplicate()
     {
         assertEquals(SnapshotCode.STORED, putAll(1, 1, 500).code());
         assertEquals(SnapshotCode.OLDER, put(part(1, 2, 499, 0, DIGEST)).code());
@@ -166,7 +166,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldRefuseMoreThanItCanTakeAtOnce()
+    void shouldLimitConcurrentUploads()
     {
         put(part(1, 1, 500, 0, DIGEST));
         assertEquals(SnapshotCode.BUSY, put(part(2, 1, 500, 0, DIGEST)).code());
@@ -188,7 +188,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldRefuseWhatContradictsItself()
+    void shouldRejectInconsistentRequest()
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(BYTES);
         final SnapshotPut[] bad = {
@@ -219,7 +219,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldAskAndTellAMarketOfOneSnapshotAtATimeWhenTwoClientsStoreOne()
+    void shouldSerializeConcurrentSnapshotsOfOneMarket()
     {
         intake = new SnapshotIntake(store, node, answers::add, SnapshotIntakeConfig.DEFAULT);
         node.isLocated = false;
@@ -242,7 +242,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldStoreAndTellTheMarketBeforeItSaysSo()
+    void shouldStoreSnapshotAndNotifyMarketBeforeResponding()
     {
         node.isTold = false;
         assertEquals(SnapshotCode.RECEIVED, putAll(1, 1, 500).code());
@@ -263,7 +263,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldAnswerAClientThatHasSentAllAndAsksWhatBecameOfIt()
+    void shouldRespondToResultQueryAfterLastChunk()
     {
         node.isTold = false;
         putAll(1, 1, 500);
@@ -281,7 +281,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldAskForWhatIsMissingOnceAndGoOn()
+    void shouldRequestMissingChunkOnceAndContinue()
     {
         put(part(1, 1, 500, 0, DIGEST));
         assertEquals(SnapshotCode.AGAIN, put(part(1, 1, 500, 20_000, DIGEST)).code());
@@ -293,7 +293,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldAskForTheBeginningWhenItHasForgottenIt()
+    void shouldRequestRestartOfUnknownUpload()
     {
         final SnapshotUploadResponse answer = put(part(1, 1, 500, 20_000, DIGEST));
         assertEquals(SnapshotCode.AGAIN, answer.code());
@@ -303,7 +303,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldAskForTheBytesWhenThePlaceIsFound()
+    void shouldRequestDataOnceFramePositionIsFound()
     {
         node.isLocated = false;
         put(part(1, 1, 500, 0, DIGEST));
@@ -316,7 +316,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldTakeTheLaterAttemptOfAClientAndPassOverTheEarlierOne()
+    void shouldPreferLaterUploadAttemptOfClient()
     {
         put(part(1, 1, 500, 0, DIGEST));
         put(part(1, 2, 600, 0, DIGEST));
@@ -331,7 +331,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldForgetAClientThatIsSilentAndDeleteWhatItBegan()
+    void shouldExpireUnresponsiveClientAndDeletePartialUpload()
     {
         put(part(1, 1, 500, 0, DIGEST));
         nowNs = 1_001;
@@ -342,7 +342,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldAnswerWhenThereIsRoomAgain()
+    void shouldRespondAfterBackPressure()
     {
         isFull = true;
         putAll(1, 1, 500);
@@ -355,7 +355,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldComeThroughADeskThatLosesPartsBySeed()
+    void shouldCompleteWhenRequestQueueRandomlyDropsChunks()
     {
         for (int seed = 1; seed <= 20; seed++)
         {
@@ -397,7 +397,7 @@ class SnapshotIntakeTest
     }
 
     @Test
-    void shouldDropWhatIsTooLongForTheDeskAndTellOfClosedSessions()
+    void shouldDropOversizedRequestsAndReportClosedSessions()
     {
         final SnapshotUploadQueues desk = new SnapshotUploadQueues(64 << 10);
         intake = new SnapshotIntake(store, node, desk::respond, SnapshotIntakeConfig.DEFAULT);

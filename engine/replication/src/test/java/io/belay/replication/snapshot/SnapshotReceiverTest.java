@@ -49,7 +49,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldGiveUpAtOnceWhenTheNodeHasNone()
+    void shouldFailImmediatelyWhenSourceHasNoSnapshot()
     {
         answer(ResponseCode.UNKNOWN_MARKET, 1);
 
@@ -59,7 +59,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldGiveUpAtOnceWhenTheNodeDoesNotKeepTheMarket()
+    void shouldFailImmediatelyWhenSourceHasNoReplicaOfMarket()
     {
         answer(ResponseCode.NOT_STANDBY, 1);
 
@@ -68,7 +68,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldSayWhichOwnerIsTheLaterOneAsStatusDoes()
+    void shouldReportNewerEpochInStatusFormat()
     {
         answer(ResponseCode.NOT_STANDBY, Epoch.next(TestSnapshots.EPOCH, 3), 1);
 
@@ -78,7 +78,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldGiveUpWhenItIsNotUnderstoodTwice()
+    void shouldFailAfterTwoBadFrameResponses()
     {
         answer(ResponseCode.BAD_FRAME, 1);
         assertEquals(FetchState.FETCHING, receiver.state());
@@ -90,7 +90,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldAskAgainLaterWhenReadingFailedThereAndSaySoInTheEnd()
+    void shouldRetryAndEventuallyReportReadFailureAtSource()
     {
         answer(ResponseCode.SERVER_INTERNAL, 1);
         receiver.doWork(30 * MS);
@@ -105,7 +105,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldAskRarelierTheLongerItIsSilentAndThenGiveUp()
+    void shouldBackOffAndThenFailWhenSourceIsUnresponsive()
     {
         for (long nowNs = 0; nowNs < 4_999 * MS; nowNs += MS)
         {
@@ -120,7 +120,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldBeCaughtUpWhenTheNodeSaysSo()
+    void shouldFinishWhenSourceReportsCaughtUp()
     {
         answer(ResponseCode.OK, 1);
 
@@ -128,7 +128,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldPassOverAnswersToEarlierQuestionsAndOtherNodes()
+    void shouldIgnoreResponsesForEarlierRequestsAndOtherNodes()
     {
         final SnapshotRequest request = sent.lastRequest();
         final long[][] wrong = {
@@ -146,7 +146,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldGiveUpWhenLengthsMakeNoSenseAgainAndAgain()
+    void shouldFailAfterRepeatedInvalidLengths()
     {
         for (int i = 0; i < 4; i++)
         {
@@ -163,7 +163,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldAskWhenThereIsRoomAgain()
+    void shouldSendRequestAfterBackPressure()
     {
         sent.isFull = true;
         receiver.fetch(1, MARKET_ID, TestSnapshots.EPOCH, 100, 0);
@@ -174,7 +174,7 @@ class SnapshotReceiverTest
     }
 
     @Test
-    void shouldStopWhenItIsClosedAndBeginAgain()
+    void shouldStopOnCloseAndAllowRestart()
     {
         receiver.close();
         receiver.close();

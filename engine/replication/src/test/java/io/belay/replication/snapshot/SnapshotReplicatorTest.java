@@ -123,7 +123,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldAskNobodyWithoutAReason()
+    void shouldNotRequestSnapshotUnlessNeeded()
     {
         pass(100);
 
@@ -131,7 +131,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldAskAgainWhileTheOtherNodeCannotSayAndTellItOnceThatLasts()
+    void shouldRetryWhilePeerFailsAndReportPersistentFailure()
     {
         cue(TestCluster.ALPHA, 40);
         for (int i = 1; i <= 6; i++)
@@ -148,7 +148,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldTellOnceItLastsThatThereIsNoRoomForACopy()
+    void shouldReportPersistentLackOfSpaceForSnapshot()
     {
         cue(TestCluster.ALPHA, 40);
         for (int i = 1; i <= 6; i++)
@@ -165,7 +165,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldSayNothingWhereNobodyHasStoredASnapshot()
+    void shouldReportNothingWhenNoSnapshotExists()
     {
         cue(TestCluster.ALPHA, 40);
         awaitQuestion(41);
@@ -190,7 +190,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldAskForWhatTheJournalLacksAndThenForANewerSnapshot()
+    void shouldRequestSnapshotForMissingEntriesAndThenNewerSnapshot()
     {
         cue(TestCluster.ALPHA, 40);
         pass(2);
@@ -208,7 +208,7 @@ class SnapshotReplicatorTest
 
     /** The other node offers one that is stored here already, as far as this node knows. */
     @Test
-    void shouldTellOnceItLastsThatASnapshotWasMovedAway() throws IOException
+    void shouldReportPersistentlyMissingSnapshot() throws IOException
     {
         final TestEntries entries = new TestEntries(MARKET);
         final StoredSnapshot stored;
@@ -239,7 +239,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldAskNobodyWhenItKeepsTheMarketAlone()
+    void shouldNotRequestSnapshotAsSoleReplica()
     {
         cue(TestCluster.BETA, 0);
         pass(2);
@@ -248,7 +248,7 @@ class SnapshotReplicatorTest
     }
 
     @Test
-    void shouldAskItsPresentStandbyWhenItOwnsTheMarketItself()
+    void shouldRequestSnapshotFromCurrentStandbyAsOwner()
     {
         sharedStates.get(MARKET).new OwnerAgentWriter().setReplicaNodeId(GAMMA);
         cue(TestCluster.BETA, 0);

@@ -80,7 +80,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldSayThatTheSnapshotIsNeededWhenOnlyControlEntriesBeforeTheFirstFrameAreRetired()
+    void shouldRequireSnapshotWhenOnlyControlEntriesBeforeFirstFrameAreDeleted()
     {
         markets.firstRetainedTxid = 1;
         assertFalse(askAnew(1, 0, null).areFramesDeleted());
@@ -98,7 +98,7 @@ class SnapshotSenderTest
 
     /** A released node would take it for a snapshot of an application, and {@code restore} would give nothing in its place. */
     @Test
-    void shouldGiveAHeadAloneToWhoLacksNoFrameAndKnowsWhatItIs()
+    void shouldSendOnlyHeaderToCapableRequesterThatLacksNoFrame()
     {
         markets.firstRetainedTxid = 501;
         markets.deletedEntriesSummary = TestSnapshots.headAlone(500);
@@ -116,7 +116,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldAnswerNotStandbyWhenItDoesNotKeepTheMarketOrFollowsANewerEpoch()
+    void shouldRespondNotStandbyWithoutReplicaOrWithNewerEpoch()
     {
         TestSnapshots.store(store, 500, new byte[100]);
         markets.isReplica = false;
@@ -129,7 +129,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldAnswerBadFrameWhenTheRequestMakesNoSense()
+    void shouldRespondBadFrameToInvalidRequest()
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[100]);
 
@@ -153,7 +153,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldAnswerServerInternalAndLiveOnWhenReadingFails() throws IOException
+    void shouldRespondServerInternalAndSurviveReadFailure() throws IOException
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
         assertEquals(ResponseCode.OK, askAnew(1, 0, null).code());
@@ -182,7 +182,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldAnswerOkWithoutBytesWhenAllComesAsFrames()
+    void shouldRespondOkWithoutBytesWhenFramesSuffice()
     {
         final SnapshotResponse response = askAnew(900, 0, null);
 
@@ -221,7 +221,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldBeginAnewWhenTheSessionIsNew()
+    void shouldRestartTransferForNewSession()
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[50_000]);
         askAnew(1, 0, null);
@@ -233,7 +233,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldSendTheNewestFromItsFirstByteWhenTheOneNamedIsGone()
+    void shouldSendNewestSnapshotFromStartWhenRequestedOneIsDeleted()
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[50_000]);
 
@@ -243,7 +243,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldTryTheSameChunkAgainWhenThereWasNoRoom()
+    void shouldRetryChunkAfterBackPressure()
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
         sent.isFull = true;
@@ -255,7 +255,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldSendNoLongerChunksThanTheStreamCarries()
+    void shouldLimitChunksToMaximumMessageLength()
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
         sent.chunkLengthMax = 300;
@@ -266,7 +266,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldServeAskersInTurnAndNoMoreThanItCan()
+    void shouldServeRequestersRoundRobinUpToLimit()
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
         for (int node = 2; node <= 4; node++)
@@ -288,7 +288,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldMakeRoomByForgettingWhomItHasAnswered()
+    void shouldEvictCompletedRequestsWhenFull()
     {
         markets.isReplica = false;
         ask(request(2, 1, 0, null));
@@ -298,7 +298,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldAnswerTheSameQuestionAgain()
+    void shouldRespondToDuplicateRequest()
     {
         markets.isReplica = false;
         ask(request(2, 1, 0, null));
@@ -308,7 +308,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldPassOverWhatIsForAnotherNode()
+    void shouldIgnoreRequestForAnotherNode()
     {
         sender.onRequest(new SnapshotRequest(2, 3, MARKET_ID, 1, 1, 72, 1, 0, 2000, 5000, null), 0);
 
@@ -316,7 +316,7 @@ class SnapshotSenderTest
     }
 
     @Test
-    void shouldKeepWhatItSendsUntilItIsClosed() throws IOException
+    void shouldRetainSnapshotBeingSentUntilClosed() throws IOException
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
         askAnew(1, 0, null);

@@ -49,7 +49,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldNotTakeASnapshotOfAnotherHistoryNorMoreOfItThanItsHead()
+    void shouldRejectSnapshotOfDivergedLogAfterItsHeader()
     {
         final TwoNodes nodes = nodes();
         nodes.isForeign = (head) -> 500 == head.numbers().txid();
@@ -64,7 +64,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldNotTakeASnapshotWhoseHistoryWasGivenUpWhileItCame()
+    void shouldRejectSnapshotWhoseHistoryWasDiscardedDuringTransfer()
     {
         final TwoNodes nodes = nodes();
         final boolean[] isGivenUp = new boolean[1];
@@ -82,7 +82,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldBringTheSnapshotWithAllThatAStandbyNeeds()
+    void shouldTransferSnapshotWithAllStandbyState()
     {
         final TwoNodes nodes = nodes();
         nodes.fetch(100);
@@ -102,7 +102,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldNotBringWhatIsThereAlready()
+    void shouldNotTransferSnapshotAlreadyPresent()
     {
         final TwoNodes nodes = nodes();
         nodes.fetch(100);
@@ -116,7 +116,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldComeThroughLossDuplicatesAndDamageBySeed()
+    void shouldCompleteDespiteRandomLossDuplicationAndCorruption()
     {
         for (int seed = 1; seed <= 60; seed++)
         {
@@ -155,7 +155,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldGoOnAfterABreakAtAnyMessage()
+    void shouldResumeAfterDisconnectAtAnyMessage()
     {
         int messages = 0;
         boolean isLast = false;
@@ -190,7 +190,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldGoOnAfterACrashOfTheAskerAtAnyStep()
+    void shouldResumeAfterRequesterCrashAtAnyStep()
     {
         boolean isLast = false;
         int crashes = 0;
@@ -216,7 +216,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldComeThroughCrashesOfBothBySeed()
+    void shouldCompleteDespiteRandomCrashesOfBothNodes()
     {
         for (int seed = 1; seed <= 40; seed++)
         {
@@ -245,7 +245,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldTakeTheNewerOneWhenTheSourceDropsTheOneThatHadBegun()
+    void shouldSwitchToNewerSnapshotWhenSourceDeletesCurrentOne()
     {
         final TwoNodes nodes = nodes();
         nodes.fetch(100);
@@ -273,7 +273,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldGoOnWithTheOneThatHadBegunWhenTheSourceHasItStill()
+    void shouldResumePartialSnapshotWhileSourceStillHasIt()
     {
         final TwoNodes nodes = nodes();
         nodes.fetch(100);
@@ -293,7 +293,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldGiveUpWithWordsWhenTheSourcesFileIsRotten() throws IOException
+    void shouldFailWithMessageWhenSourceFileIsCorrupt() throws IOException
     {
         final TwoNodes nodes = nodes();
         final Path source = directory.resolve("nodes-0").resolve("source");
@@ -319,7 +319,7 @@ class SnapshotTransferTest
     }
 
     @Test
-    void shouldBeginAgainWhenWhatAnEarlierLifeLeftIsRotten() throws IOException
+    void shouldRestartWhenPartialFileOfEarlierRunIsCorrupt() throws IOException
     {
         for (final int at : new int[]{10, 30_000})
         {

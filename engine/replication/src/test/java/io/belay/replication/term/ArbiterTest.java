@@ -57,7 +57,7 @@ class ArbiterTest
     }
 
     @Test
-    void shouldLetNobodyGoOnAloneWithoutTheArbitersWord()
+    void shouldNotRunDegradedWithoutArbiterPermission()
     {
         live();
         nodes.cut(TestNodes.ALPHA, TestNodes.BETA, true);
@@ -71,7 +71,7 @@ class ArbiterTest
     }
 
     @Test
-    void shouldLetOneOfTwoGoOnThatDoNotHearEachOther()
+    void shouldLetOnlyOneNodeContinueInPartition()
     {
         nodes.arbiter = new FirstCome();
         live();
@@ -89,7 +89,7 @@ class ArbiterTest
     }
 
     @Test
-    void shouldGoOnWithWhicheverNodeIsLeft()
+    void shouldContinueOnEitherSurvivingNode()
     {
         nodes.arbiter = new FirstCome();
         live();
@@ -110,7 +110,7 @@ class ArbiterTest
 
     /** The owner is given up after half a second, and not later since somebody else has to be asked. */
     @Test
-    void shouldHaveAskedByTheTimeItMayGoOn()
+    void shouldRequestPermissionBeforeFailoverTimeoutExpires()
     {
         final FirstCome slow = new FirstCome();
         slow.thinkingNs = AFTER_NS / 3;

@@ -39,7 +39,7 @@ class BusyDiskTest
     }
 
     @Test
-    void shouldBeginOneTermOfAMarketThatHasNoStandby()
+    void shouldStartOnlyOneTermForMarketWithoutStandby()
     {
         nodes.markets.add(new MarketDefinition(BTC, MarketId.of(BTC), TestNodes.ALPHA, MarketDefinition.NOBODY, 1));
 
@@ -51,7 +51,7 @@ class BusyDiskTest
     }
 
     @Test
-    void shouldBeginOneTermOfAMarketThatIsAloneSinceAFailover()
+    void shouldStartOnlyOneTermForMarketDegradedSinceFailover()
     {
         nodes.markets.add(new MarketDefinition(
             BTC, MarketId.of(BTC), TestNodes.ALPHA, TestNodes.BETA, 2, 0, TestNodes.SECOND_NS, 0));

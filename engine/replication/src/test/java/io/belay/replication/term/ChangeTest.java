@@ -37,7 +37,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldNameTheNextOwnerToClientsWhileItStillTakesAppends()
+    void shouldAnnounceNextOwnerToClientsWhileStillAcceptingAppends()
     {
         alpha.client.openMarket(BTC);
         nodes.runUntil(() -> List.of("alpha").equals(alpha.client.owners));
@@ -80,7 +80,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldRefuseToAssignASilentNode()
+    void shouldRefuseToAssignUnresponsiveNode()
     {
         kill(gamma);
 
@@ -90,7 +90,7 @@ class ChangeTest
 
     /** It is repeated in the answer, for which even a small stream has room. */
     @Test
-    void shouldAnswerWhoeverNamesANodeByMoreThanAnAnswerCanHold()
+    void shouldRespondToCommandWithOversizedNodeName()
     {
         alpha.client.responses().messageLengthMax(8 << 10);
 
@@ -99,7 +99,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldRefuseToReleaseASilentStandbyThatMayGoOnAlone()
+    void shouldRefuseToReleaseUnresponsiveStandbyThatMayRunDegraded()
     {
         kill(beta);
 
@@ -107,7 +107,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldEndWithTheOldStandbyWhenThatFallsSilentWhileItIsReleased()
+    void shouldKeepOldStandbyWhenItTimesOutDuringRelease()
     {
         alpha.client.command(Command.ASSIGN, MarketId.of(BTC), "gamma", false, false);
         nodes.step();
@@ -123,7 +123,7 @@ class ChangeTest
 
     /** The standby has accepted that it is released, and the owner's own journal has not kept that it was asked. */
     @Test
-    void shouldGoOnWithTheOldStandbyWhenTheOwnDiskIsFullWhileThatIsReleased()
+    void shouldContinueWithOldStandbyWhenLocalDiskFillsDuringRelease()
     {
         alpha.client.command(Command.ASSIGN, MarketId.of(BTC), "gamma", false, false);
         nodes.step();
@@ -139,7 +139,7 @@ class ChangeTest
 
     /** As before, but the standby comes with a new disk, which no epoch names, and is filled and released at once. */
     @Test
-    void shouldGoOnWithTheOldStandbyWhenItsDiskWasReplacedToo()
+    void shouldContinueWithOldStandbyWhenItsDiskWasAlsoReplaced()
     {
         beta.kill();
         beta.journal = new MemoryJournal(500);
@@ -156,7 +156,7 @@ class ChangeTest
 
     /** Both disks have kept the start of the epoch in which the standby is released, and only that one's its end. */
     @Test
-    void shouldGoOnWithTheOldStandbyWhenOnlyThatHasKeptThatItWasReleased()
+    void shouldContinueWithOldStandbyWhenOnlyItPersistedItsRelease()
     {
         alpha.client.command(Command.ASSIGN, MarketId.of(BTC), "gamma", false, false);
         final long startPosition = alpha.history(BTC).lastPosition() + 1;
@@ -172,7 +172,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldEndWhenTheNewStandbyFallsSilentBeforeItHasCaughtUp()
+    void shouldAbortWhenNewStandbyTimesOutBeforeCatchingUp()
     {
         alpha.client.command(Command.ASSIGN, MarketId.of(BTC), "gamma", false, false);
         nodes.runUntil(() -> 1 == alpha.view(BTC).w());
@@ -196,7 +196,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldReleaseADeadStandbyWhenAnOperatorVouchesForItsDisk()
+    void shouldReleaseDeadStandbyWhenOperatorConfirmsDiskIsWiped()
     {
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
         kill(beta);
@@ -209,7 +209,7 @@ class ChangeTest
 
     /** A node that kept the market before holds what both of its disks have lost since. */
     @Test
-    void shouldRefuseToForceAPromotionBesideANodeThatHoldsMore()
+    void shouldRefuseForcedPromotionWhenAnotherNodeHasMoreEntries()
     {
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
         assertAnswer("DONE W=2", alpha.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
@@ -232,7 +232,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldNotFeedAReleasedStandbyAgainAfterARestart()
+    void shouldNotReplicateToReleasedStandbyAfterRestart()
     {
         assertAnswer("DONE W=1", alpha.command(Command.ASSIGN, BTC, "", false, false));
         nodes.pass(5 * TestNodes.SECOND_NS);
@@ -248,7 +248,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldNotTakeAMarketFromANodeThatDoesNotOwnIt()
+    void shouldRejectHandoverFromNonOwner()
     {
         final PeerPublisher fromGamma = new PeerPublisher(TestNodes.GAMMA, TestNodes.BETA,
             gamma.peerStreamTo(TestNodes.BETA));
@@ -261,7 +261,7 @@ class ChangeTest
 
     /** The owner is slow, and another node says that it passes the market on. */
     @Test
-    void shouldNotTakeAMarketFromAnotherNodeThanTheOneThatWasAsked()
+    void shouldRejectHandoverFromNodeOtherThanRequestedOne()
     {
         nodes.cut(TestNodes.ALPHA, TestNodes.BETA, true);
         beta.client.command(Command.PROMOTE, MarketId.of(BTC), "beta", false, false);
@@ -305,7 +305,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldReportNothingWhenAMarketIsHandedOver()
+    void shouldReportNoErrorDuringHandover()
     {
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
         assertAnswer("DONE W=2", alpha.command(Command.HANDOVER, BTC, TestNodes.BETA));
@@ -315,7 +315,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldCountAThirdNodeWhenTheOwnerHasDied()
+    void shouldAddThirdNodeToQuorumAfterOwnerDies()
     {
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
         kill(alpha);
@@ -327,7 +327,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldRefuseToPromoteAnOwnerThatTakesNoAppends()
+    void shouldRefuseToPromoteOwnerThatIsNotAcceptingAppends()
     {
         assertEquals("DONE W=2 this node is already the owner", alpha.command(Command.PROMOTE, BTC, TestNodes.ALPHA));
         kill(beta);
@@ -342,7 +342,7 @@ class ChangeTest
     }
 
     @Test
-    void shouldSayWhichNodeCannotBe()
+    void shouldExplainInvalidTargetNode()
     {
         assertEquals("REFUSED W=2 node 'delta' is not configured here; the configured nodes are alpha, beta, gamma. Add the " +
             "node to this node's configuration file, and restart this node",
@@ -368,7 +368,7 @@ class ChangeTest
 
     /** Its own definition of the market, and who owned it when it was started, are out of date. */
     @Test
-    void shouldNameWhoKeepsAMarketNowWhenItIsRefused()
+    void shouldReportCurrentReplicaSetInRefusal()
     {
         assertAnswer("DONE W=2", beta.command(Command.PROMOTE, BTC, TestNodes.BETA));
         beta.kill();

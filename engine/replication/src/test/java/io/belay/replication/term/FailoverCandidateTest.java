@@ -41,7 +41,7 @@ class FailoverCandidateTest
     }
 
     @Test
-    void shouldWaitForAnOperatorUnlessItIsConfigured()
+    void shouldNotFailOverAutomaticallyUnlessConfigured()
     {
         live(0, 0);
 
@@ -49,7 +49,7 @@ class FailoverCandidateTest
     }
 
     @Test
-    void shouldLeaveTheMarketToAnOwnerThatMayGoOnAlone()
+    void shouldNotTakeOverFromOwnerThatMayRunDegraded()
     {
         live(TestNodes.SECOND_NS, 0);
 
@@ -58,7 +58,7 @@ class FailoverCandidateTest
 
     /** What was acknowledged is on the dead owner's disk only. */
     @Test
-    void shouldNotGoOnWithADiskThatWasReplaced()
+    void shouldNotTakeOverWithReplacedDisk()
     {
         live(0, AFTER_NS);
         beta.kill();
@@ -71,7 +71,7 @@ class FailoverCandidateTest
     }
 
     @Test
-    void shouldTakeNobodyForDeadWhenItStoodStillItself()
+    void shouldNotDeclareOwnerDeadAfterOwnProcessPause()
     {
         live(0, AFTER_NS);
         nodes.runAloneUntil(alpha, () -> OwnerState.REPAIRING == alpha.view(BTC).state());
@@ -84,7 +84,7 @@ class FailoverCandidateTest
 
     /** Its heartbeats come by way of the own journal. */
     @Test
-    void shouldTakeNobodyForDeadWhoAnswersWhileTheOwnJournalWaitsForItsDisk()
+    void shouldNotDeclareResponsiveOwnerDeadWhileLocalJournalWaitsForDisk()
     {
         live(0, AFTER_NS);
         beta.isDiskBusy = true;
@@ -97,7 +97,7 @@ class FailoverCandidateTest
     }
 
     @Test
-    void shouldGoOnAloneWhenTheOwnerIsSilentAndOnTwoDisksWhenItIsBack()
+    void shouldRunDegradedAfterOwnerTimeoutAndReturnToW2WhenItRejoins()
     {
         live(0, AFTER_NS);
         alpha.kill();
@@ -116,7 +116,7 @@ class FailoverCandidateTest
 
     /** The one that has come back is the heir now. */
     @Test
-    void shouldPassFromNodeToNodeAsTheyDie()
+    void shouldFailOverRepeatedlyAsNodesDie()
     {
         live(0, AFTER_NS);
         TestNode owner = alpha;

@@ -38,7 +38,7 @@ class FullDiskTest
 
     /** One disk alone is not enough there, whichever it is. */
     @Test
-    void shouldKeepAMarketThatNeedsBothDisks()
+    void shouldKeepOwnershipOfMarketThatRequiresBothReplicas()
     {
         live(0, 0);
         alpha.journal.room(false);
@@ -49,7 +49,7 @@ class FullDiskTest
     }
 
     @Test
-    void shouldKeepItWhereBothDisksAreFull()
+    void shouldKeepOwnershipWhenBothDisksAreFull()
     {
         live(0, 500);
         alpha.journal.room(false);
@@ -65,7 +65,7 @@ class FullDiskTest
 
     @ParameterizedTest
     @CsvSource({"0, 500", "1500, 0"})
-    void shouldHandItOverAndHaveItBackWhenThereIsRoomAgain(final long degradeAfterMs, final long failoverAfterMs)
+    void shouldHandOverMarketAndFailBackWhenSpaceIsFreed(final long degradeAfterMs, final long failoverAfterMs)
     {
         live(degradeAfterMs, failoverAfterMs);
         alpha.journal.room(false);
@@ -81,7 +81,7 @@ class FullDiskTest
     }
 
     @Test
-    void shouldBeReplacedByAThirdNodeAsOneThatStaysAway()
+    void shouldReplaceNodeWithFullDiskByThirdNode()
     {
         live(0, 500, 10 * TestNodes.SECOND_NS);
         alpha.journal.room(false);

@@ -67,7 +67,7 @@ class GracefulShutdownTest
     }
 
     @Test
-    void shouldEndAtOnceWhereTheMarketNeedsBothDisks()
+    void shouldStopImmediatelyWhenMarketRequiresBothReplicas()
     {
         live(0, 0);
 
@@ -76,7 +76,7 @@ class GracefulShutdownTest
     }
 
     @Test
-    void shouldEndAtOnceWhereNobodyIsThere()
+    void shouldStopImmediatelyWhenPeerIsDown()
     {
         live(0, AFTER_NS);
         beta.kill();
@@ -114,7 +114,7 @@ class GracefulShutdownTest
 
     /** Each of them asks the other one to go on, and both end. */
     @Test
-    void shouldEndAtOnceWhenBothLeave()
+    void shouldStopImmediatelyWhenBothNodesShutDown()
     {
         live(0, AFTER_NS);
         alpha.leave();
@@ -134,7 +134,7 @@ class GracefulShutdownTest
     /** With the right of the standby, of the owner, and of whom a group lets, which is not there. */
     @ParameterizedTest
     @CsvSource({"0, 500", "1500, 0", "500, 500"})
-    void shouldBeAPauseAndChangeNothing(final long degradeAfterMs, final long failoverAfterMs)
+    void shouldOnlyPauseAppendsAndRestorePlacementAfterRestart(final long degradeAfterMs, final long failoverAfterMs)
     {
         live(degradeAfterMs * 1_000_000, failoverAfterMs * 1_000_000);
         for (int i = 0; i < 3; i++)
@@ -158,7 +158,7 @@ class GracefulShutdownTest
 
     /** An operator has the last word. */
     @Test
-    void shouldNotTakeBackWhatAnOperatorHasGivenToTheOtherNode()
+    void shouldNotFailBackMarketThatOperatorMoved()
     {
         live(0, AFTER_NS);
         leave(alpha);
@@ -175,7 +175,7 @@ class GracefulShutdownTest
 
     /** With thousands of markets the first ones are well before the last ones are back. */
     @Test
-    void shouldHaveItsMarketsBackThoughTheOtherNodeIsRestartedFirst()
+    void shouldFailBackEvenIfPeerRestartsFirst()
     {
         live(0, AFTER_NS);
         leave(alpha);
@@ -191,7 +191,7 @@ class GracefulShutdownTest
 
     /** It was a death then, and what the heir has is its own. */
     @Test
-    void shouldNotGetBackWhatItDidNotHandOver()
+    void shouldNotFailBackMarketThatWasNotHandedOver()
     {
         live(0, AFTER_NS);
         alpha.leave();
@@ -208,7 +208,7 @@ class GracefulShutdownTest
 
     /** Its coordinator may need seconds to end. */
     @Test
-    void shouldNotBeCountedOnWhileItEnds()
+    void shouldExcludeStoppingNodeFromQuorum()
     {
         live(0, AFTER_NS);
         alpha.leave();
@@ -231,7 +231,7 @@ class GracefulShutdownTest
     }
 
     @Test
-    void shouldLeaveThousandsOfMarketsSomeAtATime()
+    void shouldHandOverThousandsOfMarketsInBatches()
     {
         for (int i = 0; i < 300; i++)
         {
@@ -247,7 +247,7 @@ class GracefulShutdownTest
 
     /** Killed at any step of it, whoever is left goes on as after a death, and all comes together again. */
     @Test
-    void shouldBearToBeKilledAtEachStep()
+    void shouldSurviveKillAtEachShutdownStep()
     {
         for (int steps = 0; steps < 20; steps++)
         {

@@ -86,7 +86,7 @@ class MissingOwnerDetectorTest
     }
 
     @Test
-    void shouldAskNobodyWhileTheOwnerSpeaksOfTheMarket()
+    void shouldNotProbeWhileOwnerHeartbeatsListMarket()
     {
         followBeta(BETAS);
         pass(10 * BEATS_OF_TIMEOUT, true);
@@ -95,7 +95,7 @@ class MissingOwnerDetectorTest
     }
 
     @Test
-    void shouldTellWhoOwnedItLastWhenThatSpeaksOfItNoMore()
+    void shouldProbeLastOwnerWhenHeartbeatsOmitMarket()
     {
         followBeta(BETAS);
         pass(1, true);
@@ -106,7 +106,7 @@ class MissingOwnerDetectorTest
 
     /** Of a thousand markets an owner speaks in turn, a few in each heartbeat. */
     @Test
-    void shouldAskNobodyWhenTheOwnerHasManyMarketsToSpeakOf()
+    void shouldNotProbeWhenHeartbeatsRotateThroughManyMarkets()
     {
         followBeta(BETAS);
         final int count = 1_000;
@@ -127,7 +127,7 @@ class MissingOwnerDetectorTest
     }
 
     @Test
-    void shouldLeaveItToALaterOwnerWhateverIsSaidOfAnOlderEpoch()
+    void shouldDeferToLaterOwnerDespiteProbeForOlderEpoch()
     {
         followBeta(OWN, BETAS);
         market.termStateMachine.apply(market.rules.onHello(TestCluster.BETA, OWN, 0), nowNs);
@@ -137,7 +137,7 @@ class MissingOwnerDetectorTest
 
     /** Two nodes have stepped down for each other, and the one that was behind asks. */
     @Test
-    void shouldGoOnWhenAskedByANodeThatDoesNotKnowItsNewestEpoch()
+    void shouldResumeOwnershipWhenProbedByNodeWithStaleEpoch()
     {
         followBeta(OWN, OWN_AGAIN);
         market.termStateMachine.apply(market.rules.onHello(TestCluster.BETA, OWN, 0), nowNs);
@@ -147,7 +147,7 @@ class MissingOwnerDetectorTest
 
     /** Its journal is new, and a node that it does not know says that it owns the market: there is no stream to that one. */
     @Test
-    void shouldNotBeginWithANodeThatIsNotConfigured()
+    void shouldNotStartTermWithUnconfiguredNode()
     {
         followBeta();
         final Pipe fromGamma = new Pipe();

@@ -50,7 +50,7 @@ class ReplacedHistoryTest
     }
 
     @Test
-    void shouldAwaitNoneWhenAnotherOwnerHasGoneOnBehindThem()
+    void shouldClearPendingAppendsWhenAnotherOwnerExtendedLog()
     {
         market.reports.replaceHistory(history(
             entries.start(FIRST, 1, 1), entries.frame(FIRST, 2, 1), entries.frame(FIRST, 3, 2), entries.start(OTHERS, 4, 3)), 1);
@@ -60,7 +60,7 @@ class ReplacedHistoryTest
     }
 
     @Test
-    void shouldAwaitNoneWhenAnotherOwnerHasReplacedThem()
+    void shouldClearPendingAppendsWhenAnotherOwnerReplacedThem()
     {
         market.reports.replaceHistory(history(
             entries.start(FIRST, 1, 1), entries.start(OTHERS, 2, 1), entries.frame(OTHERS, 3, 1)), 1);
@@ -69,7 +69,7 @@ class ReplacedHistoryTest
     }
 
     @Test
-    void shouldAwaitWhatTheJournalHoldsWhenItHasLostTheRest()
+    void shouldKeepOnlyPendingAppendsThatJournalStillHas()
     {
         market.reports.replaceHistory(history(entries.start(FIRST, 1, 1), entries.frame(FIRST, 2, 1)), 1);
 

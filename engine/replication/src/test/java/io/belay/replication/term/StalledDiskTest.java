@@ -50,7 +50,7 @@ class StalledDiskTest
     }
 
     @Test
-    void shouldRefuseAppendsOnceItsDiskStandsStillThoughNobodyTakesItsPlace()
+    void shouldRefuseAppendsOnStalledDiskEvenWithoutFailover()
     {
         live(0);
         alpha.isDiskBusy = true;
@@ -65,7 +65,7 @@ class StalledDiskTest
     }
 
     @Test
-    void shouldBeSucceededByItsStandbyAndFollowThatOnceTheDiskIsBack()
+    void shouldFailOverToStandbyAndFollowItAfterDiskRecovers()
     {
         live(AFTER_NS);
         alpha.isDiskBusy = true;
@@ -87,7 +87,7 @@ class StalledDiskTest
     }
 
     @Test
-    void shouldGiveTheMarketAwayAtAnOperatorsCommand()
+    void shouldGiveUpOwnershipOnOperatorCommand()
     {
         live(0);
         alpha.isDiskBusy = true;
@@ -99,7 +99,7 @@ class StalledDiskTest
     }
 
     @Test
-    void shouldNotBecomeTheOwner()
+    void shouldNotBecomeOwnerWithStalledDisk()
     {
         live(AFTER_NS);
         beta.isDiskBusy = true;

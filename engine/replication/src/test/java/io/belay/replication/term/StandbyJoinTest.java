@@ -41,7 +41,7 @@ class StandbyJoinTest
     }
 
     @Test
-    void shouldHoldNoAppendForAStandbyThatStandsStillForAMomentFarBehind()
+    void shouldNotPauseAppendsForBrieflyStalledStandbyThatIsFarBehind()
     {
         for (int i = 0; i < 12_000; i++)
         {
@@ -71,7 +71,7 @@ class StandbyJoinTest
 
     /** Each duty cycle takes longer than it should, and brings more appends. */
     @Test
-    void shouldCountTheStandbyAgainOnAMachineThatIsOverloaded()
+    void shouldAddStandbyToQuorumOnOverloadedMachine()
     {
         beta.start();
         int count = 0;

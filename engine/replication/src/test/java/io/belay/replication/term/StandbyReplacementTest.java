@@ -38,7 +38,7 @@ class StandbyReplacementTest
     }
 
     @Test
-    void shouldLeaveItToAnOperatorUnlessItIsConfigured()
+    void shouldNotReplaceStandbyAutomaticallyUnlessConfigured()
     {
         loseStandby(0);
         nodes.pass(60 * TestNodes.SECOND_NS);
@@ -47,7 +47,7 @@ class StandbyReplacementTest
     }
 
     @Test
-    void shouldWaitForAStandbyThatIsOnlyStartedAgain()
+    void shouldWaitForRestartingStandby()
     {
         loseStandby(REPLACE_NS);
         nodes.pass(REPLACE_NS / 2);
@@ -60,7 +60,7 @@ class StandbyReplacementTest
     }
 
     @Test
-    void shouldGoOnAloneWhileNobodyIsFree()
+    void shouldStayDegradedWhileNoSpareIsAvailable()
     {
         loseStandby(REPLACE_NS);
         gamma.kill();
@@ -73,7 +73,7 @@ class StandbyReplacementTest
     }
 
     @Test
-    void shouldFillAnotherNodeBesideLiveTraffic()
+    void shouldResyncSpareUnderLiveTraffic()
     {
         loseStandby(REPLACE_NS);
         for (int i = 0; i < 200 && 1 == alpha.view(BTC).w(); i++)

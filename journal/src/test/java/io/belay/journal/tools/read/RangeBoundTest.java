@@ -34,7 +34,7 @@ class RangeBoundTest
         "", "x", "-1", "1.5", "seq:", "seq:x", "txid:-3", "hlc:1.65536", "hlc:-1.0", "hlc:0xz", "hlc:1.",
         "2026-11-21T", "2026-11-31", "2026-11-21 25:00", "2026-11-21 09:30 Berlim", "21.11.2026", "-1w", "1h",
         "2026-13-21T09:30:00Z", "1969-12-31T23:59:59Z", "pos:3", "position:"})
-    void shouldRefuseWhenTheFormIsUnknown(final String text)
+    void shouldRejectUnknownSyntax(final String text)
     {
         final IllegalArgumentException ex = assertThrows(IllegalArgumentException.class, () -> parse(text));
         assertEquals("'" + text + "' is none of: " + RangeBound.FORMATS, ex.getMessage());
@@ -51,7 +51,7 @@ class RangeBoundTest
     }
 
     @Test
-    void shouldTakeATimeAsItsWholeMillisecond()
+    void shouldTreatTimeAsWholeMillisecond()
     {
         final RangeBound expected = milliseconds(START_MS, START_MS);
         for (final String text : new String[]
@@ -67,7 +67,7 @@ class RangeBoundTest
     }
 
     @Test
-    void shouldTakeADateForItsWholeDay()
+    void shouldTreatDateAsWholeDay()
     {
         final long dayMs = START_MS / DAY_MS * DAY_MS;
         assertEquals(milliseconds(dayMs, dayMs + DAY_MS - 1), parse("2026-11-21"));
@@ -75,7 +75,7 @@ class RangeBoundTest
     }
 
     @Test
-    void shouldCountBackFromNow()
+    void shouldParseTimeRelativeToNow()
     {
         assertEquals(milliseconds(START_MS - 3_600_000, START_MS - 3_600_000), parse("-1h"));
         assertEquals(parse("-1h"), parse("-60m"));
@@ -83,7 +83,7 @@ class RangeBoundTest
     }
 
     @Test
-    void shouldSayHowATimeWithoutAZoneWasUnderstood()
+    void shouldReportZoneAssumedForLocalTime()
     {
         assertEquals("'2026-11-21 09:30' means 2026-11-21T09:30:00Z, local time 2026-11-21T10:30+01:00; to specify local time, " +
             "write " +

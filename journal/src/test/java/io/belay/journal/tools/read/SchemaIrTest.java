@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class SchemaIrTest
 {
     @Test
-    void shouldRefuseLayoutsOfAnotherForm()
+    void shouldRejectUnsupportedIrFormat()
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(NextSchema.irBytes());
         buffer.putInt(4, 1);
@@ -29,7 +29,7 @@ class SchemaIrTest
     }
 
     @Test
-    void shouldRefuseOrReadLessWhenCutAnywhere()
+    void shouldRejectOrPartiallyReadTruncatedIr()
     {
         final byte[] whole = NextSchema.irBytes();
         int cuts = 0;
@@ -52,7 +52,7 @@ class SchemaIrTest
     }
 
     @Test
-    void shouldOnlyEverRefuseInWordsWhenBitsAreFlipped()
+    void shouldFailOnlyWithMessageOnFlippedBits()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         System.out.println("seed " + seed);
@@ -74,7 +74,7 @@ class SchemaIrTest
     }
 
     @Test
-    void shouldKnowTheEntriesOfThisBuildAndTheirPrefix()
+    void shouldRecognizeCurrentEntriesAndTheirPrefix()
     {
         final SchemaIr ir = SchemaIr.ofThisBuild();
 
@@ -93,7 +93,7 @@ class SchemaIrTest
     }
 
     @Test
-    void shouldFindThePrefixInAnEntryThatIsNew()
+    void shouldFindPrefixInEntryOfNewerSchema()
     {
         final SchemaIr ir = NextSchema.ir();
 

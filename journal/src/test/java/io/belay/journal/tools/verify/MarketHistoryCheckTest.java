@@ -43,7 +43,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldFindAnEpochThatBeginsWithAnotherTxid()
+    void shouldDetectEpochStartingAtWrongTxid()
     {
         accept(entries.frame("a"));
         assertEquals("a control entry with txid 4 follows txid 1",
@@ -51,7 +51,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldFindAFallingEpoch()
+    void shouldDetectDecreasingEpoch()
     {
         accept(entries.epochStart(2));
         accept(entries.frame("a"));
@@ -76,7 +76,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldFindATimestampThatDoesNotGrow()
+    void shouldDetectNonIncreasingTimestamp()
     {
         accept(entries.frame("a"));
         final long hlc = entries.hlc();
@@ -102,7 +102,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldBeginAnywhere()
+    void shouldAcceptHistoryStartingAtAnyPosition()
     {
         entries.at(500, 400, FIRST_EPOCH, WalEntries.START_MS << 16);
         accept(entries.epochEstablished());
@@ -111,7 +111,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldGoBackWhenATailIsSuperseded()
+    void shouldRewindWhenTailIsSuperseded()
     {
         accept(entries.epochStart(1));
         accept(entries.epochEstablished());
@@ -128,7 +128,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldStillKnowTheLiveEpochWhenATailIsSuperseded()
+    void shouldRestoreEpochWhenTailIsSuperseded()
     {
         accept(entries.epochStart(2));
         accept(entries.frame("a"));
@@ -152,7 +152,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldFindALeaseThatIsStampedAboveTheCeilingBeforeIt()
+    void shouldDetectCeilingLeaseTimestampedAbovePreviousCeiling()
     {
         check.onCeilingKnown(0);
         accept(entries.ceiling(WalEntries.START_MS + 10).epochStart(1));
@@ -161,7 +161,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldFindATimestampAboveTheCeilingThatIsLeftWhenAHigherOneIsSuperseded()
+    void shouldDetectTimestampAboveRemainingCeilingAfterHigherOneIsSuperseded()
     {
         check.onCeilingKnown(0);
         accept(entries.ceiling(WalEntries.START_MS + 10).epochStart(1));
@@ -172,7 +172,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldFindATimestampAboveTheHighestOfMoreCeilingsThanAreHeld()
+    void shouldDetectTimestampAboveHighestCeilingWhenCeilingHistoryOverflows()
     {
         check.onCeilingKnown(0);
         accept(entries.ceiling(WalEntries.START_MS + 1).epochStart(1));
@@ -186,7 +186,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldTakeEntriesBelowTheirCeilings()
+    void shouldAcceptEntriesBelowTheirCeilings()
     {
         check.onCeilingKnown(0);
         accept(entries.ceiling(WalEntries.START_MS + 10).epochStart(1));
@@ -201,7 +201,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldCallNothingAboveACeilingThatIsNotKnown()
+    void shouldReportNoViolationWhenCeilingIsUnknown()
     {
         accept(entries.ceilingLease(WalEntries.START_MS));
         accept(entries.tick(5).frame("a higher one may be among the entries that are gone"));
@@ -220,7 +220,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldKnowTheLiveTimestampWhenATailIsSuperseded()
+    void shouldRestoreTimestampWhenTailIsSuperseded()
     {
         accept(entries.epochStart(1));
         for (int i = 0; i < 1_000; i++)
@@ -242,7 +242,7 @@ class MarketHistoryCheckTest
     }
 
     @Test
-    void shouldKnowRoughlyTheLiveTimestampWhenALongTailIsSuperseded()
+    void shouldApproximateTimestampWhenLongTailIsSuperseded()
     {
         accept(entries.epochStart(1));
         final int count = 2 * HistoryCheckpoints.RECENT_MAX;

@@ -44,7 +44,7 @@ class StopSignalTest
 
     @ParameterizedTest
     @CsvSource({"TERM, 143", "INT, 130"})
-    void shouldEndTheProcessWhateverItWaitsFor(final String signal, final int exitCode)
+    void shouldTerminateBlockedProcessOnSignal(final String signal, final int exitCode)
         throws IOException, InterruptedException
     {
         // A shell lets what it starts in the background ignore SIGINT, which all children inherit, and a JVM keeps to.

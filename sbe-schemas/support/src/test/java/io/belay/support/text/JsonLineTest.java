@@ -49,7 +49,7 @@ class JsonLineTest
     }
 
     @Test
-    void shouldNestAndBeginAnew()
+    void shouldNestValuesAndReset()
     {
         line.beginList("list");
         line.beginObject(null);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class TerminalTextTest
 {
     @Test
-    void shouldEscapeWhatSteersATerminalOrTurnsTheDirectionOfWriting()
+    void shouldEscapeControlAndBidirectionalCharacters()
     {
         assertEquals("\\u001b[2J \\r \\u009b1m \\u202e001 \\u2066", TerminalText.of("\u001B[2J \r \u009B1m \u202E001 \u2066"));
     }

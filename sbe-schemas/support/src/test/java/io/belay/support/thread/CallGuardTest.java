@@ -63,7 +63,7 @@ class CallGuardTest
     }
 
     @Test
-    void shouldLetThreadsTakeTurns()
+    void shouldAllowSequentialCallsFromDifferentThreads()
     {
         guard.exit(guard.enter());
         assertNull(onOtherThread(() -> guard.exit(guard.enter())));

@@ -33,7 +33,7 @@ class KeysTest
     }
 
     @Test
-    void shouldOrderKeysByTheirBytesWithoutSign()
+    void shouldOrderKeysAsUnsignedBytes()
     {
         final List<String> keys = new ArrayList<>(List.of(""));
         for (int i = 0; keys.get(i).length() < 3; i++)

@@ -177,7 +177,7 @@ class LmdbStoreTest
 
     @ParameterizedTest
     @CsvSource({ "checkpoint, 0", "checkpoint, 12", "checkpoint, 4107", "data.mdb, 0", "data.mdb, 8388607" })
-    void shouldRefuseAFileThatIsCutShort(final String name, final long length) throws IOException
+    void shouldRejectTruncatedFile(final String name, final long length) throws IOException
     {
         commitAll("a");
         close();
@@ -190,7 +190,7 @@ class LmdbStoreTest
     }
 
     @Test
-    void shouldRefuseADamagedCheckpointAndBeEmptyOnceDiscarded() throws IOException
+    void shouldRejectCorruptCheckpointAndBeEmptyOnceDiscarded() throws IOException
     {
         commitAll("a");
         close();
@@ -203,7 +203,7 @@ class LmdbStoreTest
     }
 
     @Test
-    void shouldRefuseASizeThatTheDiskHasNoRoomFor()
+    void shouldRefuseSizeExceedingFreeSpace()
     {
         final IOException ex = assertThrows(IOException.class, () -> LmdbStore.open(image, 1L << 60, Runnable::run));
 
@@ -217,7 +217,7 @@ class LmdbStoreTest
     }
 
     @Test
-    void shouldCommitNoMoreOnceASyncHasFailed() throws IOException
+    void shouldRefuseCommitsAfterFsyncFailure() throws IOException
     {
         final String stored = commitAll("a");
         final Path obstacle = Files.createDirectory(directory.resolve("checkpoint.next"));
@@ -255,7 +255,7 @@ class LmdbStoreTest
     }
 
     @Test
-    void shouldGoOnWritingAndKeepTheLastCheckpointWholeWhileASyncHangs() throws IOException
+    void shouldKeepWritingAndPreserveLastCheckpointWhileFsyncHangs() throws IOException
     {
         String stored = commitAll("a");
         isDiskStuck = true;
@@ -276,7 +276,7 @@ class LmdbStoreTest
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 2 })
-    void shouldOpenAtTheCheckpointWhateverTheMetaPagesSay(final int commits) throws IOException
+    void shouldOpenAtCheckpointRegardlessOfMetaPages(final int commits) throws IOException
     {
         IntStream.range(0, commits).forEach((i) -> commitAll("v" + i));
         final String stored = shard.summary();

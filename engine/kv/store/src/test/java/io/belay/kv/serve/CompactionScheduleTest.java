@@ -69,7 +69,7 @@ class CompactionScheduleTest
     }
 
     @Test
-    void shouldStaySilentBehindAPinAndCompactOnceItsOwnerHasFailedToRenewIt()
+    void shouldAppendNothingWhilePinnedAndCompactOncePinExpires()
     {
         final long pinned = replica.put("a", "1");
         replica.put("a", "2");

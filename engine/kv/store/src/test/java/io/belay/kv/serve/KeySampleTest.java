@@ -96,7 +96,7 @@ class KeySampleTest
     }
 
     @Test
-    void shouldTellLongKeysApartAndFitThemIntoOnePage()
+    void shouldDistinguishLongKeysAndFitThemIntoOnePage()
     {
         final String prefix = "p".repeat(Keys.LENGTH_MAX - 5);
         IntStream.range(0, 5_000).forEach((i) -> add(0 == i % 5 ? prefix + "hot" :

@@ -63,7 +63,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldFindNothingUnderWhatIsNoKey()
+    void shouldFindNothingForInvalidKey()
     {
         shard.put("a", "1");
 
@@ -72,7 +72,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldNeitherShowNorWriteAnewAValueThatIsDamaged()
+    void shouldNeitherReturnNorRewriteCorruptValue()
     {
         shard.put("limit", "2000");
         final byte[] version = Keys.copy(tables.get(Table.CURRENT, TestCommand.bytes("limit")));
@@ -89,7 +89,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldNeitherReadNorDecideByAHeadWithAFlippedBit()
+    void shouldNeitherReadNorValidateAgainstCorruptVersionHeader()
     {
         final long written = shard.put("limit", "2000");
         final byte[] sound = Keys.copy(tables.get(Table.CURRENT, TestCommand.bytes("limit")));
@@ -105,7 +105,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldShowADeleteOnlyToWhoAsksForTheNewestVersion()
+    void shouldReturnTombstoneOnlyForNewestVersionRead()
     {
         shard.put("a", "1");
         shard.apply(new TestCommand().delete("a"));
@@ -115,7 +115,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldEndAtTheCountThatIsAskedFor()
+    void shouldStopAtRequestedCount()
     {
         shard.apply(TestCommand.putting("a", "1").put("a\0", "2").put("b", "3").put("c", "4"));
 
@@ -125,7 +125,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldGiveALongValueInParts()
+    void shouldReturnLongValueInParts()
     {
         final String value = new Random(1).longs(8_000).mapToObj(Long::toHexString).collect(Collectors.joining());
         shard.put("k", value);
@@ -153,7 +153,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldEndAPageOfThePastSoonerWhereKeysHaveManyVersions()
+    void shouldEndHistoricalPageEarlierWhenKeysHaveManyVersions()
     {
         final TestCommand command = new TestCommand();
         IntStream.range(0, 1_000).forEach((i) -> command.put("k" + i, ""));
@@ -167,7 +167,7 @@ class PageWriterTest
     }
 
     @Test
-    void shouldGiveEachKeyOnceOverItsPages()
+    void shouldReturnEachKeyOnceAcrossPages()
     {
         FuzzRun.of("pages", 10, (random) ->
         {

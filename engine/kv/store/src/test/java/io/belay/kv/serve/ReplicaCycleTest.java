@@ -46,7 +46,7 @@ class ReplicaCycleTest
     }
 
     @Test
-    void shouldStopBeforeAnUnknownFormatSaySoOnceAndServeNothing()
+    void shouldStopServingAtUnknownFormatAndLogOnce()
     {
         replica.put("a", "1");
         final long txid = replica.state.txid();

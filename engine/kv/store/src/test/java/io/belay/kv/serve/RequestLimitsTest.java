@@ -74,7 +74,7 @@ class RequestLimitsTest
     }
 
     @Test
-    void shouldDiscardTheRequestsOfASilentClientButKeepItsSession()
+    void shouldDiscardRequestsOfUnresponsiveClientButKeepSession()
     {
         final TestClient silent = watching(100);
         silent.isReading = false;
@@ -100,7 +100,7 @@ class RequestLimitsTest
     }
 
     @Test
-    void shouldKeepServingWhateverAWatchOrAStatisticsRequestHolds()
+    void shouldKeepServingAfterArbitraryWatchAndStatisticsRequests()
     {
         final TestClient client = replica.connect();
         final List<String> keys = List.of("", "a", "a\0", "k".repeat(500), "k".repeat(501), "k".repeat(502));

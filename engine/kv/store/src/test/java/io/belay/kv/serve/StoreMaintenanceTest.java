@@ -59,7 +59,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldSayWhyItsFramesDoNotComeThrough()
+    void shouldReportWhyMaintenanceAppendsFail()
     {
         log.isOpen = false;
         assertEquals(List.of(), run(1_000));
@@ -73,7 +73,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldGiveUpABarrierOnlyWhileNobodyWaitsForIt()
+    void shouldAbandonBarrierOnlyWhenNoReadAwaitsIt()
     {
         run(10);
         isOwner = false;
@@ -97,7 +97,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldAppendNothingUnaskedBesideAStandby()
+    void shouldAppendNothingUnsolicitedAtStandby()
     {
         isOwner = false;
         shard.put("a", "1");
@@ -107,7 +107,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldShareATickOnlyAmongThoseWhoAskedBeforeItWasSent()
+    void shouldShareBarrierOnlyAmongReadsRequestedBeforeItWasSent()
     {
         isOwner = false;
         final long early = storeMaintenance.requestReadBarrier();
@@ -125,7 +125,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldSendALostTickAgainAndTakeNoOtherFrameForIt()
+    void shouldResendLostBarrierAndNotMistakeOtherFramesForIt()
     {
         isOwner = false;
         final long tick = storeMaintenance.requestReadBarrier();
@@ -140,7 +140,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldMoveTheClockOfAQuietShardWhenAKeyExpires()
+    void shouldAdvanceClockOfIdleShardWhenKeyExpires()
     {
         run(10);
         shard.apply(new TestCommand().add(OpKind.PUT, "a", "1", 500));
@@ -152,7 +152,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldKeepTheHistoryThenCompactAllOfItAndFallSilent()
+    void shouldRetainHistoryThenCompactItAndBecomeIdle()
     {
         run(10);
         final TestCommand command = new TestCommand();
@@ -168,7 +168,7 @@ class StoreMaintenanceTest
     }
 
     @Test
-    void shouldNotOvertakeAtOnceWhoReadsAtTheOldClockOfAQuietShard()
+    void shouldNotCompactImmediatelyPastReadersOfIdleShard()
     {
         run(10);
         final long old = shard.state.clock();

@@ -82,7 +82,7 @@ class StoreReplicaDirectoryTest
     }
 
     @Test
-    void shouldSetACopyAsideInWhichAValueHasChanged() throws IOException
+    void shouldQuarantineReplicaWithCorruptValue() throws IOException
     {
         commitAndClose();
         try (RandomAccessFile data = new RandomAccessFile(directory.resolve("stock").resolve(LmdbStore.DATA_FILE).toFile(), "rw"))
@@ -97,7 +97,7 @@ class StoreReplicaDirectoryTest
     }
 
     @Test
-    void shouldKeepASoundReplicaAfterStartsThatWereKilled() throws IOException
+    void shouldKeepIntactReplicaAfterKillsDuringStartup() throws IOException
     {
         commitAndClose();
         final Path attempts = Files.write(directory.resolve("stock").resolve("opening"), new byte[2]);
@@ -110,7 +110,7 @@ class StoreReplicaDirectoryTest
 
     /** LMDB asserts that the page after a leaf is a leaf too, and aborts the process otherwise. */
     @Test
-    void shouldSetAReplicaAsideThatCrashesLmdb() throws IOException
+    void shouldQuarantineReplicaThatCrashesLmdb() throws IOException
     {
         IntStream.range(100, 400).forEach((i) -> shard.put("k" + i, 300 == i ? "in a later leaf" : "v".repeat(100)));
         commitAndClose();
@@ -288,7 +288,7 @@ class StoreReplicaDirectoryTest
     /** Format 4 keeps the file at its limit all the time, because it removes only as much history as it must. */
     @ParameterizedTest
     @CsvSource({ "150, 200, 1", "150, 200, 100", "1400, 20, 100", "2100, 20, 100", "300000, 1, 100" })
-    void shouldTakeSteadyOverwritesWithoutRepacking(final int length, final int batch, final int livePercent) throws IOException
+    void shouldAcceptSteadyOverwritesWithoutRepacking(final int length, final int batch, final int livePercent) throws IOException
     {
         final Random random = new Random(length);
         final String value = "v".repeat(length);
@@ -308,7 +308,7 @@ class StoreReplicaDirectoryTest
     }
 
     @Test
-    void shouldTakeACommandThatSplitsEveryPageOfAPackedFile() throws IOException
+    void shouldAcceptCommandThatSplitsEveryPageOfPackedFile() throws IOException
     {
         apply(TestCommand.upkeep(UpkeepKind.CAPACITY, CONFIG.capacity()));
         final String value = "v".repeat(150);
@@ -337,7 +337,7 @@ class StoreReplicaDirectoryTest
 
     /** Values that shrink leave their pages nearly empty, and LMDB does not join those. */
     @Test
-    void shouldBePackedAnewWhenItsPagesAreNearlyEmpty() throws IOException
+    void shouldRepackWhenPagesAreNearlyEmpty() throws IOException
     {
         final String value = "v".repeat(1400);
         final List<String> emptied = new ArrayList<>();

@@ -211,7 +211,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldOpenNoStreamThatDoesNotFitTheWayOfTheHello()
+    void shouldNotOpenStreamThatMismatchesTransportOfHello()
     {
         assertEquals(List.of(), hello(1, ANSWERS, BooleanType.T, ADDRESS));
         isLocal = false;
@@ -240,7 +240,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldDropReadsOfStrangersAndOfEndsThatAreTooLong()
+    void shouldDropReadsWithUnknownSessionOrOversizedBounds()
     {
         assertEquals(List.of(), get(ReadMode.APPLIED, 0));
         hello();
@@ -252,7 +252,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldTakeNoMoreSessionsUntilThoseThatNobodyListensToHaveEnded()
+    void shouldRefuseSessionsAtLimitUntilDisconnectedOnesExpire()
     {
         hello();
         IntStream.range(0, StoreServer.SESSIONS_MAX).forEach((i) -> hello(100 + i, ANSWERS + 1, BooleanType.T, ""));
@@ -281,7 +281,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldTellItsStatusButReadNothingUntilItIsReady()
+    void shouldReportStatusButServeNoReadsUntilReady()
     {
         isReady = false;
         assertEquals(List.of("ready F"), hello());
@@ -305,7 +305,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldReadCurrentOnlyBehindATickThatWasSentAfterTheRequest()
+    void shouldServeLinearizableReadOnlyAfterBarrierSentAfterRequest()
     {
         hello();
         storeMaintenance.requestReadBarrier();
@@ -321,7 +321,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldReadAtANearTimeOnceThatHasCome()
+    void shouldDeferReadAtNearFutureTimestampUntilReached()
     {
         hello();
         final long soon = Hlc.of(100, 0);
@@ -335,7 +335,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldAnswerFramesOnlyWhileTheSessionFollowsThisCopy()
+    void shouldSendCommandResultsOnlyWhileSessionFollowsThisReplica()
     {
         hello(TestCommand.SESSION, ANSWERS, BooleanType.T, "");
         shard.apply(TestCommand.putting("b", "1").put("c", "1"));
@@ -413,7 +413,7 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldGoOnServingWhateverIsAsked()
+    void shouldKeepServingAfterArbitraryRequests()
     {
         shard.apply(TestCommand.putting("a\0", "v".repeat(100_000)).put("k".repeat(500), "").put("\377", ""));
         hello();

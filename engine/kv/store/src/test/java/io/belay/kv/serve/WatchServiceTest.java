@@ -79,7 +79,7 @@ class WatchServiceTest
     }
 
     @Test
-    void shouldAdvanceAQuietWatchWithAnEmptyPageAfterItsWait()
+    void shouldAdvanceIdleWatchWithEmptyPageAfterWait()
     {
         client.watchKey("a", start);
         final long written = replica.put("b", "1");
@@ -91,7 +91,7 @@ class WatchServiceTest
     }
 
     @Test
-    void shouldNotReportAQuietRangeWhileItsNodeIsDown()
+    void shouldNotReportRangeAsUnchangedWhileNodeIsDown()
     {
         client.watchKey("a", start);
         replica.follower.hasNode = false;

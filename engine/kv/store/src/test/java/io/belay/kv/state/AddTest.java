@@ -59,7 +59,7 @@ class AddTest
     }
 
     @Test
-    void shouldJudgeOnlyTheSumAgainstTheBounds()
+    void shouldCheckOnlySumAgainstBounds()
     {
         shard.put("n", "150");
 

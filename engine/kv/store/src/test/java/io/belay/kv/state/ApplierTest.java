@@ -51,7 +51,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldRefuseAMarketThatBeginsWithSomethingElse()
+    void shouldRejectMarketWhoseFirstFrameIsNotAStoreCommand()
     {
         assertTrue(assertThrows(UnusableLogException.class, () -> shard.apply(FOREIGN)).isForeign());
         assertEquals(0, shard.state.txid());
@@ -59,7 +59,7 @@ class ApplierTest
 
     @ParameterizedTest
     @ValueSource(longs = { 1, 3 })
-    void shouldRefuseAFrameThatIsNotTheNext(final long txid)
+    void shouldRejectOutOfOrderFrame(final long txid)
     {
         shard.put("a", "1");
         final String before = shard.summary();
@@ -71,7 +71,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldDecideEachCommandOfABundleByItself()
+    void shouldDecideEachCommandOfBatchIndependently()
     {
         final long clock = shard.put("a", "0");
         final byte[] first = new TestCommand().expect("a", clock).put("a", "1").frame(7, clock);
@@ -87,7 +87,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldPassOverAllOfAFrameThatMakesNoSense()
+    void shouldSkipMalformedFrameEntirely()
     {
         final long clock = shard.put("a", "1");
         final long digest = shard.state.digest();
@@ -120,7 +120,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldWriteNothingAndNameTheFirstKeyWhenOneHasChanged()
+    void shouldWriteNothingAndReportFirstConflictingKey()
     {
         final long first = shard.put("a", "1");
         shard.put("b", "1");
@@ -135,7 +135,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldLetOneWinOfAllThatHaveReadTheSameVersion()
+    void shouldCommitOnlyOneOfTransactionsThatReadSameVersion()
     {
         final long read = shard.put("a", "0");
 
@@ -146,7 +146,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldRefuseWhoHasReadARangeInWhichAKeyCameWentOrExpired()
+    void shouldConflictWhenKeyInReadRangeIsAddedDeletedOrExpired()
     {
         final long start = shard.apply(TestCommand.putting("b", "").add(OpKind.PUT, "c", "", 5)).timestamp();
         shard.apply(TestCommand.putting("a", "").delete("b"));
@@ -174,7 +174,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldAnswerACommandAlikeUntilTheLimitHasPassedItsStart()
+    void shouldReturnSameResultForRetryUntilCompactionPassesItsStart()
     {
         final long start = shard.put("a", "0");
         final byte[] done = TestCommand.putting("a", "1").frame(8, start);
@@ -192,14 +192,14 @@ class ApplierTest
     }
 
     @Test
-    void shouldMoveTheLimitOnlyUpAndNeverBeyondTheClock()
+    void shouldOnlyAdvanceCompactionLimitAndNeverBeyondClock()
     {
         assertEquals(TestShard.FIRST_HLC, shard.upkeep(UpkeepKind.COMPACT, Long.MAX_VALUE).timestamp());
         assertEquals(TestShard.FIRST_HLC, shard.upkeep(UpkeepKind.COMPACT, -1).timestamp());
     }
 
     @Test
-    void shouldCompactInStepsBetweenWhichReadsAndWritesGoOn()
+    void shouldCompactIncrementallyBetweenReadsAndWrites()
     {
         fill(1_200);
         fill(1_200);
@@ -266,7 +266,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldRefusePutsWhenFullAndTakeThemOnceDeletesAreCompacted()
+    void shouldRefusePutsWhenFullUntilDeletesAreCompacted()
     {
         fillUp(20_000);
 
@@ -278,7 +278,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldGiveUpHistoryWhenRefusalsAndDeletesWouldFillTheFile()
+    void shouldDiscardHistoryWhenRejectionsAndDeletesWouldFillFile()
     {
         final int count = fillUp(20_000);
         for (int i = 0; i < count; i++)
@@ -292,7 +292,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldAnswerAPutBeforeItIsWrittenAndShowItToTheNextRead()
+    void shouldAcknowledgeBufferedPutAndShowItToNextRead()
     {
         shard.upkeep(UpkeepKind.CAPACITY, 1 << 20);
         final long first = shard.decide(TestCommand.putting("a", "1").frame(8, 0), TestShard.FIRST_HLC).timestamp();
@@ -303,7 +303,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldDecideAlikeUpToAFullStoreWheneverPutsAreWritten()
+    void shouldDecideIdenticallyUpToCapacityRegardlessOfFlushTiming()
     {
         FuzzRun.of("puts that wait", 10, (random) ->
         {
@@ -328,7 +328,7 @@ class ApplierTest
     }
 
     @Test
-    void shouldStayWholeWhateverAFrameHolds()
+    void shouldStayConsistentOnArbitraryFrames()
     {
         shard.upkeep(UpkeepKind.CAPACITY, 1 << 20);
         shard.store.commit();

@@ -49,7 +49,7 @@ class Format4FuzzTest
     }
 
     @Test
-    void shouldStayConsistentWhateverAFrameHolds()
+    void shouldStayConsistentOnArbitraryFrames()
     {
         final MemoryStore tables = new MemoryStore();
         final TestShard created = new TestShard(tables);

@@ -82,7 +82,7 @@ class Format4SnapshotTest
 
     /** Snapshots outlive versions, and all replicas must count alike. */
     @Test
-    void shouldWriteTheAgreedBytes() throws NoSuchAlgorithmException
+    void shouldWriteGoldenBytes() throws NoSuchAlgorithmException
     {
         assertEquals("BELAYKV4", new String(stream, 0, 8, US_ASCII));
         assertEquals("3dea46a82dc9d1c09e66a01b2b1227e1c323ec4034ce117e4b04982296a3feae",
@@ -91,7 +91,7 @@ class Format4SnapshotTest
 
     /** A corrupt format number must not look like a newer format, which would stop the replica instead of rebuilding it. */
     @Test
-    void shouldTakeEachAlteredByteOfTheMagicAndTheStateForCorruption()
+    void shouldDetectAnyAlteredByteInMagicOrState()
     {
         final int stateEnd = 16 + ByteBuffer.wrap(stream).getInt(11);
         for (int i = 0; i < stateEnd; i++)
@@ -110,7 +110,7 @@ class Format4SnapshotTest
     }
 
     @Test
-    void shouldRefuseADamagedSnapshotOrLoadTheSameEntries()
+    void shouldRejectCorruptSnapshotOrLoadIdenticalEntries()
     {
         FuzzRun.of("snapshots of format 4", 100, (random) ->
         {

@@ -169,7 +169,7 @@ class FormatUpgradeTest
     }
 
     @Test
-    void shouldAnswerACommandFromBeforeTheUpgradeAlikeAfterIt()
+    void shouldReturnSameResultForRetryAcrossUpgrade()
     {
         final byte[] command = TestCommand.putting("a", "1").frame(9, shard.put("a", "0"));
         final TestShard.Response response = shard.apply(command);

@@ -204,7 +204,7 @@ class RangeDestinationTest
 
     /** As in https://github.com/redis/redis/issues/4627, a restart must not forget that a range is incomplete. */
     @Test
-    void shouldAcceptWritesOnlyAfterTheAcquireAndDateThemAfterTheRelease()
+    void shouldAcceptWritesOnlyAfterAcquireAndTimestampThemAfterRelease()
     {
         fixture.begin(1, "m", "t");
         imports(1, 1, row("m", "1"));

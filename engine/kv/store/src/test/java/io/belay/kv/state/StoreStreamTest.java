@@ -76,7 +76,7 @@ class StoreStreamTest
     }
 
     @Test
-    void shouldRefuseAnotherFormOrMarket()
+    void shouldRejectWrongFormatOrMarket()
     {
         assertThrows(CorruptStoreException.class,
             () -> StoreStream.load(new ByteArrayInputStream(stream), 43, new MemoryStore()));
@@ -87,7 +87,7 @@ class StoreStreamTest
     }
 
     @Test
-    void shouldRefuseTablesOfAnotherForm()
+    void shouldRejectTablesOfAnotherFormat()
     {
         tables.put(Table.STATE, TestCommand.bytes("\0"),
             tables.get(Table.STATE, TestCommand.bytes(Character.toString(StoreFormat.OLDEST))));
@@ -96,7 +96,7 @@ class StoreStreamTest
     }
 
     @Test
-    void shouldRefuseAStreamThatIsCutShort()
+    void shouldRejectTruncatedStream()
     {
         for (int length = 0; length < stream.length; length += length < 16 || length > stream.length - 16 ? 1 : 7)
         {
@@ -115,7 +115,7 @@ class StoreStreamTest
     }
 
     @Test
-    void shouldRefuseAKeyOutOfItsOrderBeforeLmdbDoes(@TempDir final Path directory) throws IOException
+    void shouldRejectOutOfOrderKeyBeforeLmdbDoes(@TempDir final Path directory) throws IOException
     {
         stream[new String(stream, ISO_8859_1).indexOf("\1\0\1\0\0\0\32c") + 7] = 'a';
 
@@ -128,7 +128,7 @@ class StoreStreamTest
 
     /** The state is not part of its own digest: a snapshot's file has a hash for that. */
     @Test
-    void shouldRefuseADamagedStreamOrLoadTheSameEntries(@TempDir final Path directory)
+    void shouldRejectCorruptStreamOrLoadIdenticalEntries(@TempDir final Path directory)
     {
         FuzzRun.of("streams of a store", 150, (random) ->
         {
@@ -149,7 +149,7 @@ class StoreStreamTest
     }
 
     @Test
-    void shouldTellItsStateFromItsBeginning() throws IOException
+    void shouldReadStateFromStreamHeader() throws IOException
     {
         final ShardState state = StoreStream.stateOf(new ByteArrayInputStream(stream, 0, 150), TestShard.MARKET_ID);
 
@@ -157,7 +157,7 @@ class StoreStreamTest
     }
 
     @Test
-    void shouldCarryVersionsAnswersAndTheLimitIntoLmdbAndBack(@TempDir final Path directory) throws IOException
+    void shouldRoundTripVersionsResultsAndCompactionLimitThroughLmdb(@TempDir final Path directory) throws IOException
     {
         final String longest = "v".repeat(1_048_000);
         final byte[] frame = TestCommand.putting("k".repeat(500), longest).frame(9, first);
@@ -180,7 +180,7 @@ class StoreStreamTest
 
     /** Snapshots outlive versions, and all copies must count alike. */
     @Test
-    void shouldWriteTheBytesThatWereAgreed() throws NoSuchAlgorithmException
+    void shouldWriteGoldenBytes() throws NoSuchAlgorithmException
     {
         assertEquals("fbb517273d53d87b60fdbad0621dd0aa46f76fd6f95594d23f28ccfbadee207b",
             HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stream)));

@@ -140,7 +140,7 @@ class TtlClockTest
     }
 
     @Test
-    void shouldDateAnExpiryBackButNeverBeforeTheLastFrame()
+    void shouldBackdateExpiryButNeverBeforeLastFrame()
     {
         shard.passMs(5_000);
         shard.put("a", "");

@@ -251,7 +251,7 @@ class TwoPhaseCommitTest
     }
 
     @Test
-    void shouldDateALaterWriteAfterTheCommitOfATransactionThatHasReadTheKey()
+    void shouldTimestampLaterWriteAfterCommitOfTransactionThatReadKey()
     {
         final long timestamp = fixture.wallClock(30_000);
         fixture.require(TestShardFrames.resolve(fixture.lock(new TestCommand().expect("a", 0)), timestamp));

@@ -50,7 +50,7 @@ class VersionHistoryTest
     }
 
     @Test
-    void shouldCallAVersionDamagedThatWouldLeadToItself()
+    void shouldReportSelfReferencingVersionAsCorrupt()
     {
         write(2);
         final Tables.Cursor old = tables.cursor(Table.HISTORY);
@@ -70,7 +70,7 @@ class VersionHistoryTest
     }
 
     @Test
-    void shouldSeldomLookIntoTheHistoryForAWrite()
+    void shouldRarelyReadHistoryForWrite()
     {
         write(VERSIONS);
 
@@ -79,7 +79,7 @@ class VersionHistoryTest
 
     @ParameterizedTest
     @ValueSource(ints = { 0, 7, 20, 600 })
-    void shouldFindWhatCompactionLeavesWhileWritesGoOn(final int keptCount)
+    void shouldFindVersionsSurvivingCompactionDuringWrites(final int keptCount)
     {
         for (int round = 0; round < 12; round++)
         {
